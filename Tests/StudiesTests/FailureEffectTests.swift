@@ -73,4 +73,17 @@ struct FailureEffectTests {
     let text = report(try run(["fidelity=caches", "duration=3h", "warmup=10min", failure], seed: 1))
     #expect(text.contains(#/^edge cache of edge-0 .* for 60 min: byte hits fell from \d+ % to \d+ %$/#), "\(text)")
   }
+
+  @Test("a run that cannot see an effect does not say that there was none")
+  func unknownEffect() throws {
+    let failure = cut(to: 0.9)
+    #expect(
+      report(try run(["fidelity=caches", failure], seed: 1))
+        == "Effect unknown, because a cache run does not play viewers: edge link of edge-1.")
+    #expect(
+      report(try run(["viewers.memberships=500", "output.interval=6min", failure], seed: 1))
+        == "Effect unknown, because output.interval is longer than the failure: edge link of edge-1.")
+    let always = #"failures=[{"at": "20:00", "what": "edge-link", "remaining": 0.9, "duration": "1h"}]"#
+    #expect(report(try run(["viewers.memberships=500", always], seed: 1)).hasPrefix("Effect unknown, because nobody"))
+  }
 }

@@ -37,6 +37,7 @@ package enum Metrics {
   package static let hardware = MetricList("cdn", HardwareMetrics())
   package static let capacity = MetricList("cost", CapacityPlanMetrics())
   package static let normalPeaks = MetricList("network", NormalPeakMetrics())
+  package static let diversion = MetricList("network", DiversionMetrics())
   package static let unserved = MetricList("viewers", UnservedMetrics())
   package static let monthlyCost = MetricList("cost", MonthlyCostMetrics())
   package static let cost = MetricList("cost", CostMetrics())
@@ -82,7 +83,7 @@ package enum Metrics {
     edge.all, upstream.all, bounds.all, edgeDays.all, coldCaches.all, outages.all, codecs.all, regional.all,
     regionalDays.all,
     shield.all, shieldDays.all, origin.all, objectStore.all, edgeLinks.all,
-    sharedLinks.all,
+    sharedLinks.all, diversion.all,
     originLink.all, hardware.all, normalPeaks.all, unserved.all, monthlyCost.all, cost.all, investment.all, prices.all,
     unpriced.all, capacity.all, providers.all, providerCost.all, hotTitles.all, titleSides.all, gatewayCalls.all,
     gatewayLatency.all, gateway.all,

@@ -6,11 +6,15 @@ import SimEngine
 /// What played viewers would do in the measured period of a cache run, and visits do not.
 package struct VisitLimits: Sendable {
   let scenario: Scenario
+  /// The peak of the live traffic, relative to that of all traffic.
+  let liveShare: Double
   /// The peak utilisation of the busiest edge link.
   let edgeUse: Double
 
   /// Viewers sit out an outage that is shorter than a typical buffer.
   private static let bridged = SimDuration.seconds(20)
+
+  static let notableSurge = 0.1
 
   private var steering: SteeringSettings { scenario.cdn.steering ?? SteeringSettings() }
 
@@ -48,13 +52,25 @@ package struct VisitLimits: Sendable {
   }
 
   /// The share of a site's load that arrives or leaves before overflow reacts; 0 if no site comes that near its threshold.
-  var overflowSwing: Double {
+  private var swing: Double {
     let swing = min(1, (steering.interval + steering.timeToLive / 2).seconds / max(1, scenario.regularSessionS))
     let crossTraffic = scenario.network.crossTraffic?.share ?? 0
     guard let overflow = scenario.cdn.overflow, edgeUse > overflow.above * (1 - swing) * (1 - crossTraffic) else {
       return 0
     }
     return swing
+  }
+
+  /// The same, unless a channel's surge pushes the provider's traffic the other way.
+  var overflowSwing: Double { channelSurge > Self.notableSurge ? 0 : swing }
+
+  /// The share of the peak load that continuous channels add before overflow reacts.
+  var channelSurge: Double {
+    let channels = scenario.live.filter { !$0.isEvent }
+    let all = channels.reduce(0.0) { $0 + Double($1.audience.viewers) }
+    guard swing > 0, all > 0 else { return 0 }
+    let reaction = steering.interval + steering.timeToLive
+    return liveShare * channels.reduce(0.0) { $0 + $1.steepestRise(within: reaction) } / all
   }
 }
 
@@ -79,6 +95,15 @@ package struct VisitLimitMetrics: MetricGroup {
     .quiet(upTo: 0.03),
     when: { $0.scenario.cdn.overflow != nil }
   ) { $0.overflowSwing }
+  package let channelSurge = Measure<VisitLimits>(
+    "channel_surge_share", "share of the peak load that a continuous channel adds before overflow reacts",
+    .line(
+      .warning,
+      "the monthly bill assumes instant overflow, but a channel adds {} of the peak load before steering reacts, so the "
+        + "provider may get far less, and viewers lower bit rates (state the peak as an event with every=1d)"),
+    .quiet(upTo: VisitLimits.notableSurge),
+    when: { $0.scenario.cdn.overflow != nil && $0.scenario.hasContinuousChannel }
+  ) { $0.channelSurge }
   package let shadowOutage = Measure<VisitLimits>(
     "shadow_origin_outage_s", "time in which the origin was down, with compare --shadow", unit: "s",
     .line(

@@ -62,6 +62,8 @@ struct FailureEffect {
     case .shareOfWindows:
       drift = 0
       chance = 2 * (expected * max(0, 1 - expected)).squareRoot()
+    case .exact:
+      return nil
     }
     let least = max(measure.least.absolute, measure.least.relative * expected)
     let scale = measure.isCount ? during.base : 1

@@ -38,6 +38,8 @@ package struct FailureMeasure: Sendable {
     case count
     /// A share of the windows.
     case shareOfWindows
+    /// A figure of the accounts that is zero while nothing fails, and so has no noise.
+    case exact
   }
 
   package let name: String
@@ -54,13 +56,24 @@ package struct FailureMeasure: Sendable {
 
   package var isCount: Bool { if case .count = kind { true } else { false } }
 
+  package var isExact: Bool { if case .exact = kind { true } else { false } }
+
   /// Whether only the sessions that begin can notice it.
   package var concernsStart: Bool { [Self.startup, Self.backEndWait, Self.exits].contains { $0.name == name } }
 
   package static let all = [
     traffic, fullLink, fullOriginLink, byteHits, originShare, rebuffering, bitrate, startup, backEndWait, exits,
-    abandonment,
+    abandonment, unservedShare, unservedTraffic,
   ]
+
+  package static let unservedShare = FailureMeasure(
+    name: "unserved_share", unit: "", words: "unserved demand", concernsViewers: true, better: .less, kind: .exact,
+    least: (0, 0)
+  ) { _ in Sample() }
+  package static let unservedTraffic = FailureMeasure(
+    name: "unserved_gbps", unit: "Gbit/s", words: "unserved traffic", concernsViewers: true, better: .less,
+    kind: .exact, least: (0, 0)
+  ) { _ in Sample() }
 
   package static let traffic = FailureMeasure(
     name: "edge_gbps", unit: "Gbit/s", words: "traffic", concernsViewers: false, better: .more,

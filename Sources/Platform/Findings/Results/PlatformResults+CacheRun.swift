@@ -31,8 +31,10 @@ extension PlatformResults {
       (isCachesOnly ? [accounts.filter { !billingMonth.playedPeriods.contains($0) }] : [])
       + ([.history, .separateDay].contains(billingMonth.basis) ? [billingMonth.week] : [])
     let edgeUse = visited.reduce(0) { max($0, $1.peakUtilisation(of: Array(topology.sites))) }
+    let places = Array(topology.places)
+    let liveShare = visited.reduce(0) { max($0, $1.peak(.live, of: places) / max(1, $1.peak(.sent, of: places))) }
     return Metrics.visitLimits.rows(
-      of: VisitLimits(scenario: scenario, edgeUse: edgeUse), in: .summary)
+      of: VisitLimits(scenario: scenario, liveShare: liveShare, edgeUse: edgeUse), in: .summary)
   }
 
   /// The time series: the platform in every window, each site in those of the measured period, and each cache by day.

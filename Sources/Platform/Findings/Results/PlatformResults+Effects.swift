@@ -9,14 +9,16 @@ extension PlatformResults {
   private static let referenceWindows = 15
   /// Viewers who have to wait leave within this time.
   private static let patience = SimDuration.seconds(60)
+  /// An audience is rising if its last window has so much more traffic than the mean of the windows before a failure.
+  private static let rising = 1.2
 
   /// effects.csv: what each failure changed, and whether that exceeds the noise.
   func effectTable(_ incidents: [Incident]) -> ComponentTable {
     let columns = [
       "failure", "what", "start_s", "end_s", "group", "phase", "metric", "unit", "expected", "observed", "noise",
-      "is_significant", "viewers",
+      "is_significant", "viewers", "window_s",
     ]
-    let rows = incidents.flatMap { effectRows(of: $0, among: incidents) }
+    let rows = incidents.flatMap { effectRows(of: $0, among: incidents) + unservedRows(of: $0, among: incidents) }
     return ComponentTable(name: Self.effectTableName, columns: columns, rows: rows)
   }
 
@@ -48,9 +50,17 @@ extension PlatformResults {
       let others = phases.map { sampled($0, incident.others, withProviders: false) }
       let watching = viewers(at: members, withProviders: withProviders, before: incident)
       let arrivals = own[1].reduce(0) { $0 + Double($1.totals.arrivals) }
+      let windowS: Double = phaseWindows.reduce(0) { max($0, $1.seconds) }
       return measures.filter { !isCachesOnly || !$0.concernsViewers }.compactMap { measure in
         func windows(_ parts: [[FailureMeasure.Window]]) -> FailureEffect.Windows {
-          .init(before: parts[0], during: parts[1] + (measure.isCount ? parts[2] : []))
+          var before = parts[0]
+          // The traffic that a site loses is that of its last window, and the rise up to it is no noise.
+          if measure.name == FailureMeasure.traffic.name, !withProviders, let last = before.last,
+            last.viewers * Double(before.count) > Self.rising * before.reduce(0, { $0 + $1.viewers })
+          {
+            before = [last]
+          }
+          return .init(before: before, during: parts[1] + (measure.isCount ? parts[2] : []))
         }
         let hasControl = !incident.others.isEmpty && !measure.name.hasPrefix("origin_")
         return FailureEffect(measure, of: windows(own), control: hasControl ? windows(others) : nil).map { effect in
@@ -58,6 +68,7 @@ extension PlatformResults {
             + [effect.expected, effect.observed, effect.noise].map { .number($0) }
             + [.integer(effect.isSignificant ? 1 : 0)]
             + [.number(measure.concernsViewers ? (measure.concernsStart ? arrivals : watching).rounded() : nil)]
+            + [ComponentTable.Field.number(windowS)]
         }
       }
     }
@@ -65,6 +76,44 @@ extension PlatformResults {
     return rows("affected", incident.affected, "during", incident.during, FailureMeasure.of(incident.kind))
       + rows("receiving", incident.receiving, "during", incident.during, FailureMeasure.ofReceivers)
       + rows("affected", incident.affected, "after", coldReturn, [.byteHits])
+  }
+
+  /// The demand that went unserved during a failure: its share of that of all simulated viewers, and its rate.
+  ///
+  /// Outages that follow each other within a period of the accounts share its unserved bytes by their lengths.
+  private func unservedRows(of incident: Incident, among all: [Incident]) -> [[ComponentTable.Field]] {
+    func seconds(of incident: Incident, in period: Range<SimTime>) -> Double {
+      let part = (incident.span.lowerBound..<incident.span.upperBound).clamped(to: period)
+      return (part.upperBound - part.lowerBound).seconds
+    }
+    func cutsOff(_ incident: Incident, _ place: Int) -> Bool {
+      let kind = incident.kind
+      if kind is OriginFailure || kind is OriginLinkFailure { return kind.loss.remaining == 0 }
+      if kind is ProviderFailure, !sites.contains(place) { return true }
+      return (kind.cutsOffSites || kind is ProviderFailure) && incident.affected.contains(place)
+    }
+    let cutOff = topology.places.filter { cutsOff(incident, $0) }
+    var (unserved, demand, total) = (0.0, 0.0, 0.0)
+    for (period, row) in zip(wholeRun.periods, wholeRun.rows) {
+      let (own, length) = (seconds(of: incident, in: period), (period.upperBound - period.lowerBound).seconds)
+      guard own > 0 else { continue }
+      total += own
+      demand += topology.places.reduce(0.0) { $0 + row[$1].demand } * own / length
+      for place in cutOff where row[place].unserved > 0 {
+        let down: Double = all.reduce(0) { $0 + (cutsOff($1, place) ? seconds(of: $1, in: period) : 0) }
+        unserved += row[place].unserved * own / min(length, down)
+      }
+    }
+    let values: [(FailureMeasure, Double)] = [
+      (.unservedShare, min(1, unserved / max(1, demand))), (.unservedTraffic, total > 0 ? unserved * 8e-9 / total : 0),
+    ]
+    return values.map { measure, value in
+      let names: [ComponentTable.Field] = ["affected", "during", measure.name, measure.unit].map { .text($0) }
+      let numbers: [ComponentTable.Field] = [
+        .number(0), .number(value), .number(0), .integer(value > 0 ? 1 : 0), .number(nil), .number(nil),
+      ]
+      return incident.fields + names + numbers
+    }
   }
 
   /// The viewers at some sites when a failure began; where providers fail, the viewers of these.
@@ -78,11 +127,11 @@ extension PlatformResults {
     return places.reduce(0) { $0 + $1.sessionNs } / 1e9 / window.seconds
   }
 
-  /// The last windows before a failure, or those after it where the run begins with it.
+  /// The last windows before a failure, or those after it where nobody has watched before.
   ///
   /// The warm-up and other failures are left out if three windows remain.
   private func referenceWindows(of incident: Incident, among all: [Incident]) -> [ObservedWindow] {
-    let known = windows.filter { $0.seconds > 0 }
+    let known = windows.filter { $0.seconds > 0 && $0.everyone.carriedBytes > 0 }
     let count = max(Self.referenceWindows, incident.during.count)
     let before = known.filter { $0.to <= incident.span.lowerBound }
     guard !before.isEmpty else { return Array(known.filter { $0.from >= incident.span.upperBound }.prefix(count)) }

@@ -24,7 +24,7 @@ extension PlatformResults {
       let (start, end, length) = (span.lowerBound, span.upperBound, span.upperBound - span.lowerBound)
       let during = known.filter { $0.to > start && $0.from < end }
       // A run of the caches has no back end.
-      let isOfCaches = ["edge-", "regional-", "shield", "provider", "origin-link"].contains(
+      let isOfCaches = ["edge-", "regional-", "shield", "provider", "origin"].contains(
         where: type(of: kind).name.hasPrefix)
       guard !sites.isEmpty, !during.isEmpty, isOfCaches || !isCachesOnly else { return nil }
       let hit = Set(sitesHit(by: kind))
@@ -54,7 +54,7 @@ extension PlatformResults {
             incident.fields + [.text(group), .integer(Int64(members.count)), .text(names), .text(phase)] + fields)
         }
       }
-      if incident.during.contains(where: { $0.providers.contains { $0.carriedBytes > 0 } }) {
+      if ownSites.isEmpty || incident.during.contains(where: { $0.providers.contains { $0.carriedBytes > 0 } }) {
         let names = providerNames.joined(separator: ";")
         for (phase, windows) in phases where !windows.isEmpty {
           let fields = Self.fields(windows, hasLinks: false, \.providers)

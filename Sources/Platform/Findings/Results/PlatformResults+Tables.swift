@@ -122,6 +122,7 @@ extension PlatformResults {
     return Array(
       [
         totals, priceRows(bill), hotTitleRows(bill), providerRows(bill), hardwareRows, normalPeakRows, overloadRows,
+        diversionRows,
         objectionRows,
       ]
       .joined())

@@ -55,6 +55,8 @@ public final class PlatformResults: Sendable {
   var topology: Topology { accounts.topology }
   let grid: ObservationGrid
   let ranks: PopularityRanks?
+  /// The accounts with the warm-up, in which a failure may lie too.
+  let wholeRun: TrafficAccounts
   let hotSetChanges: [HotSetChange]
   /// Whether the scenario is to run ahead of the clock, and one of its settings does not allow that.
   let isKeptExact: Bool
@@ -132,7 +134,7 @@ public final class PlatformResults: Sendable {
     if case let claims = run.violations(of: wholeRun), !claims.isEmpty { throw BrokenInvariants(claims: claims) }
     let (topology, hasSites) = (wholeRun.topology, scenario.kind == .platform)
     let (sites, placeCount) = hasSites ? (topology.sites, topology.places.count) : (0..<0, 0)
-    (self.grid, self.sites) = (grid, sites)
+    (self.grid, self.sites, self.wholeRun) = (grid, sites, wholeRun)
     (omissions, hasOracle) = (run.omissions, scenario.placesByOracle && hasSites)
     lives = CacheLives(hasSites ? topology.caches : [], of: topology, counters, in: scenario)
     ahead = FastModeTotals(run)

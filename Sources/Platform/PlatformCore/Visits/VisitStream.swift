@@ -139,11 +139,14 @@ final class VisitStream: @unchecked Sendable {
   @inline(__always)
   func resume(_ run: VisitRun) { runs.append(run) }
 
-  /// Ends the visits that the edge serves.
+  /// Ends the visits on demand that the edge serves; a live visit goes on, because its viewer is replaced.
   func endVisits() {
-    runs.removeAll { $0.sideOffEdge == nil }
-    laterRuns.removeAll { run, _ in run.sideOffEdge == nil }
-    episodes.removeAll { episode, time in hotSets?.isOnEdge(episode.plan.title, at: time) != false }
+    let firstLive = model.profile.catalog.firstLiveTitle
+    runs.removeAll { $0.sideOffEdge == nil && $0.next.title < firstLive }
+    laterRuns.removeAll { run, _ in run.sideOffEdge == nil && run.next.title < firstLive }
+    episodes.removeAll { episode, time in
+      episode.plan.title < firstLive && hotSets?.isOnEdge(episode.plan.title, at: time) != false
+    }
   }
 
   /// Hands a new session to the sink, marks its runs, and plans its next episode.

@@ -44,6 +44,24 @@ extension [AudiencePoint] {
   }
 }
 
+extension LiveChannelSettings {
+  /// The most viewers that the daily curve of a continuous channel adds within some time; 0 without a curve.
+  package func steepestRise(within time: SimDuration) -> Double {
+    let (points, offsets) = (audience.curve, audience.curve.offsets)
+    guard !points.isEmpty else { return 0 }
+    let scale = Double(audience.viewers) / Double(max(1, audience.size.peak))
+    let knots: [AudienceCurve.Knot] = [SimDuration.zero, .day, .day * 2].flatMap { day in
+      zip(offsets, points).map { (($0 + day).seconds, $1.viewers * scale) }
+    }
+    // The steepest stretch begins or ends at a knot.
+    return knots[points.count..<2 * points.count].reduce(0) { most, knot in
+      let before = AudienceCurve.viewers(of: knots, at: knot.timeS - time.seconds)
+      let after = AudienceCurve.viewers(of: knots, at: knot.timeS + time.seconds)
+      return max(most, knot.viewers - before, after - knot.viewers)
+    }
+  }
+}
+
 /// The stated audience of a channel in simulated time: linear between its knots, and zero outside them.
 ///
 /// The curve of an event keeps its last value to the end. That of a continuous channel repeats every day.
@@ -89,7 +107,7 @@ package struct AudienceCurve: Sendable {
   }
 
   /// Beyond the knots, the value is that of the nearest one.
-  private static func viewers(of knots: [Knot], at timeS: Double) -> Double {
+  fileprivate static func viewers(of knots: [Knot], at timeS: Double) -> Double {
     let next = knots.partitioningIndex { $0.timeS > timeS }
     guard next > 0, next < knots.count else { return knots[max(0, next - 1)].viewers }
     let (from, to) = (knots[next - 1], knots[next])

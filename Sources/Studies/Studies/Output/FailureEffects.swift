@@ -8,14 +8,12 @@ struct FailureEffects {
   let failures: [FailureOutcome]
   private let leftOut: [String]
   private let hasSites: Bool
-  private let hasViewers: Bool
 
   /// - Parameter table: the rows of one configuration in a table, by the table's name.
   init(_ timeline: ScenarioTimeline, figures: MetricSummary, table: (String) throws -> [TableRecord]) rethrows {
     let incidents = try table(PlatformResults.incidentTableName)
     leftOut = timeline.failuresLeftOut.map(\.name)
     hasSites = figures.mean(Metrics.edgeLinks.use) != nil
-    hasViewers = figures.mean(Metrics.cacheRuns.cachesOnly) == nil
     failures = try table(PlatformResults.effectTableName).grouped(by: "failure")
       .map { FailureOutcome($0, incidents: incidents, timeline, figures: figures) }
       .sorted { $0.period.lowerBound < $1.period.lowerBound }
@@ -23,8 +21,9 @@ struct FailureEffects {
 
   /// The failures with an effect, the worst first.
   private var ranked: [FailureOutcome] {
-    func size(_ failure: FailureOutcome) -> (Int, Double, Double, Double) {
-      (failure.isNoticed ? 1 : 0, failure.lost, failure.affected ?? 0, -failure.period.lowerBound)
+    func size(_ failure: FailureOutcome) -> (Int, Double, Double, Double, Double) {
+      let unserved = (failure.unserved?.traffic.observed ?? 0) * (failure.period.upperBound - failure.period.lowerBound)
+      return (failure.isNoticed ? 1 : 0, failure.lost, unserved, failure.affected ?? 0, -failure.period.lowerBound)
     }
     return failures.filter(\.hasEffect).sorted { size($0) > size($1) }
   }
@@ -35,7 +34,7 @@ struct FailureEffects {
 
   /// When and what, and what it meant for viewers.
   func headline(of failure: FailureOutcome) -> String {
-    let size = failure.size ?? (hasViewers ? "viewers did not notice" : nil)
+    let size = failure.size ?? (failure.isUnnoticed ? "viewers did not notice" : nil)
     return "At \(failure.start), \(failure.event)" + (size.map { ": \($0)" } ?? "")
   }
 
@@ -49,7 +48,7 @@ struct FailureEffects {
       let changes = failure.changes.filter { limit == .max || $0.measure.concernsViewers == failure.isNoticed }
       let words = changes.prefix(limit == .max ? .max : 1).map(\.words).joined(separator: ", ")
       // Where nobody was lost, what got worse says more than how many it concerned.
-      if failure.isNoticed, failure.lost < 0.5, !words.isEmpty {
+      if failure.isNoticed, failure.lost < 0.5, failure.unserved == nil, !words.isEmpty {
         return "At \(failure.start), \(failure.event): \(words)"
       }
       return headline(of: failure) + (words.isEmpty || failure.isNoticed && limit < .max ? "" : " (\(words))")
@@ -61,30 +60,31 @@ struct FailureEffects {
       let shown = names.prefix(max(3, limit))
       return shown.joined(separator: ", ") + (shown.count < names.count ? " and \(names.count - shown.count) more" : "")
     }
-    let harmless = failures.filter { !$0.hasEffect }.map(\.name)
-    if !harmless.isEmpty { sentences.append("No effect beyond noise: \(list(harmless))") }
+    for obstacle in [nil] + FailureOutcome.Obstacle.allCases.map(Optional.some) {
+      let names = failures.filter { !$0.hasEffect && $0.obstacle == obstacle }.map(\.name)
+      let verdict = obstacle.map { "Effect unknown, because \($0.rawValue)" } ?? "No effect beyond noise"
+      if !names.isEmpty { sentences.append("\(verdict): \(list(names))") }
+    }
     let cause = hasSites ? "because of scale.fraction" : "because there are no own sites"
     if !leftOut.isEmpty { sentences.append("Not simulated, \(cause): \(list(leftOut))") }
     return sentences.map { $0 + "." }
   }
 
-  /// That viewers noticed nothing, as a clause; `nil` if they did, and without failures or viewers.
+  /// That viewers noticed nothing, as a clause; `nil` without failures, and unless the run shows that.
   var harmlessClause: String? {
-    guard hasViewers, !failures.isEmpty, !isNoticed else { return nil }
+    guard !failures.isEmpty, failures.allSatisfy(\.isUnnoticed) else { return nil }
     return failures.count == 1
       ? "viewers did not notice the failure" : "viewers noticed none of the \(failures.count) failures"
   }
 
-  /// The events of a timeline, in which only failures with an effect stand out, under their names here.
+  /// The events of a timeline, in which failures stand out unless viewers did not notice them.
   func marking(_ spans: [LineChart.Span]) -> [LineChart.Span] {
     spans.map { span in
       var marked = span
       if span.kind == .failure {
         let same = failures.filter { abs($0.period.lowerBound - span.range.lowerBound) < 1 }
         if same.count == 1, same[0].kind == "edge-site" { marked.name = "\(same[0].name) down" }
-        if !same.isEmpty, !same.contains(where: { hasViewers ? $0.isNoticed : $0.hasEffect }) {
-          marked.kind = .harmless
-        }
+        if !same.isEmpty, same.allSatisfy(\.isUnnoticed) { marked.kind = .harmless }
       }
       return marked
     }

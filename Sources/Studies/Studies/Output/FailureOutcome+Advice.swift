@@ -24,11 +24,13 @@ extension FailureOutcome {
   }
 
   private var failoverAdvice: String? {
-    guard kind == "edge-site" || kind == "provider",
-      effects.contains(where: { $0.measure.isCount && !$0.isAtReceivers })
-    else { return nil }
-    if receivers == nil, !hasProviders {
-      return "Give the viewers another place to go to (cdn.steering or cdn.overflow)."
+    let losesViewers = effects.contains { $0.measure.isCount && !$0.isAtReceivers }
+    guard kind == "edge-site" || kind == "provider", losesViewers || unserved != nil else { return nil }
+    // A cache run fails over at once, and a slow failover loses only a part of the demand.
+    let isStranded = obstacle == .noPlayers || unserved?.share.observed ?? 0 > 0.5
+    if receivers == nil, !hasProviders || isStranded {
+      let keys = sites == nil && kind == "provider" ? "a share in cdn.providers" : "cdn.steering or cdn.overflow"
+      return "Give the viewers another place to go to (\(keys))."
     }
     // With a full link, the wait for the failover need not be why the viewers of a provider left.
     guard kind == "edge-site" || receivers != nil && !has(.fullLink) else { return nil }

@@ -26,6 +26,13 @@ struct FailureOutcome {
     }
   }
 
+  /// Why a run cannot show what viewers notice of a failure; the words follow "because".
+  enum Obstacle: String, CaseIterable {
+    case noPlayers = "a cache run does not play viewers"
+    case longWindows = "output.interval is longer than the failure"
+    case noReference = "nobody watched both during and outside the failure"
+  }
+
   /// The key `what` of the failure.
   let kind: String
   let name: String
@@ -34,6 +41,8 @@ struct FailureOutcome {
   /// The start as a time of day.
   let start: String
   let effects: [Effect]
+  /// `nil` if the run can show what viewers notice.
+  let obstacle: Obstacle?
   /// The sites that it hit, and those that took their viewers.
   let sites: Sites?
   let receivers: Sites?
@@ -61,11 +70,20 @@ struct FailureOutcome {
     period = ends[0]...max(ends[0], ends[1])
     start = timeline.text(ends[0])
     effects = Self.significantEffects(in: rows)
+    obstacle = figures.mean(Metrics.cacheRuns.cachesOnly) != nil ? .noPlayers : Self.obstacle(in: rows, period)
     self.sites = sites("affected")
     receivers = sites("receiving")
     hasProviders = sites("third-party") != nil
     remaining = declared?.remaining.flatMap { $0 > 0 ? $0 : nil }
     lostToLatePublication = kind == "workers" ? figures.mean(Metrics.earlyPlays.lost) ?? 0 : 0
+  }
+
+  /// The default windows of a minute show a shorter failure, because stalls and departures outlast it.
+  private static func obstacle(in rows: [TableRecord], _ period: ClosedRange<Double>) -> Obstacle? {
+    let names = FailureMeasure.all.filter { $0.concernsViewers && !$0.isExact }.map(\.name)
+    let tested = rows.filter { names.contains($0["metric"]) }
+    if tested.isEmpty { return .noReference }
+    return tested.mean("window_s") > max(60, period.upperBound - period.lowerBound) ? .longWindows : nil
   }
 
   private static func significantEffects(in rows: [TableRecord]) -> [Effect] {
@@ -85,6 +103,16 @@ struct FailureOutcome {
 
   var hasEffect: Bool { !effects.isEmpty || isNoticed }
   var isNoticed: Bool { effects.contains(where: \.measure.concernsViewers) || lostToLatePublication > 0 }
+
+  /// Whether the run shows that viewers noticed nothing.
+  var isUnnoticed: Bool { !isNoticed && obstacle == nil }
+
+  /// The demand that nobody delivered, as a share and as a rate; `nil` if there was none.
+  var unserved: (share: Effect, traffic: Effect)? {
+    func effect(_ measure: FailureMeasure) -> Effect? { effects.first { $0.measure.name == measure.name } }
+    guard let share = effect(.unservedShare), let traffic = effect(.unservedTraffic) else { return nil }
+    return (share, traffic)
+  }
 
   /// The viewers who left or never played, beyond the usual ones.
   var lost: Double {
@@ -119,12 +147,15 @@ struct FailureOutcome {
       return text + (noun.isEmpty ? "" : " \(noun)\(text == "1" ? "" : "s")") + (text == "1" ? " was" : " were")
     }
     if effects.isEmpty { return "\(count(lost, "play")) lost to late publication" }
+    if lost < 0.5, let unserved {
+      return "\(unserved.share.values[1]) of the demand went unserved, or \(unserved.traffic.values[1])"
+    }
     guard lost >= 0.5 else { return affected.map { "\(count($0, "viewer")) affected" } ?? "viewers noticed it" }
     return "\(count(lost, "viewer")) lost" + (affected.map { ", and \(count($0)) affected" } ?? "")
   }
 
   /// The effects that `size` does not give.
-  var changes: [Effect] { effects.filter { !$0.measure.isCount } }
+  var changes: [Effect] { effects.filter { !$0.measure.isCount && !$0.measure.isExact } }
 
   /// Before and during; where there are too many rows, it keeps those that viewers noticed.
   func table(limit: Int = .max, indent: String = "") -> MarkedTable {

@@ -9,7 +9,7 @@ extension MetricSummary {
     ("shield-bypassed", [Metrics.providers.bypassedBytes]),
     ("few-players", [Metrics.viewerSample.fewPlayers]),
     ("viewers-would-leave", [Metrics.visitLimits.lostViewers]),
-    ("instant-overflow", [Metrics.visitLimits.overflowSwing]),
+    ("instant-overflow", [Metrics.visitLimits.overflowSwing, Metrics.visitLimits.channelSurge]),
     ("shadow-origin-outage", [Metrics.visitLimits.shadowOutage]),
     ("unscalable-policy", [Metrics.engine.unscalablePolicy]),
     ("mispredicted", [Metrics.engine.hastyEvictions, Metrics.engine.misjudgedShare]),

@@ -10,6 +10,7 @@ struct PlatformLimit {
 
   /// From this share on, failures and losses are worth telling.
   private static let notable = 0.001
+  private static let notableDiversion = 0.01
   /// Stations whose answers take longer than this on average hold viewers up.
   private static let slowSeconds = 1.0
   /// Resources of one kind that are named; more are counted.
@@ -44,7 +45,8 @@ struct PlatformLimit {
       (full.isEmpty ? overload : full) + Self.exceededRatings(figures)
       + [queue, failures, starts, commands, deadlines].compactMap(\.self)
     let concernsViewers = namesLosses && resources.count > (deadlines == nil ? 0 : 1)
-    return resources + (concernsViewers ? [lostAtStart, lostInStall].compactMap(\.self) : [])
+    return resources + [diversion].compactMap(\.self)
+      + (concernsViewers ? [lostAtStart, lostInStall].compactMap(\.self) : [])
   }
 
   /// Servers and disks that are loaded beyond their rated limits.
@@ -68,15 +70,21 @@ struct PlatformLimit {
         if parts.isEmpty, let whole = figures.mean(metric) { parts = [("the \(metric.component)", whole)] }
         parts.removeAll { $0.value <= 0 }
         guard let longest = parts.first else { return nil }
-        var names = parts.prefix(Self.mostNamed).map(\.entity)
-        if parts.count > names.count { names.append("\(parts.count - names.count) more") }
-        let isOne = names.count == 1
-        let list = isOne ? names[0] : "\(names.dropLast().joined(separator: ", ")) and \(names[names.count - 1])"
+        let (list, isOne) = (Self.list(parts.map(\.entity)), parts.count == 1)
         return words.replacing("{where}", with: list).replacing("{s}", with: isOne ? "" : "s")
           + (isOne ? " was full for " : " were full for up to ") + MetricSummary.duration(longest.value)
       }
       return nil
     }
+  }
+
+  /// The sites whose load sends viewers to a provider or to other sites.
+  private var diversion: String? {
+    let sites = figures.parts(Metrics.diversion.peakShare).filter { $0.value >= Self.notableDiversion }
+    guard let most = sites.first else { return nil }
+    return
+      "\(Self.list(sites.map(\.entity))) sent up to \(percent(most.value)) of \(sites.count == 1 ? "its" : "their") "
+      + "viewers elsewhere because of the load"
   }
 
   /// A link that is too small for the rest of an event, or for a busier day.
@@ -184,6 +192,13 @@ struct PlatformLimit {
   }
 
   // MARK: - Words
+
+  /// `a, b, c and 7 more`.
+  private static func list(_ all: [String]) -> String {
+    var names = Array(all.prefix(mostNamed))
+    if all.count > names.count { names.append("\(all.count - names.count) more") }
+    return names.count == 1 ? names[0] : "\(names.dropLast().joined(separator: ", ")) and \(names[names.count - 1])"
+  }
 
   private func notable(_ share: Double) -> String? { share >= Self.notable ? percent(share) : nil }
 

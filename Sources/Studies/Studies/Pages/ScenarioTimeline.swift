@@ -31,7 +31,7 @@ struct ScenarioTimeline {
   /// Longer runs have days on their axis.
   private static let longestOnClock = 2 * daySeconds
   /// The failures that a run of the caches models.
-  private static let failuresOfCaches = ["edge-", "regional-cache", "shield", "provider", "origin-link"]
+  private static let failuresOfCaches = ["edge-", "regional-cache", "shield", "provider", "origin"]
   /// Keys of an event that say how long it lasts, added up; a `length` is that of a title.
   private static let lengths = ["duration", "for", "lasts", "rise", "fall", "time"]
   /// Keys of an event that say what happens.

@@ -115,7 +115,7 @@ final class RoutedVisits: @unchecked Sendable {
     }
     for (index, parts) in parts.enumerated() {
       totals[index].titles.add(requested[index].titles)
-      totals[index].measuredNs += requested[index].measuredNs
+      totals[index].measuredNs = max(0, totals[index].measuredNs + requested[index].measuredNs)
       totals[index].measuredMediaS += requested[index].measuredMediaS
       totals[index].measuredScores += requested[index].measuredScores
       for (side, entries) in zip(TitleSide.allCases, requested[index].entriesOffEdge) {
@@ -139,6 +139,8 @@ final class RoutedVisits: @unchecked Sendable {
     _ step: Range<SimTime>, ends: [SimTime], without lost: Set<Int>, jobs: Int, beside otherWork: [() -> Void]
   ) {
     let isStranded = drawn.map { plan.routing.isStranded($0, without: lost) }
+    // No cache has a live segment that the origin has not sent.
+    let isOriginDown = plan.scenario.originDowntimes.contains { $0.contains(step.lowerBound) }
     // Stranded viewers have left by the end of a long outage. Until then, their visits are its unserved demand.
     for index in drawn.indices {
       if !isStranded[index], strandedFor[index] >= Self.patience { streams[index].endVisits() }
@@ -170,6 +172,7 @@ final class RoutedVisits: @unchecked Sendable {
       let site = drawn[index]
       log.fetchedLive = fetchedLive[index]
       log.isStranded = isStranded[index]
+      log.isLiveDown = isStranded[index] || isOriginDown
       if !lost.isEmpty {
         log.failedSides = TitleSide.allCases.filter {
           plan.titleRouting?.provider(of: $0, site: site).map(lost.contains) == true
@@ -214,6 +217,8 @@ final class RoutedVisits: @unchecked Sendable {
       let own = requested[index].totals[number]
       totals[index].demand[window].add(own)
       totals[index].unservedBytes[window] += Double(own.deliveredBytes) * found[sites[index]].unservedShare
+      totals[index].demand[window].deliveredBytes += requested[index].unservedLiveBytes[number]
+      totals[index].unservedBytes[window] += Double(requested[index].unservedLiveBytes[number])
       totals[index].possibleBytes[window] += loads[sites[index]]?.capacity ?? 0
       if let titles = plan.titleRouting {
         for side in TitleSide.allCases {

@@ -65,6 +65,9 @@ struct VisitLog: VisitSink, Sendable {
   var failedSides: [TitleSide] = []
   /// Whether the sessions that go to the edge are served nowhere.
   var isStranded = false
+  /// Whether no live segment reaches the viewers, and what they have requested meanwhile in each period.
+  var isLiveDown = false
+  private(set) var unservedLiveBytes: [Int64]
   /// Whether the totals are counted; the early days of a history need only the log.
   var needsSizes = true
   var titles = RankedPlays()
@@ -99,6 +102,7 @@ struct VisitLog: VisitSink, Sendable {
     self.ends = ends
     self.sample = sample
     starts = withSessions ? [] : nil
+    unservedLiveBytes = ends.map { _ in 0 }
     allTotals = Array(repeating: VisitTotals(), count: ends.count * (1 + TitleSide.allCases.count))
   }
 
@@ -137,12 +141,12 @@ struct VisitLog: VisitSink, Sendable {
       }
     }
     if measured.contains(arrival) { titles.countPlay(of: title, side: hotSets?.side(of: title, at: arrival)) }
-    if let firstRun, isLive(firstRun) {
+    if let firstRun, isLive(firstRun), !isLiveDown {
       // A player fills its buffer when it joins, which is traffic but no viewing time.
       let aheadS = (arrival - firstRun.playback.at).seconds + firstRun.playback.step.seconds / 2
       allTotals[period(at: arrival)].liveS -= aheadS * Double(session.weight)
     }
-    guard let firstRun, offset > 0 || !isStranded else { return nil }
+    guard let firstRun, offset > 0 || !isStranded || isLive(firstRun) else { return nil }
     let watched = min(end, measured.upperBound) - max(arrival, measured.lowerBound)
     measuredNs += Int128(max(0, watched.nanoseconds)) * Int128(session.weight)
     if offset == 0, !isLive(firstRun) {
@@ -166,6 +170,17 @@ struct VisitLog: VisitSink, Sendable {
     fetchedLive.request(count * perSegment, from: first.advanced(by: position * perSegment)) { objects += Int64($1) }
     allTotals[period].liveFetches.add(
       Transfers(segments: objects, bytes: objects * Int64(run.segmentBytes) / Int64(perSegment)))
+  }
+
+  /// Counts the next segments of a live run as unserved, and takes them off the watch time of its session.
+  @inline(never)
+  private mutating func loseLive(_ count: Int, of run: inout VisitRun) {
+    for position in 0..<count where !run.isAbandoned {
+      let time = run.time(ofSegment: position)
+      unservedLiveBytes[period(at: time)] += Int64(run.segmentBytes) * Int64(run.weight)
+      if measured.contains(time) { measuredNs -= Int128(run.playback.step.nanoseconds) * Int128(run.weight) }
+    }
+    run.advance(by: count)
   }
 
   /// Logs the samples among the next segments of a run.
@@ -206,6 +221,7 @@ struct VisitLog: VisitSink, Sendable {
   mutating func request(_ count: Int, of run: inout VisitRun) {
     let offset = offset(of: run.sideOffEdge)
     let isLive = isLive(run)
+    if isLive, isLiveDown { return loseLive(count, of: &run) }
     if offset == 0, !isLive { logSamples(count, of: run) }
     if offset > 0, !entriesOffEdge.isEmpty, let side = run.sideOffEdge { logSamples(count, of: run, at: side) }
     guard needsSizes else { return run.advance(by: count) }
