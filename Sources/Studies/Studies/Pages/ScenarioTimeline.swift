@@ -97,7 +97,7 @@ struct ScenarioTimeline {
 
   /// A time in a sentence: as the axis labels it, or `21:10 on day 28`.
   func text(_ seconds: Double) -> String {
-    guard axis.unit == "d" else { return axis.text(seconds) }
+    guard axis.unit == "d" || clock.start == 0 && seconds > Self.daySeconds else { return axis.text(seconds) }
     let day = max(1, Int((seconds / Self.daySeconds).rounded(.up)))
     return "\(ChartAxis("", scale: .clock(startSeconds: clock.start)).text(seconds)) on day \(day)"
   }
