@@ -1,7 +1,7 @@
 import Reporting
 import TextFormats
 
-/// The files that a command has written, read as a user's script would read them.
+/// What a command has written, read as a user's script would read them.
 struct CommandResults {
   /// A command that failed, or a file that lacks a value.
   struct Failure: Error, CustomStringConvertible {
@@ -17,6 +17,8 @@ struct CommandResults {
   }
 
   let folder: String
+  /// What the command has printed, with single spaces between its words.
+  let output: String
 
   func rows(_ table: String) throws -> [Row] {
     let reader = try TableReader(
@@ -57,6 +59,21 @@ struct CommandResults {
       )
       return (hardware, try cost - hardware - upstream, upstream)
     }
+  }
+
+  /// The millions of requests in the bill, and the GB that it charges for delivery at a flat price.
+  var billedRequests: Double { get throws { try quantity { $0.hasSuffix(".per_million_requests") } } }
+  var billedGigabytes: Double {
+    get throws {
+      try quantity {
+        $0.hasSuffix(".egress_per_gb")
+          || $0.contains(".providers.") && $0.contains(".per_gb") && !$0.hasSuffix("per_gbps")
+      }
+    }
+  }
+
+  private func quantity(ofPrices isMeant: (String) -> Bool) throws -> Double {
+    try rows("bill").reduce(0) { $0 + (isMeant($1["price_key"]) ? $1.number("quantity") : 0) }
   }
 
   /// The codes in run.json.

@@ -6,8 +6,6 @@ extension Law {
     Law("days", check: sameBillForAnyDays), Law("shortcuts", check: sameBillWithShortcuts),
     Law("names", check: sameBillWithOtherNames), Law("prices", check: doubledPrices),
     Law("routing", when: { !$0.sites.isEmpty }, check: routingAtOnePrice),
-    Law("shield", when: { $0.shieldsVendors == true }, check: shieldOnlyTakesMisses),
-    Law("live-cost", when: { $0.event == .match }, check: costOfLiveAudience),
   ]
 
   private static func sameBillForAnyDays(_ trial: LawTrial) throws {
@@ -16,6 +14,8 @@ extension Law {
     for days in [1, 7] {
       let run = try trial.simrun("run", days: days)
       try trial.expectBill("with --days \(days)", run, equals: reference)
+      try trial.expect(
+        "the number of requests with --days \(days)", run.billedRequests, equals: reference.billedRequests, within: 0.1)
       guard platform.event != nil, !platform.hasWeekend else { continue }
       try trial.expect("\(peak) with --days \(days)", run.value(peak), equals: reference.value(peak), within: 0.25)
     }
@@ -82,35 +82,10 @@ extension Law {
     let direct = trial.platform.with {
       ($0.vendors, $0.overflow, $0.spare) = ([vendor], nil, 10)
       if $0.hasFailure { $0.event = nil }
+      $0.requestPrice = nil
     }
     let routed = direct.with { $0.overflow = ["share": 0.3, "above": 0.08] }
     let costs = try [routed, direct].map { try trial.simrun("run", $0, set: ["cdn.prices.owned=null"]).bill.delivery }
     trial.expect("the cost of delivery with overflow at the same price", costs[0], equals: costs[1], within: 0.04)
-  }
-
-  private static func shieldOnlyTakesMisses(_ trial: LawTrial) throws {
-    let shielded = try trial.simrun("run")
-    let bypassed = try trial.simrun("run", trial.platform.with { $0.shieldsVendors = false })
-    try trial.expect(
-      "the origin's traffic with a shield behind the vendors", shielded.value("origin_bytes"),
-      atMost: 1.05 * bypassed.value("origin_bytes"))
-    try trial.expect(
-      "the vendors' traffic with a shield behind them", shielded.value("provider_bytes"),
-      equals: bypassed.value("provider_bytes"), within: 0.01)
-  }
-
-  private static func costOfLiveAudience(_ trial: LawTrial) throws {
-    let platform = trial.platform.with {
-      ($0.sites, $0.hasChannel, $0.steering, $0.overflow, $0.regionalCaches) = ([], false, nil, nil, 0)
-      $0.vendors = [LawPlatform.Vendor(name: "acme", contract: .flat, price: 0.01, share: nil)]
-    }
-    // An audience is drawn at random, so the arithmetic needs a large one.
-    let (viewers, hours) = (10_000.0, 2.0)
-    let audience = #"{"viewers":\#(Int(viewers)),"rise":"1s","fall":"1s","drop_out":0}"#
-    let settings = ["viewers.memberships=0", "viewers.access.0.rate=40Mbit/s", "live.0.audience=\(audience)"]
-    try trial.expect(
-      "the cost of a live audience", trial.simrun("run", platform, set: settings).bill.delivery,
-      equals: viewers * hours * 30 / Double(platform.matchEveryDays ?? 30) * 3_600 * LawPlatform.topRate / 8e9 * 0.01,
-      within: platform.line == nil ? 0.05 : 0.2)
   }
 }

@@ -41,6 +41,10 @@ struct LawPlatform {
   /// Whether live audiences are curves, and how often the match recurs.
   var hasCurves = false
   var matchEveryDays: Int?
+  /// The length of its segments, which sets its requests per GB.
+  var matchSegment = "4s"
+  /// The key `day` of the event.
+  var eventDay: String?
   /// The site that fails.
   var failing = ""
   /// Factors on the viewers and on all prices.
@@ -60,6 +64,12 @@ struct LawPlatform {
   var weekday = "friday"
   var line: String?
   var hasChannel = false
+  var hasViewersOnDemand = true
+  var hasServices = false
+  /// Dollars per million requests, in the contracts of the vendors and for peering.
+  var requestPrice: Double?
+  /// Whether the first vendor, or without one the origin, serves all but the hot titles.
+  var routesByTitle = false
   /// Whether the slow laws are checked too.
   let checksGrowth: Bool
   let checksSearch: Bool
@@ -84,15 +94,21 @@ struct LawPlatform {
     self.stream = stream
     drawDelivery()
     drawDemand()
+    routesByTitle = !sites.isEmpty && self.stream.chance(0.2)
     let choices =
       sites.isEmpty
       ? ["cdn.providers.1.share=0.1,0.5,0.9"]
       : ["cdn.edge.disk_factor=0.5,1,3", "network.edge_link_factor=0.5,1,2"]
-        + (vendors.isEmpty ? [] : ["cdn.providers.0.share=0,0.3,0.6", "cdn.edge.owned=true,false"])
+        + (vendors.isEmpty ? [] : ["cdn.providers.0.share=0,0.3,0.6"])
+        + (vendors.isEmpty || routesByTitle ? [] : ["cdn.edge.owned=true,false"])
     choice = pick(choices)
     drawVendorOptions()
     hasCurves = self.stream.chance(0.5)
-    matchEveryDays = pick([nil, 7, 3])
+    matchEveryDays = pick([nil, 7, 3, 1])
+    matchSegment = pick(["2s", "6s"])
+    eventDay = pick([nil, nil, nil, "wednesday", "saturday"])
+    requestPrice = pick([nil, 0.75])
+    hasServices = (event == .match || hasChannel) && self.stream.chance(0.5)
   }
 
   private mutating func drawVendorOptions() {
@@ -154,7 +170,8 @@ struct LawPlatform {
       (!vendors.isEmpty, vendors.count == 1 ? "a vendor" : "\(vendors.count) vendors"), (steering != nil, "steering"),
       (overflow != nil, "overflow"), (regionalCaches > 0, "regional caches"), (event == .match, "a match"),
       (event == .premiere, "a premiere"), (!failures.isEmpty, "a failure"), (limitsVendors, "reserved capacity"),
-      (shieldsVendors != nil, "a shield"),
+      (shieldsVendors != nil, "a shield"), (routesByTitle, "hot titles"), (hasServices, "services"),
+      (requestPrice != nil, "request fees"), (event != nil && eventDay != nil, "a day of its own"),
     ]
     return features.filter(\.0).map(\.1).joined(separator: ", ")
   }
@@ -168,6 +185,18 @@ struct LawPlatform {
     var copy = self
     change(&copy)
     return copy
+  }
+
+  /// The same platform with links that no audience fills, and without overflow.
+  var ample: Self { with { ($0.overflow, $0.spare) = (nil, 10) } }
+
+  /// The live viewers alone, at one vendor with a flat price of a cent per GB.
+  var liveOnly: Self {
+    with {
+      ($0.sites, $0.hasChannel, $0.steering, $0.overflow, $0.regionalCaches) = ([], false, nil, nil, 0)
+      ($0.hasViewersOnDemand, $0.requestPrice, $0.event) = (false, nil, .match)
+      $0.vendors = [Vendor(name: "acme", contract: .flat, price: 0.01, share: nil)]
+    }
   }
 
   /// A site's name in the results.
@@ -187,6 +216,8 @@ struct LawPlatform {
     Self.rate(Self.normalPeak * (hasWeekend ? 1.5 : 1) * spare * site.share / sites.reduce(0) { $0 + $1.share })
   }
 
+  private var day: JSONValue? { eventDay.map { .text($0) } }
+
   var scenario: JSONValue {
     let network = Self.object([
       "edge_link": sites.first.map(link), "origin_link": "20Gbit/s", "cross_traffic": crossTraffic,
@@ -195,11 +226,11 @@ struct LawPlatform {
       "titles": 500, "lengths": [["share": 1, "mean": "45min"]], "manifest": "none",
       "rungs": ["800kbit/s", "2Mbit/s", Self.rate(Self.topRate)],
     ]
-    let drawn: JSONValue = [
+    let drawn = Self.object([
       "name": "laws", "fidelity": "fast", "start": "19:55", "weekday": .text(weekday), "duration": "20min",
       "warmup": "5min", "catalog": catalog, "viewers": viewers, "live": live, "network": network, "cdn": cdn,
-      "failures": .array(failures),
-    ]
+      "failures": .array(failures), "services": hasServices ? [:] : nil,
+    ])
     guard let words = applied?.split(separator: "="), words.count == 2 else { return drawn }
     let value: JSONValue =
       Double(words[1]).map { .number($0) } ?? (words[1] == "null" ? .null : .flag(words[1] == "true"))
@@ -221,11 +252,12 @@ struct LawPlatform {
     let access: JSONValue = [
       ["share": 1, "rate": "3Mbit/s"], Self.object(["share": 4, "rate": "40Mbit/s", "line": line.map { .text($0) }]),
     ]
-    let premiere: JSONValue = [
-      "at": "20:05", "sessions": count(2_000), "rise": "20min", "fall": "30min", "length": "90min",
-    ]
+    let premiere = Self.object([
+      "at": "20:05", "day": day, "sessions": count(2_000), "rise": "20min", "fall": "30min", "length": "90min",
+    ])
     return Self.object([
-      "memberships": count(Self.memberships), "earlier": "2h", "sample_rate": 4, "access": access,
+      "memberships": count(hasViewersOnDemand ? Self.memberships : 0), "earlier": "2h", "sample_rate": 4,
+      "access": access,
       "diurnal": [6, 4, 2, 1, 1, 1, 2, 3, 3, 4, 5, 6, 7, 7, 7, 8, 9, 11, 14, 18, 20, 20, 17, 11],
       "weekly": hasWeekend ? [1, 1, 1, 1, 1, 1.5, 1.5] : nil, "premiere": event == .premiere ? premiere : nil,
     ])
@@ -233,7 +265,7 @@ struct LawPlatform {
 
   private var live: JSONValue {
     var match: JSONValue = [
-      "name": "match", "start": "20:05", "length": "2h",
+      "name": "match", "start": "20:05", "length": "2h", "segment": .text(matchSegment),
       "audience": ["viewers": count(1_500), "rise": "20min", "fall": "20min"],
     ]
     var channel: JSONValue = ["name": "news", "audience": ["viewers": count(300), "drop_out": 0]]
@@ -247,18 +279,21 @@ struct LawPlatform {
       channel["audience"] = ["viewers": count(300), "curve": day, "stay": "40min"]
     }
     if let matchEveryDays { match["every"] = .text("\(matchEveryDays)d") }
+    if let day { match["day"] = day }
     return .array((event == .match ? [match] : []) + (hasChannel ? [channel] : []))
   }
 
   private var failures: [JSONValue] {
-    if event == .shieldFailure, shieldsVendors != nil { return [["at": "20:05", "duration": "3h", "what": "shield"]] }
+    if event == .shieldFailure, shieldsVendors != nil {
+      return [Self.object(["at": "20:05", "day": day, "duration": "3h", "what": "shield"])]
+    }
     if event == .vendorFailure, let name = vendors.first(where: \.fails)?.name {
-      return [["at": "20:05", "duration": "3h", "what": "provider", "which": [.text(name)]]]
+      return [Self.object(["at": "20:05", "day": day, "duration": "3h", "what": "provider", "which": [.text(name)]])]
     }
     guard hasFailure, let number = sites.firstIndex(where: { $0.name == failing }) else { return [] }
     return [
       Self.object([
-        "at": "20:05", "duration": "3h", "what": event == .siteFailure ? "edge-site" : "edge-link",
+        "at": "20:05", "day": day, "duration": "3h", "what": event == .siteFailure ? "edge-site" : "edge-link",
         "which": [.text(name(ofSite: number))], "remaining": event == .linkFailure ? 0.5 : nil,
       ])
     ]
@@ -277,13 +312,16 @@ struct LawPlatform {
     let owned: JSONValue = [
       "edge_server": dollars(9_000), "regional_server": dollars(9_000), "server_month": dollars(200),
       "disk_per_tb": dollars(150), "port_per_gbps": dollars(20), "sites_month": dollars(300),
-      "peering": ["per_mbps": dollars(0.1)], "backbone": ["per_mbps": dollars(0.1)],
+      "peering": Self.object(["per_mbps": dollars(0.1), "per_million_requests": requestPrice.map(dollars)]),
+      "backbone": ["per_mbps": dollars(0.1)],
       "transit": ["per_mbps": dollars(0.15)],
     ]
     let prices: JSONValue = [
       "egress_per_gb": dollars(0.001), "midgress_per_gb": 0, "fill_per_gb": 0, "disk_write_per_gb": 0, "owned": owned,
     ]
+    let hotTitles: JSONValue = ["share": 0.3, "rest": .text(vendors.first?.name ?? "origin")]
     return Self.object([
+      "sample_rate": 97, "hot_titles": routesByTitle && !sites.isEmpty ? hotTitles : nil,
       "history": "1d", "edge": edge, "regional": regionalCaches > 0 ? regional : nil, "steering": steering,
       "shield": shieldsVendors.map { ["disk": "1TB", "link": "10Gbit/s", "for_providers": .flag($0)] },
       "providers": .array(vendors.map(provider)), "overflow": overflow, "prices": prices,
@@ -293,13 +331,14 @@ struct LawPlatform {
 
   private func provider(_ vendor: Vendor) -> JSONValue {
     let price: JSONValue = ["price": dollars(vendor.price)]
-    let contract: JSONValue =
+    var contract: JSONValue =
       switch vendor.contract {
       case .flat: ["per_gb": [price]]
       case .tiers: ["per_gb": [price, ["above": "100TB", "price": dollars(vendor.price / 2)]]]
       case .commitment: ["per_gb": [price], "commitment": "150TB"]
       case .percentile: ["per_mbps": dollars(vendor.price * 125)]
       }
+    if let requestPrice { contract["per_million_requests"] = dollars(requestPrice) }
     return Self.object([
       "name": .text(vendor.name), "share": vendor.share.map { .number($0) }, "contracts": [contract],
       "capacity": vendor.capacity.map { Self.rate(Self.normalPeak * (hasWeekend ? 1.5 : 1) * $0) },

@@ -36,10 +36,14 @@ final class LawTrial {
 
   /// The path of a platform's scenario; its name depends only on its content.
   func file(_ platform: LawPlatform) throws -> String {
-    let text = platform.scenario.text(indented: true) + "\n"
+    try file(platform.scenario.text(indented: true) + "\n", suffix: "json")
+  }
+
+  /// The path of a file with some text, beside the scenarios.
+  func file(_ text: String, suffix: String) throws -> String {
     if let path = files[text] { return path }
     let hash = text.utf8.reduce(UInt32(2_166_136_261)) { ($0 ^ UInt32($1)) &* 16_777_619 }
-    let name = "\(String(hash, radix: 16)).json"
+    let name = "\(String(hash, radix: 16)).\(suffix)"
     try folder.write(text, to: name)
     files[text] = folder.path(of: name)
     return folder.path(of: name)
@@ -60,14 +64,15 @@ final class LawTrial {
     }
     if let results = known[arguments] { return results }
     let output = "\(outputs)/\(seed)-\(known.count)"
-    let (text, status) = try execute(arguments + ["--jobs", "1", "--no-html", "--quiet", "--force", "--out", output])
+    let (text, status) = try execute(arguments + ["--jobs", "1", "--no-html", "--force", "--out", output])
     try Interruption.check()
     guard status == 0 else {
       let message = text.split(separator: "\n").joined(separator: " ").shortened(to: 300)
       throw CommandResults.Failure(
         description: "simrun \(verb) exits with status \(status): \(message)")
     }
-    let results = CommandResults(folder: output)
+    let results = CommandResults(
+      folder: output, output: text.split(whereSeparator: \.isWhitespace).joined(separator: " "))
     known[arguments] = results
     return results
   }
