@@ -46,7 +46,7 @@ struct ScenarioTimeline {
   /// Longer runs have days on their axis.
   private static let longestOnClock = 2 * daySeconds
   /// The failures that a run of the caches models.
-  private static let failuresOfCaches = ["edge-", "regional-cache", "shield", "provider", "origin-link"]
+  private static let failuresOfCaches = ["edge-", "regional-cache", "shield", "provider", "origin"]
   /// Keys of an event that say how long it lasts, added up; a `length` is that of a title.
   private static let lengths = ["duration", "for", "lasts", "rise", "fall", "time"]
   /// Keys of an event that say what happens.
@@ -112,7 +112,7 @@ struct ScenarioTimeline {
 
   /// A time in a sentence: as the axis labels it, or `21:10 on day 28`.
   func text(_ seconds: Double) -> String {
-    guard axis.unit == "d" else { return axis.text(seconds) }
+    guard axis.unit == "d" || clock.start == 0 && seconds > Self.daySeconds else { return axis.text(seconds) }
     let day = max(1, Int((seconds / Self.daySeconds).rounded(.up)))
     return "\(ChartAxis("", scale: .clock(startSeconds: clock.start)).text(seconds)) on day \(day)"
   }
