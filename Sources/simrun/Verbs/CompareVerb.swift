@@ -97,7 +97,7 @@ enum CompareVerb {
     guard let results = try compare(study, of: file, into: directory, format: format, invocation) else {
       return .interrupted
     }
-    return try judge(thresholds, results, invocation)
+    return try judge(thresholds, results, of: study, invocation)
   }
 
   /// Runs a comparison, leaves its tables in a folder and prints a verdict; `nil` if it was interrupted.
@@ -286,20 +286,12 @@ enum CompareVerb {
 
   /// The exit status of a finished comparison.
   static func judge(
-    _ thresholds: [Threshold], _ results: ComparisonResults, _ invocation: Invocation
+    _ thresholds: [Threshold], _ results: ComparisonResults, of study: CompareStudy, _ invocation: Invocation
   ) throws -> ExitStatus {
     guard results.failures.isEmpty else { return .failure }
-    var status = ExitStatus.success
-    for threshold in thresholds {
-      let rows: [ComparisonResults.Row]
-      do throws(Threshold.Malformed) { rows = try threshold.rows(of: results) } catch {
-        throw invocation.error("fail-if", error.description)
-      }
-      for row in rows {
-        complain("simrun: threshold met: \(threshold.text) by \(row.configuration)")
-        status = .thresholdNotMet
-      }
+    let scenarios = study.configurations.map(\.file.scenario)
+    return try RunVerb.judge(thresholds, on: scenarios, invocation) { threshold throws(Threshold.Malformed) in
+      try threshold.rows(of: results).map { "\(threshold.text) by \($0.configuration)" }
     }
-    return status
   }
 }

@@ -140,7 +140,7 @@ enum RunVerb {
       let thresholds = try thresholds(invocation)
       let results = try CompareVerb.compare(
         study, of: file, into: invocation.text("out") ?? "reports/\(file.scenario.name)", invocation)
-      return try results.map { try CompareVerb.judge(thresholds, $0, invocation) } ?? .interrupted
+      return try results.map { try CompareVerb.judge(thresholds, $0, of: study, invocation) } ?? .interrupted
     }
     let precision = try precision(invocation)
     let thresholds = try thresholds(invocation)
@@ -219,7 +219,9 @@ enum RunVerb {
         }
         SummaryOption.show(Screen(), folder: run.directory, invocation)
       }
-      return try judge(thresholds, invocation) { list throws(Threshold.Malformed) in try comparison.met(list) }
+      return try judge(thresholds, on: [file.scenario], invocation) { threshold throws(Threshold.Malformed) in
+        try comparison.met([threshold]).map(\.text)
+      }
     }
     if let baseline {
       let comparison = BaselineComparison(try ResultFolder(run.directory), baseline: baseline)
@@ -230,7 +232,9 @@ enum RunVerb {
     }
     if thresholds.isEmpty { return .success }
     let comparison = BaselineComparison(try ResultFolder(run.directory), baseline: baseline)
-    return try judge(thresholds, invocation) { list throws(Threshold.Malformed) in try comparison.met(list) }
+    return try judge(thresholds, on: [file.scenario], invocation) { threshold throws(Threshold.Malformed) in
+      try comparison.met([threshold]).map(\.text)
+    }
   }
 
   /// The conditions of `--fail-if`.
@@ -243,15 +247,22 @@ enum RunVerb {
   }
 
   /// Answers with status 3 if a condition is met.
-  private static func judge(
-    _ thresholds: [Threshold], _ invocation: Invocation,
-    _ find: ([Threshold]) throws(Threshold.Malformed) -> [Threshold]
+  ///
+  /// - Parameter find: describes each case in which a condition is met.
+  static func judge(
+    _ thresholds: [Threshold], on scenarios: [Scenario], _ invocation: Invocation,
+    _ find: (Threshold) throws(Threshold.Malformed) -> [String]
   ) throws -> ExitStatus {
-    let met: [Threshold]
-    do throws(Threshold.Malformed) { met = try find(thresholds) } catch {
-      throw invocation.error("fail-if", error.description)
+    var met: [String] = []
+    for threshold in thresholds {
+      do throws(Threshold.Malformed) { met += try find(threshold) } catch {
+        guard error.lacksValue, let part = threshold.lackingPart(in: scenarios) else {
+          throw invocation.error("fail-if", error.description)
+        }
+        complain("simrun: the platform has no \(part), so this condition is false: \(threshold.text)")
+      }
     }
-    for threshold in met { complain("simrun: threshold met: \(threshold.text)") }
+    for text in met { complain("simrun: threshold met: \(text)") }
     return met.isEmpty ? .success : .thresholdNotMet
   }
 

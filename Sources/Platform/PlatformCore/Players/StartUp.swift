@@ -112,9 +112,9 @@ struct StartUp: BitwiseCopyable {
 /// What the viewers of a site have in common when they come in through the services.
 struct StartUpDesk {
   let use: ServiceUseSettings
-  private let membersPerSite: Int
   private let retryPolicy: RetryPolicy
-  private let firstMember: Int
+  /// The numbers of the members who watch here; a provider serves those of all sites.
+  private let members: Range<Int>
   /// Key of what viewers want of the services, and the stream of their backing off.
   private let wishes: StreamKey
   private var retries: RandomStream
@@ -123,8 +123,8 @@ struct StartUpDesk {
   init?(scenario: Scenario, scale: PlatformScale, site: Int, run: RunIdentity) {
     guard scenario.services != nil else { return nil }
     use = scenario.viewers.services
-    membersPerSite = scenario.membersPerSite(scale)
-    firstMember = scale.place(ofTold: site) * membersPerSite
+    let (place, count) = (scale.place(ofTold: site), scenario.membersPerSite(scale))
+    members = site < scale.keptSites ? place * count..<(place + 1) * count : 0..<scenario.toldMembers(scale)
     retryPolicy = RetryPolicy(retries: use.retries, firstDelay: use.backoff, jitter: use.jitter)
 
     wishes = run.key(entity: "edge-\(site)/services", purpose: "wishes")
@@ -139,7 +139,7 @@ struct StartUpDesk {
   }
 
   func drawWishes(of startUp: inout StartUp, _ stream: inout RandomStream) {
-    startUp.member = UInt32(firstMember + stream.below(membersPerSite))
+    startUp.member = UInt32(members.lowerBound + stream.below(members.count))
     startUp.searches = stream.chance(use.searchShare)
     startUp.pays = stream.chance(use.paymentShare)
   }

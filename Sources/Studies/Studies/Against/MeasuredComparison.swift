@@ -145,7 +145,7 @@ package struct MeasuredComparison: Sendable {
       } else {
         let isAlone = threshold.field == "mean" || threshold.field == "half_width_95"
         guard isAlone else {
-          throw Threshold.Malformed(description: "\(threshold.metric.fullName) was not measured")
+          throw Threshold.Malformed(description: "\(threshold.metric.fullName) was not measured", lacksValue: true)
         }
         met += try BaselineComparison(run, baseline: nil).met([threshold])
       }

@@ -116,7 +116,7 @@ package struct BaselineComparison: Sendable {
       try threshold.refuseSite()
       let metric = threshold.metric
       guard let row = rows.first(where: { $0.metric == metric.name && $0.component == metric.component }) else {
-        throw Threshold.Malformed(description: "this run has no \(metric.fullName)")
+        throw Threshold.Malformed(description: "this run has no \(metric.fullName)", lacksValue: true)
       }
       let needsBaseline = threshold.field != "mean" && threshold.field != "half_width_95"
       if needsBaseline, !hasBaseline {

@@ -1,4 +1,5 @@
 package import Findings
+package import Scenarios
 import SimEngine
 
 /// A condition on the rows of a comparison: `METRIC.FIELD OPERATOR NUMBER`, for example
@@ -13,6 +14,8 @@ package struct Threshold: Sendable, Equatable {
   package struct Malformed: Error, Equatable, CustomStringConvertible {
     /// What is wrong and what was meant.
     package let description: String
+    /// Whether it is well formed, but the results have no value of its metric.
+    package var lacksValue = false
   }
 
   /// How a value is compared.
@@ -98,11 +101,16 @@ package struct Threshold: Sendable, Equatable {
   package func rows(of results: ComparisonResults) throws(Malformed) -> [ComparisonResults.Row] {
     try refuseSite()
     let candidates = results.rows(metrics: [metric])
-    if candidates.isEmpty { throw Malformed(description: "the scenario has no \(metric.fullName)") }
+    if candidates.isEmpty { throw Malformed(description: "the scenario has no \(metric.fullName)", lacksValue: true) }
     return candidates.filter { row in
       guard let value = value(of: row) else { return false }
       return holds(for: value)
     }
+  }
+
+  /// The part that its metric describes, if none of the scenarios has it; without a value, the condition is then false.
+  package func lackingPart(in scenarios: [Scenario]) -> String? {
+    PlatformPart.lacking(for: metric, in: scenarios)?.words
   }
 
   /// Only measured figures are compared site by site.
