@@ -119,7 +119,7 @@ package struct UnusedKeys {
       let isUsed = used.contains(number) || !cdn.edge.ownsSites && (hasDowntime || relievesProviders)
       let key = "cdn.providers[\(number)]"
       add(
-        ["hit_ratio", "extra_round_trip", "origin_latency"], in: key,
+        ["hit_ratio", "extra_round_trip", "origin_latency", "origin_per_gb"], in: key,
         "it has no share, and cdn.overflow sends nobody there",
         if: !isUsed && cdn.hotTitles?.uses(provider.name) != true)
       add(
@@ -127,6 +127,7 @@ package struct UnusedKeys {
         if: scenario.runsCachesOnly
           && !sites.flatMap(scenario.providerShares).contains { points[$0.point].number == number })
       add(["capacity_per_gbps"], in: key, "it has no 'capacity'", if: provider.capacityBitsPerSecond == nil)
+      add(["origin_per_gb"], in: key, "it fetches from the shield", if: cdn.shieldsProviders)
     }
     add(["cdn.shield.for_providers"], "there are no providers", if: cdn.shield != nil && cdn.providers.isEmpty)
   }

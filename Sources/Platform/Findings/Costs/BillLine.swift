@@ -70,7 +70,7 @@ package struct PriceName: Hashable, Sendable {
     "disk_write_per_gb": ("disk wear", "per GB written"), "edge_server": ("an edge server", "to buy"),
     "regional_server": ("a regional server", "to buy"), "server_month": ("running a server", "a month"),
     "disk_per_tb": ("disk space", "per TB"), "port_per_gbps": ("port capacity", "per Gbit/s a month"),
-    "capacity_per_gbps": ("reserved capacity", "per Gbit/s a month"),
+    "capacity_per_gbps": ("reserved capacity", "per Gbit/s a month"), "origin_per_gb": ("origin fetches", "per GB"),
     "fixed_month": ("fixed overhead", "a month"), "sites_month": ("the overhead of own sites", "a month"),
     "setup": ("the set-up", "once"),
     "encoding_per_hour": ("encoding", "per hour and codec"),

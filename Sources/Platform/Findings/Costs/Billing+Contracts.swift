@@ -74,6 +74,12 @@ extension Billing {
         own[0].isDefault = own[0].price == PriceSettings().egressPerGB
       }
       all += own
+      guard let price = point.provider.originPerGB, topology.pricedOriginDelivery.contains(link) else { continue }
+      all.append(
+        BillLine(
+          part: .originTransit, name: PriceName("cdn.providers.\(point.number).origin_per_gb", of: point.provider.name),
+          price: price, quantity: gigabytes(.fetched, of: [link]),
+          shares: weights(.fetched, of: [link]).map { (topology.origin, $0.bytes / 1e9 * price) }))
     }
     return all
   }
@@ -166,7 +172,10 @@ extension Billing {
     let misses = (topology.caches + topology.shieldedProviders).filter {
       prices.midgressPerGB == 0 && !paysUpstream($0)
     }
-    let vendors = points.filter { !$1.isOrigin && links[$0].parent == topology.origin && !paysUpstream($0) }.map(\.0)
+    let vendors = points.filter { link, point in
+      !point.isOrigin && point.provider.originPerGB == nil && links[link].parent == topology.origin
+        && !paysUpstream(link)
+    }.map(\.0)
     traffic += [
       ("traffic between the tiers", .fetched, misses.filter { links[$0].parent != topology.origin }),
       ("traffic from the origin", .fetched, vendors + misses.filter { links[$0].parent == topology.origin }),

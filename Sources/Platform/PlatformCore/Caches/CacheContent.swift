@@ -35,6 +35,8 @@ final class CacheContent: @unchecked Sendable {
   var servedStale: [StaleRequest: Int64] = [:]
   /// How its placement follows the viewers, if it does.
   @exclusivity(unchecked) var planner: (any PlacementPlanner)?
+  /// What a provider hits; its servers store nothing.
+  @exclusivity(unchecked) var providerContent: ProviderContent?
   @exclusivity(unchecked) var fills = FillQueue()
   @exclusivity(unchecked) var schedule = CacheSchedule()
   /// Its state at the start of the history, and at the end of each of its days.
@@ -94,7 +96,9 @@ final class CacheContent: @unchecked Sendable {
   /// Looks a request up, counts it, and marks the object as used.
   @inline(__always)
   func lookup(_ key: SegmentKey, bytes: Int64, at now: SimTime) -> CacheAnswer {
-    let answer = isUp(serverOf: key) ? servers.lookup(key, bytes: bytes, now: now.nanoseconds) : .unserved
+    let answer: CacheAnswer =
+      providerContent?.hits(key, at: now) == true
+      ? .held : isUp(serverOf: key) ? servers.lookup(key, bytes: bytes, now: now.nanoseconds) : .unserved
     guard !key.isWhole else { return answer }
     if sample.isVideo(key) {
       tally.count(answer.outcome, bytes: bytes)
@@ -135,6 +139,7 @@ final class CacheContent: @unchecked Sendable {
   ///
   /// Placed files and prefixes are looked up by the key itself.
   func peek(_ key: SegmentKey, standIn: SegmentKey, findsCause: Bool = false, at now: SimTime) -> CacheAnswer {
+    if providerContent?.hits(standIn, at: now) == true { return .held }
     var answer = servers.peek(key, standIn: standIn, findsCause: findsCause, now: now.nanoseconds)
     if answer.isStale, revalidatesInBackground(standIn, at: now) { answer.isStale = false }
     return answer

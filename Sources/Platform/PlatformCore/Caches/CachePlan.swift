@@ -55,8 +55,7 @@ final class CachePlan: @unchecked Sendable {
     }
     var edges: [CacheContent] = []
     for site in sites { edges.append(try edgeCache(site, parent: parent(of: site))) }
-    for (link, point) in zip(topology.providers, scenario.providerPoints)
-    where includesProviders || scenario.cdn.shieldsProviders {
+    for (point, link) in topology.providers.enumerated() where includesProviders || scenario.cdn.shieldsProviders {
       edges.append(try providerCache(point, parent: parent(of: link)))
     }
     return CacheHierarchy(
@@ -127,23 +126,16 @@ final class CachePlan: @unchecked Sendable {
     return known
   }
 
-  /// `nil` for a provider without hits.
-  ///
-  /// One that gets only some titles holds a share of the segments of every title.
-  private func content(of provider: ProviderSettings, history: SimDuration = .zero) -> ProviderContent? {
-    guard provider.hitRatio > 0 else { return nil }
-    return ProviderContent(
-      hitRatio: missesAtRandom(provider) ? 1 : provider.hitRatio, placement, in: world, history: history)
+  /// The content of one of `providerPoints`; `nil` for a provider without hits.
+  private func content(ofPoint point: Int, history: SimDuration = .zero) -> ProviderContent? {
+    let hitRatio = scenario.providerPoints[point].provider.hitRatio
+    guard hitRatio > 0 else { return nil }
+    return ProviderContent(point: point, hitRatio: hitRatio, placement, in: world, history: history)
   }
 
-  private func missesAtRandom(_ provider: ProviderSettings) -> Bool {
-    provider.hitRatio > 0 && scenario.titleRouting?.uses(provider.name) == true
-  }
-
-  /// A provider stores nothing beside its `ProviderContent`.
-  private func providerCache(_ point: ProviderPoint, parent: CacheContent?) throws(PolicyFailure) -> CacheContent {
-    let content = content(of: point.provider, history: parent == nil ? .zero : scenario.cdn.history)
-    var settings = CacheSettings(diskBytes: content?.catalogBytes ?? 0)
+  private func providerCache(_ number: Int, parent: CacheContent?) throws(PolicyFailure) -> CacheContent {
+    let point = scenario.providerPoints[number]
+    var settings = CacheSettings(diskBytes: 0)
     (settings.policy, settings.diskLatency) = ("hot-title-placement", .zero)
     settings.coalesces = !point.isOrigin
     let seed = seed("provider-\(point.name)")
@@ -151,20 +143,20 @@ final class CachePlan: @unchecked Sendable {
       try settings.makeCache(seed: seed)
     }
     let cache = cache(servers, settings, parent: parent, latency: point.provider.originLatency)
-    cache.planner = content
-    if let content { cache.fill(before: content.nextStep + .nanoseconds(1)) }
-    if missesAtRandom(point.provider) { cache.workingShare = point.provider.hitRatio }
+    cache.providerContent = content(ofPoint: number, history: parent == nil ? .zero : scenario.cdn.history)
+    cache.planner = cache.providerContent
     return cache
   }
 
-  /// The files that a shield starts with: without own sites, only those that some provider misses.
+  /// The files that a shield starts with: without own sites, those that the providers miss most often.
   private var placementBehindProviders: FileRanking {
-    let providers = scenario.cdn.providers
-    guard !scenario.cdn.edge.ownsSites, !providers.contains(where: missesAtRandom),
-      let isHeld = providers.min(by: { $0.hitRatio < $1.hitRatio }).flatMap({ content(of: $0) })?.heldTitles(
-        of: catalog)
-    else { return placement }
-    return placement.keeping { !isHeld[$0] }
+    guard !scenario.cdn.edge.ownsSites else { return placement }
+    let points = scenario.providerPoints
+    let used = Set(world.topology.sites.flatMap(scenario.usedProviderPoints))
+    let contents = points.indices.filter {
+      !points[$0].isOrigin && (scenario.titleRouting?.uses(points[$0].provider.name) ?? used.contains($0))
+    }.map { content(ofPoint: $0) }
+    return placement.weighted { title in contents.reduce(0) { $0 + ($1?.missChance(ofTitle: title) ?? 1) } }
   }
 
   /// Whether the shield starts with what providers miss; it does not for those that only take overflow or failover.

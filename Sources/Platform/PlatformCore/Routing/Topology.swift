@@ -46,8 +46,9 @@ package final class Topology: Sendable {
   package let shares: [Double]
   /// The bytes on the wire for each byte that a viewer gets.
   let wireFactor: Double
-  /// The providers that stand for the origin, where it serves viewers, and those of them whose contract has a price.
+  /// The providers that stand for the origin, where it serves viewers.
   package let originDelivery: [Int]
+  /// The providers whose traffic from the origin has a price of its own, and so is no transit.
   package let pricedOriginDelivery: [Int]
 
   /// Sites and providers: whatever serves viewers.
@@ -71,7 +72,9 @@ package final class Topology: Sendable {
     wireFactor = Double(scenario.network.tcp.profile.wireBytes(payload: 1_000_000_000)) / 1e9
     let atOrigin = zip(providers, points).filter(\.1.isOrigin)
     originDelivery = atOrigin.map(\.0)
-    pricedOriginDelivery = atOrigin.filter(\.1.contract.hasPrice).map(\.0)
+    pricedOriginDelivery = zip(providers, points).filter { _, point in
+      point.isOrigin ? point.contract.hasPrice : point.provider.originPerGB != nil && !scenario.cdn.shieldsProviders
+    }.map(\.0)
 
     var links: [PlatformLink] = []
     for site in sites {

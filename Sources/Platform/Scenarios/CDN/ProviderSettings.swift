@@ -21,6 +21,8 @@ public struct ProviderSettings: SettingsGroup, Equatable {
   package var capacityBitsPerSecond: Int64?
   /// Dollars a month for each Gbit/s of that capacity.
   package var capacityPerGbps = 0.0
+  /// Dollars for each GB that it fetches from the origin; `nil` if the origin's transit contract applies.
+  package var originPerGB: Double?
 
   /// Whether it serves some viewers at all times.
   package var takesShare: Bool { share ?? 0 > 0 || regionShares.contains { $0.share > 0 } }
@@ -34,7 +36,7 @@ public struct ProviderSettings: SettingsGroup, Equatable {
       .text("name", \.name, "Name in the results.")
       .fraction(
         "hit_ratio", \.hitRatio, 0...1,
-        "Byte hit ratio of its caches, which hold the most popular titles. Misses go to the origin, or to the shield "
+        "Byte hit ratio of its caches, without premieres and live channels. Misses go to the origin, or to the shield "
           + "with 'cdn.shield.for_providers'."
       )
       .marked(.assumption)
@@ -65,6 +67,11 @@ public struct ProviderSettings: SettingsGroup, Equatable {
           + "that has no share does."
       )
       .list("region_shares", \.regionShares, 0...1_000, "Its shares in single regions, in place of 'share'.")
+      .value(
+        "origin_per_gb", \.originPerGB, .optional(.number(0...1_000), initial: 0.01),
+        "Price per GB that it fetches directly from the origin, in place of 'cdn.prices.owned.transit'."
+      )
+      .marked(.assumption, .called("price per GB from the origin to {}"))
       .required("name")
       .check { provider, places in
         Set(provider.regionShares.map(\.region)).count < provider.regionShares.count

@@ -41,7 +41,8 @@ extension Feature {
       sampled: .approximate, omission: .viewers
     ) { _ in "player" },
     Feature(
-      "Prices and the capacity plan", keys: ["cdn.prices", "cdn.capacity", "cdn.providers[].capacity_per_gbps"],
+      "Prices and the capacity plan",
+      keys: ["cdn.prices", "cdn.capacity"] + inGroup("cdn.providers[]", "capacity_per_gbps", "origin_per_gb"),
       keepsRequests: true),
   ]
 

@@ -15,7 +15,19 @@ struct RunSummary {
   }
 
   /// The main figures, about a line for each topic that the run has.
-  var topics: [Fact] {
+  var topics: [Fact] { topics(mostProviders: 5) }
+
+  /// Those that a page does not show in another form.
+  var topicsOfPage: [Fact] {
+    var topic = ""
+    return topics(mostProviders: .max).filter { fact in
+      // A fact without a label continues the one before it.
+      if !fact.label.isEmpty { topic = fact.label }
+      return !["", "Viewers", "CDN", "Cost", RecordBackTest.label].contains(topic)
+    }
+  }
+
+  private func topics(mostProviders: Int) -> [Fact] {
     let topics: [(String, String?)] = [
       ("Demand", figures.line(.demand)), ("Viewers", playback), ("", losses),
       ("Live", figures.line(.live).map { "latency \($0)" }), ("Missing", missingViewers), ("CDN", delivery),
@@ -23,7 +35,9 @@ struct RunSummary {
       ("Placement", figures.line(.placement)),
       ("Steering", figures.line(.steering)), ("Hot set", figures.line(.hotTitles)),
     ]
-    let vendors: [(String, String?)] = providers.enumerated().map { ($0 == 0 ? "Providers" : "", $1) }
+    let vendors: [(String, String?)] = providers(atMost: mostProviders).enumerated().map {
+      ($0 == 0 ? "Providers" : "", $1)
+    }
     return (topics + vendors + [("Cluster", cluster), ("Ingest", ingest), ("Cost", cost)]).compactMap { label, text in
       text.map { Fact(label, $0) }
     }
@@ -94,10 +108,8 @@ struct RunSummary {
         + [("origin at most {}", Metrics.origin.peakTraffic)], separator: "; ")
   }
 
-  private static let mostProviders = 5
-
   /// A line for each provider that has carried or cost anything, or that could take the overflow.
-  private var providers: [String] {
+  private func providers(atMost mostProviders: Int) -> [String] {
     let metrics = Metrics.providers
     func isUsed(_ name: String) -> Bool {
       [metrics.bytes, metrics.monthlyBill].contains { figures.mean($0, entity: name) ?? 0 > 0 }
@@ -116,8 +128,8 @@ struct RunSummary {
     }
     // Results of earlier releases do not count the viewers of each.
     guard !lines.isEmpty else { return [figures.line(.overflow)].compactMap(\.self) }
-    guard lines.count > Self.mostProviders else { return lines }
-    return lines.prefix(Self.mostProviders - 1) + ["and \(lines.count - Self.mostProviders + 1) more in summary.csv"]
+    guard lines.count > mostProviders else { return lines }
+    return lines.prefix(mostProviders - 1) + ["and \(lines.count - mostProviders + 1) more in summary.csv"]
   }
 
   private var cluster: String? {

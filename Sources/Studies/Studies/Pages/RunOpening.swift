@@ -68,7 +68,7 @@ struct RunOpening {
     let facts =
       effects.others().enumerated().map { Fact($0 == 0 ? label : "", $1) }
       + (PlatformLimit(summary.figures).bottlenecks.map { [Fact("Bottleneck", $0)] } ?? [])
-      + summary.topics.filter { !["", "Viewers", "CDN", "Cost", RecordBackTest.label].contains($0.label) }
+      + summary.topicsOfPage
     return items + (facts.isEmpty ? [] : [.facts(facts)])
   }
 

@@ -37,12 +37,15 @@ package struct FileRanking {
   }
 
   /// The same placement if nobody asks for some titles.
-  func keeping(_ isWanted: (_ title: Int) -> Bool) -> FileRanking {
+  func keeping(_ isWanted: (_ title: Int) -> Bool) -> FileRanking { weighted { isWanted($0) ? 1 : 0 } }
+
+  /// The same placement with a factor on the requests for each title.
+  func weighted(by factor: (_ title: Int) -> Double) -> FileRanking {
     var wanted = candidates
-    for index in wanted.indices where !isWanted(wanted[index].file.title) { wanted[index].expectedBytesServed = 0 }
-    var kept = FileRanking(wanted, shares: shares, catalog: catalog)
-    kept.atLastFill = atLastFill.map { $0.keeping(isWanted) }
-    return kept
+    for index in wanted.indices { wanted[index].expectedBytesServed *= factor(wanted[index].file.title) }
+    var ranking = FileRanking(wanted, shares: shares, catalog: catalog)
+    ranking.atLastFill = atLastFill.map { $0.weighted(by: factor) }
+    return ranking
   }
 
   /// The placement that other expectations lead to.

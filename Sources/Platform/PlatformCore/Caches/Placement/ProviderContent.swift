@@ -2,73 +2,135 @@ import CDNModel
 import Scenarios
 import SimEngine
 
-/// The titles that a provider holds: premieres, and on each day the most popular ones that make its hit ratio.
+/// Decides which requests a provider's caches hit.
 ///
-/// Its misses are therefore the long tail, which is what a shield behind it sees.
-struct ProviderContent: PlacementPlanner {
+/// A request for a title with a share p of the day's plays misses with probability exp(-p T), as in a large network of LRU
+/// caches (Che, Tung and Wang, Hierarchical web caching systems, 2002). T is solved each day for the provider's hit ratio.
+/// Premieres always hit, and are no part of that ratio.
+final class ProviderContent: PlacementPlanner {
+  /// The viewers of the sites that have the same forecast.
+  private struct Audience {
+    let plays: any PlayCounts
+    let hotSets: HotSets?
+    var size = 0.0
+    /// The part of `size` that the provider serves, by the side of a title; without `cdn.hot_titles`, all are `rest`.
+    var served = TitleSide.allCases.map { _ in 0.0 }
+  }
+
   private(set) var nextStep: SimTime
   private let hitRatio: Double
-  /// Every file, with the bytes that one session of its title requests of it.
-  private let files: [PlacementCandidate]
-  /// The plays of each group of sites, with its share of the viewers.
-  private let audiences: [(plays: any PlayCounts, share: Double)]
-  /// The time from which on the content stays as it is.
+  /// The bytes that a session of each regular title requests.
+  private let sessionBytes: [Double]
+  private let audiences: [Audience]
+  private let outages: [Range<SimTime>]
+  private let salt: UInt64
+  /// The time from which on the probabilities stay as they are.
   private let end: SimTime
-  private var isHeld: [Bool]
+  /// By regular title, for the present day.
+  private var missChances: [Double] = []
 
-  /// - Parameter history: the time before the run in which the provider is asked.
-  init(hitRatio: Double, _ placement: FileRanking, in world: WorldPlan, history: SimDuration) {
+  /// - Parameters:
+  ///   - point: its place among `providerPoints`.
+  ///   - history: the time before the run in which the provider is asked.
+  init(point: Int, hitRatio: Double, _ placement: FileRanking, in world: WorldPlan, history: SimDuration) {
     let (scenario, catalog) = (world.scenario, world.catalog)
+    var bytes = [Double](repeating: 0, count: catalog.titleCount)
+    for file in placement.candidates(sessions: { _ in 1 }) { bytes[file.file.title] += file.expectedBytesServed }
     self.hitRatio = hitRatio
-    files = placement.candidates { _ in 1 }
-    var audiences: [(plays: any PlayCounts, share: Double)] = []
-    for site in world.topology.sites {
-      let plays = world.demand.playCounts(forSite: site)
-      let known = audiences.firstIndex { $0.plays.name == plays.name } ?? audiences.count
-      if known == audiences.count { audiences.append((plays, 0)) }
-      audiences[known].share += world.topology.shares[site]
-    }
-    self.audiences = audiences
-    nextStep = .zero - .day * Int64((history / .day).rounded(.up))
-    end = hitRatio == 1 || catalog.popularity.isFixed && world.recorded == nil ? nextStep : .zero + scenario.duration
-    isHeld = Array(repeating: false, count: catalog.titleCount)
+    sessionBytes = Array(bytes.prefix(catalog.regularCount))
+    audiences = Self.audiences(of: point, in: world)
+    outages = scenario.originDowntimes
+    salt = world.identity.key(entity: "providers", purpose: "misses").bits
+    let start = SimTime.zero - .day * Int64((history / .day).rounded(.up))
+    let isSteady = catalog.popularity.isFixed && world.recorded == nil && world.titleRouting == nil
+    nextStep = start
+    end = hitRatio == 1 || isSteady ? start : .zero + scenario.duration
+    beginDay()
   }
 
-  /// The size of all files.
-  var catalogBytes: Int64 { files.reduce(0) { $0 + $1.storedBytes } }
-
-  /// Whether a title is held on the day of the next step.
-  func heldTitles(of catalog: Catalog) -> [Bool] {
-    var plays = [Double](repeating: 0, count: catalog.titleCount)
-    for (counts, share) in audiences {
-      for (title, count) in counts.futurePlays(onDayFrom: nextStep).enumerated() { plays[title] += count * share }
+  /// A provider that only takes overflow or failover expects what the edge gets.
+  private static func audiences(of point: Int, in world: WorldPlan) -> [Audience] {
+    let (sites, routing) = (world.topology.sites, world.titleRouting)
+    let place = world.topology.providers.lowerBound + point
+    let shares = sites.map { world.scenario.providerShares(ofSite: $0).first { $0.point == point }?.share ?? 0 }
+    let isStandby = sites.allSatisfy { shares[$0] == 0 && routing?.isProvider(place, ofSite: $0) != true }
+    var all: [Audience] = []
+    for site in sites {
+      let (plays, size) = (world.demand.playCounts(forSite: site), world.topology.shares[site])
+      let known = all.firstIndex { $0.plays.name == plays.name } ?? all.count
+      if known == all.count { all.append(Audience(plays: plays, hotSets: routing?.hotSets[site])) }
+      all[known].size += size
+      for side in TitleSide.allCases {
+        let provider = routing?.provider(of: side, site: site)
+        let share: Double = provider == nil ? (isStandby ? 1 : shares[site]) : (provider == place ? 1 : 0)
+        all[known].served[side.rawValue] += size * share
+      }
     }
-    var demand = plays.map { _ in 0.0 }
-    for file in files { demand[file.file.title] += plays[file.file.title] * file.expectedBytesServed }
-    var left = hitRatio * demand.reduce(0, +) * (1 + 1e-12)
-    var isHeld = plays.map { _ in false }
-    for title in demand.indices.sorted(by: { (demand[$1], $0) < (demand[$0], $1) }) where demand[title] <= left {
-      left -= demand[title]
-      isHeld[title] = true
-    }
-    return isHeld
+    return all
   }
 
-  mutating func step(for servers: borrowing CacheServers, _ catalog: Catalog) -> PlannedFills? {
-    let (held, before) = (heldTitles(of: catalog), isHeld)
+  func missChance(ofTitle title: Int) -> Double { title < missChances.count ? missChances[title] : 0 }
+
+  /// The draw depends on the request alone, so that a prediction agrees with the log that is consumed later.
+  ///
+  /// While the origin is down, content neither comes nor goes: a title hits or misses throughout.
+  func hits(_ key: SegmentKey, at now: SimTime) -> Bool {
+    let outage = outages.first { $0.contains(now) }
+    let (name, time) = (outage == nil ? key.rawValue : UInt64(key.title), outage?.lowerBound ?? now)
+    let bits = StreamKey.mixed(StreamKey.mixed(name ^ salt) &+ UInt64(bitPattern: time.nanoseconds))
+    return Double(bits >> 11) * 0x1p-53 >= missChance(ofTitle: key.title)
+  }
+
+  private func beginDay() {
+    var plays = sessionBytes.map { _ in 0.0 }
+    var served = plays
+    for audience in audiences {
+      for (title, count) in audience.plays.futurePlays(onDayFrom: nextStep).enumerated() {
+        let side = audience.hotSets?.side(of: title, at: nextStep) ?? .rest
+        plays[title] += count * audience.size
+        served[title] += count * audience.served[side.rawValue]
+      }
+    }
+    let demand = zip(served.contains { $0 > 0 } ? served : plays, sessionBytes).map(*)
+    missChances = Self.missChances(plays: plays, demand: demand, missRatio: 1 - hitRatio)
     nextStep = nextStep + .day < end ? nextStep + .day : .distantFuture
-    var steps = files.filter { held[$0.file.title] && !before[$0.file.title] }.map {
-      FillStep(file: $0.file, bytes: $0.storedBytes, withdrawals: [], arrivalNanoseconds: 0)
+  }
+
+  /// exp(-plays T) for each title, with the T at which the mean by demand is the miss ratio.
+  ///
+  /// The logarithm of that mean is convex in T, so Newton's method approaches the solution from below.
+  static func missChances(plays: [Double], demand: [Double], missRatio: Double) -> [Double] {
+    let allowed = missRatio * demand.reduce(0, +)
+    guard allowed > 0 else { return plays.map { _ in missRatio } }
+    var (time, chances) = (0.0, plays.map { _ in 1.0 })
+    for _ in 0..<100 {
+      var (missed, slope) = (0.0, 0.0)
+      for title in plays.indices {
+        missed += demand[title] * chances[title]
+        slope += demand[title] * chances[title] * plays[title]
+      }
+      guard missed > allowed * (1 + 1e-6), slope > 0 else { break }
+      time += DeterministicMath.log(missed / allowed) * missed / slope
+      chances = plays.map { DeterministicMath.exp(-$0 * time) }
     }
-    guard !steps.isEmpty else { return nil }
-    steps[0].withdrawals = files.map(\.file).filter { before[$0.title] && !held[$0.title] }
-    isHeld = held
-    var fills = PlannedFills(bitsPerSecond: nil, within: .zero)
-    fills.add(steps, missing: 0, on: 0)
-    return fills
+    return chances
+  }
+
+  func step(for servers: borrowing CacheServers, _ catalog: Catalog) -> PlannedFills? {
+    beginDay()
+    return nil
   }
 
   var countsSessions: Bool { false }
   func count(title: Int) {}
   func totals(at now: SimTime) -> FillTotals { FillTotals() }
+}
+
+extension CacheAnswer {
+  /// A hit at a provider.
+  static var held: CacheAnswer {
+    var answer = unserved
+    (answer.outcome, answer.server) = (.pinnedHit, 0)
+    return answer
+  }
 }

@@ -90,15 +90,17 @@ final class PlatformTraffic {
     return own
   }
 
-  /// A provider that fetches from the origin needs no cache: it has its stated hit ratio.
+  /// A provider that fetches from the origin needs no cache: it has its stated hit ratio, and holds premieres.
   ///
   /// While the origin cannot be reached, it serves only its hits.
   private func add(provider: Int) {
-    let missRatio = (topology.links[provider].providerMissRatio ?? 0) * topology.wireFactor
+    let statedRatio = (topology.links[provider].providerMissRatio ?? 0) * topology.wireFactor
+    let hasHits = scenario.providerPoints[provider - topology.sites.count].provider.hitRatio > 0
     let downtimes = scenario.originDowntimes
     var own = totals(ofProvider: provider)
     var traffic: [CacheTraffic] = []
     for (window, wanted) in own.served.enumerated() {
+      let missRatio = statedRatio * (hasHits ? Double(wanted.regularBytes) / Double(max(1, wanted.all.bytes)) : 1)
       let down = downtimes.reduce(0) { $0 + $1.clamped(to: windows[window]).seconds } / windows[window].seconds
       own.served[window].add(wanted, times: -missRatio * down)
       own.unservedBytes[window] = Double(wanted.deliveredBytes) * missRatio * down

@@ -257,7 +257,9 @@ extension Topology {
     }
     for link in 0..<origin {
       let parent = links[link].parent ?? origin
-      let ratio = missRatios[link] ?? links[link].providerMissRatio ?? row[link].missRatio
+      // A provider's own ratio allows for premieres, but behind a shield it is counted on a sample.
+      let hasOwnRatio = parent == origin && row[link].sent > row[link].live
+      let ratio = missRatios[link] ?? (hasOwnRatio ? nil : links[link].providerMissRatio) ?? row[link].missRatio
       var missed = (result[link].sent - result[link].live - uncached[link, default: 0]) * ratio
       if let bytes = uncached[link].map({ sites.contains(link) ? $0 / wireFactor : $0 }) {
         missed += bytes
