@@ -15,18 +15,17 @@ struct Delivery {
   init(scenario: Scenario, pattern: SegmentPattern, audience: Audience, demand: MediaDemand) {
     let catalog = demand.catalog
     let pieces = demand.pieces
-    let popularity = catalog.popularity.weights.reduce(0, +)
     var video = 0.0
     var sent = 0.0
-    for title in 0..<catalog.titleCount where catalog.popularity.weights[title] > 0 {
+    for (title, share) in catalog.viewingShares.enumerated() where share > 0 {
       func mean(_ rungs: [Double]) -> Double {
         let rates = catalog.ratesByRepresentation(rungs: rungs)
         return zip(demand.viewerShares.shares(ofTitle: title), rates).reduce(0) { $0 + $1.0 * $1.1 }
           * catalog.complexity(ofTitle: title)
       }
       let encode = catalog.encode(ofTitle: title)
-      video += catalog.popularity.weights[title] / popularity * mean(encode.nominalRates)
-      sent += catalog.popularity.weights[title] / popularity * (mean(encode.meanRates) + encode.audioBitsPerSecond)
+      video += share * mean(encode.nominalRates)
+      sent += share * (mean(encode.meanRates) + encode.audioBitsPerSecond)
     }
     let downloading = demand.downloading(audience)
     let (own, vendorMisses) = Self.sharesOfDelivery(scenario)

@@ -19,6 +19,8 @@ package final class Catalog: Sendable {
   private let originals: [Int]
   /// The next episode of each title that has one.
   private let nextEpisodes: [Int?]
+  /// The share of each regular title in the viewing time that is expected at the start of the run.
+  package let viewingShares: [Double]
   /// The title released by the premiere, if there is one.
   let premiereTitle: Int?
   let titles: [CatalogTitle]
@@ -104,6 +106,7 @@ package final class Catalog: Sendable {
     titles = list.titles
     originals = list.originals
     nextEpisodes = list.nextEpisodes
+    viewingShares = list.viewingShares
     self.encodes = encodes
     tables = .allocate(capacity: encodes.count)
     tables.initialize(from: encodes.map(\.table), count: encodes.count)

@@ -17,6 +17,8 @@ struct CatalogInputs: Equatable, Sendable {
   var period = SimTime.zero ... .zero
   /// The table of sessions that gives the popularity, if there is one.
   var record: RecordSchedule?
+  /// The share of an episode's sessions that the next episode follows.
+  var nextEpisodeShare = 0.0
 
   func key(_ purpose: String) -> StreamKey {
     StreamKey(seed: seed, replication: replication, entity: "catalog", purpose: purpose)
@@ -31,6 +33,7 @@ extension CatalogInputs {
     record = RecordSchedule(scenario)
     guard scenario.kind == .platform else { return }
     settings = scenario.catalog
+    nextEpisodeShare = scenario.viewers.completeShare * (scenario.viewers.nextEpisode?.share ?? 0)
     premiere = scenario.viewers.premiere
     regionalPremieres = scenario.ownPremieres
     live =

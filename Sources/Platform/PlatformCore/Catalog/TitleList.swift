@@ -9,7 +9,7 @@ struct CatalogTitle {
   var encode: Int32
   /// The position of its first segment in the encode's pattern.
   var patternStart: Int32 = 0
-  /// Factor on the video bit rates, mean 1.
+  /// Factor on the video bit rates; of generated titles, the mean by viewing time is 1.
   var complexity: Double
   /// Factor on the video sizes of the pattern that gives these rates.
   var sizeScale: Double
@@ -25,6 +25,8 @@ struct TitleList {
   private(set) var nextEpisodes: [Int?] = []
   /// For each title beyond those of a table, the listed one that it is a copy of.
   private(set) var originals: [Int]
+  /// The share of each regular title in the viewing time that is expected at the start of the run.
+  private(set) var viewingShares: [Double] = []
   private let encodes: [Encode]
   private let sharedEncodes: Int
 
@@ -42,6 +44,8 @@ struct TitleList {
     }
     for original in originals { titles.append(titles[original]) }
     draw(upTo: popularity.titleCount, inputs.settings, &stream)
+    viewingShares = shares(ofViewing: popularity.weights, nextEpisodeShare: inputs.nextEpisodeShare)
+    if listed.isEmpty, inputs.settings.complexityCV > 0 { normaliseComplexities(popularity) }
     if let premiere = inputs.premiere { add(premiere) }
     for premiere in inputs.regionalPremieres { add(premiere) }
     chooseScenes(inputs.key("offsets"))
@@ -78,6 +82,27 @@ struct TitleList {
       series[index] = (title, series[index].count + 1)
       let lengthNs = stream.lognormal(mean: Double(component.mean.nanoseconds), cv: component.cv)
       add(title % sharedEncodes, lengthNs: lengthNs, complexity: stream.lognormal(mean: 1, cv: settings.complexityCV))
+    }
+  }
+
+  private func shares(ofViewing weights: [Double], nextEpisodeShare: Double) -> [Double] {
+    var sessions = weights
+    for case (let title, let next?) in nextEpisodes.enumerated() {
+      sessions[next] += sessions[title] * nextEpisodeShare
+    }
+    let seconds = zip(sessions, titles).map { $0 * Double($1.segments) * $1.segmentDuration.seconds }
+    let total = max(seconds.reduce(0, +), .leastNormalMagnitude)
+    return seconds.map { $0 / total }
+  }
+
+  /// Scales the random factors so that viewers get the stated bit rates on average.
+  ///
+  /// Later releases keep their draws, whose expected value is 1. No title therefore depends on the length of the run.
+  private mutating func normaliseComplexities(_ popularity: CatalogPopularity) {
+    let mean = zip(viewingShares, titles).reduce(0) { $0 + $1.0 * $1.1.complexity }
+    for title in titles.indices where mean > 0 && popularity.isAvailable(title, at: .zero) {
+      titles[title].complexity /= mean
+      titles[title].sizeScale /= mean
     }
   }
 

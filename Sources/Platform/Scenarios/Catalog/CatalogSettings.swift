@@ -100,7 +100,10 @@ public struct CatalogSettings: SettingsGroup, Equatable {
       .marked(.choice)
       .list("codecs", \.codecs, 0...8, "Codecs that titles are encoded with; if omitted, H.264 alone.")
       .marked(.choice, .prefix("codec"))
-      .number("complexity_cv", \.complexityCV, 0...3, "Spread of bit rates between titles (lognormal, mean 1).")
+      .number(
+        "complexity_cv", \.complexityCV, 0...3,
+        "Spread of bit rates between titles (lognormal); weighted by viewing time, the mean is the stated rate."
+      )
       .flag(
         "redrawn", \.isRedrawn,
         "Whether each replication draws its own titles, so that confidence intervals cover variation between catalogs."
