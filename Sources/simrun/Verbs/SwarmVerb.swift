@@ -16,7 +16,7 @@ enum SwarmVerb {
       are caught. Results must stay within their ranges, and must not change with output options or unused parts. \
       A failure prints the command that reproduces it, and the exit status is 1. With --agree, each seed instead draws an \
       ordinary platform with the scenario's media, and compares a shortcut with its reference: sampled viewers, a cache \
-      run, a shadow, a slice, an evening's bill or headroom. It fails if they differ and no warning says why. With \
+      run, a shadow, a slice, an evening's bill or headroom. It fails if they differ by more than a warning explains. With \
       --laws, each seed draws an ordinary platform and checks the advice: run, headroom and compare must agree on the bill, \
       the purchase and the winner. A violation counts if it recurs with other viewers, and prints its commands.
       """,

@@ -8,6 +8,8 @@ package struct VisitLimits: Sendable {
   let scenario: Scenario
   /// The peak utilisation of the busiest edge link.
   let edgeUse: Double
+  /// The share of the origin's traffic that spill-over between servers causes; `nil` unless a cache run omits that.
+  var spillShare: Double?
 
   /// Viewers sit out an outage that is shorter than a typical buffer.
   private static let bridged = SimDuration.seconds(20)
@@ -86,4 +88,12 @@ package struct VisitLimitMetrics: MetricGroup {
       "the origin is down for {} ('failures'), and a cache run does not show which viewers stall and leave; "
         + "compare without --shadow"), when: { $0.scenario.isShadow && $0.originOutageS > 0 }
   ) { $0.originOutageS }
+  package let spilled = Measure<VisitLimits>(
+    "spill_origin_share", "estimated share of the origin's traffic that spill-over between servers would cause",
+    .line(
+      .warning,
+      "a cache run omits spill-over between servers (load_factor), which would cause about {} of the origin's traffic; "
+        + "that traffic and its cost are too low (check with fidelity=fast)"), .quiet(upTo: 0.045),
+    when: { $0.spillShare != nil }
+  ) { $0.spillShare ?? 0 }
 }

@@ -31,8 +31,9 @@ extension PlatformResults {
       (isCachesOnly ? [accounts.filter { !billingMonth.playedPeriods.contains($0) }] : [])
       + ([.history, .separateDay].contains(billingMonth.basis) ? [billingMonth.week] : [])
     let edgeUse = visited.reduce(0) { max($0, $1.peakUtilisation(of: Array(topology.sites))) }
-    return Metrics.visitLimits.rows(
-      of: VisitLimits(scenario: scenario, edgeUse: edgeUse), in: .summary)
+    var limits = VisitLimits(scenario: scenario, edgeUse: edgeUse)
+    if omissions.contains(.serverLoads) { limits.spillShare = cacheRun?.missingSpillShare }
+    return Metrics.visitLimits.rows(of: limits, in: .summary)
   }
 
   /// The time series: the platform in every window, each site in those of the measured period, and each cache by day.

@@ -37,6 +37,7 @@ extension CacheContent {
       let bytes = entry.kind == .sessionStart ? 0 : sizes.isEmpty ? bytes(of: entry.key) : sizes[index]
       let (needed, answer) = take(entry, bytes: bytes)
       if tracksLoads, let answer { occupyServer(with: entry, answer) }
+      if let spills, let answer, entry.kind == .demand { spills.add(entry, bytes: bytes, answer, at: self) }
       guard let kind = needed else { continue }
       let (key, server) = (entry.key, answer?.server ?? CacheAnswer.noServer)
       let isBackground = answer?.isStale == true && revalidatesInBackground(key, at: entry.at)

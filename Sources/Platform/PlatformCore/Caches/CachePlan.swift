@@ -192,6 +192,7 @@ final class CachePlan: @unchecked Sendable {
     let cache = CacheContent(
       servers, settings: settings, catalog: catalog, sample: sample, parent: parent, path: path,
       isBypassable: isBypassable, faults: faults)
+    if scenario.runsCachesOnly { cache.spills = SpillEstimate(settings) }
     cache.originOutages = scenario.originDowntimes
     cache.originSilence = OriginSilence(scenario)
     return cache

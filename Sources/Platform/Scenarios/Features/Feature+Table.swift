@@ -138,7 +138,7 @@ extension Feature {
     },
     Feature(
       "Spill-over between servers", keys: inTiers("load_factor"), keepsRequests: true, fast: .approximate,
-      omission: .serverLoads
+      cacheRun: .approximated(warnings: ["server-spill"]), omission: .serverLoads
     ) {
       $0.cdn.edge.ownsSites && $0.cdn.edge.mostServers > 1 || $0.cdn.tiers.dropFirst().contains { $0.cache.servers > 1 }
         ? "servers" : nil

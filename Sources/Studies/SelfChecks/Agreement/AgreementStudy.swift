@@ -28,20 +28,19 @@ package struct AgreementStudy: Sendable {
     var hasFailed = false
     do {
       try pair.writeInputs()
-      let first = try pair.run(seed: seed)
-      values = first.values
-      if first.warnings.isEmpty, !values.allSatisfy(\.agrees) {
+      values = try pair.run(seed: seed)
+      if !values.allSatisfy(\.passes) {
         for run in 1..<Self.mostRuns {
           try Interruption.check()
-          let further = try pair.run(seed: seed + run).values
+          let further = try pair.run(seed: seed + run)
           for index in values.indices {
             values[index].runs += further.first { $0.name == values[index].name }?.runs ?? []
           }
         }
       }
-      let agrees = values.allSatisfy(\.agrees)
-      hasFailed = !agrees && first.warnings.isEmpty
-      verdict = agrees ? "ok" : hasFailed ? "FAILED" : Self.excused + first.warnings.joined(separator: ", ")
+      hasFailed = !values.allSatisfy(\.passes)
+      let codes = Set(values.flatMap(\.neededExcuses).map(\.code)).sorted()
+      verdict = hasFailed ? "FAILED" : codes.isEmpty ? "ok" : Self.excused + codes.joined(separator: ", ")
     } catch {
       verdict = "FAILED: \(error)"
       hasFailed = true
@@ -75,6 +74,7 @@ struct ComparedValue {
   let name: String
   let bound: Bound
   var runs: [(shortcut: Double, reference: Double)]
+  var excuses: [Excuse] = []
 
   private var shortcut: Double { runs.reduce(0) { $0 + $1.shortcut } / Double(runs.count) }
   private var reference: Double { runs.reduce(0) { $0 + $1.reference } / Double(runs.count) }
@@ -89,13 +89,22 @@ struct ComparedValue {
   private var allowed: Double { bound.rawValue * scale + 3 * standardError }
   var agrees: Bool { abs(shortcut - reference) <= allowed }
 
+  /// Those that name its metric and the direction of its difference; none if it agrees.
+  var neededExcuses: [Excuse] { agrees ? [] : excuses.filter { $0.covers(name, difference: shortcut - reference) } }
+  private var allowedWithExcuses: Double { neededExcuses.reduce(allowed) { $0 + $1.bound * scale } }
+  /// Whether it agrees, or its excuses cover the difference.
+  var passes: Bool { abs(shortcut - reference) <= allowedWithExcuses }
+
   var text: String {
     func share(_ difference: Double) -> String {
       DisplayNumber.significant((1_000 * difference / scale).rounded() / 10)
     }
     let difference = ", \(share(shortcut - reference)) \(bound == .hitRatio ? "points" : "%") (bound \(share(allowed)))"
+    let excused = neededExcuses.map { "; \($0.code) allows \(share($0.bound * scale)) \($0.direction.rawValue)" }
+      .joined()
     return
       "\(name) \(DisplayNumber.significant(shortcut, digits: 4)) against \(DisplayNumber.significant(reference, digits: 4))"
-      + (scale > 0 ? difference : "") + (runs.count > 1 ? " in \(runs.count) runs" : "") + (agrees ? "" : ": DIFFERS")
+      + (scale > 0 ? difference : "") + (runs.count > 1 ? " in \(runs.count) runs" : "") + excused
+      + (passes ? "" : ": DIFFERS")
   }
 }

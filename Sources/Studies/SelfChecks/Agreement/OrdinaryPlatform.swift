@@ -10,6 +10,8 @@ struct OrdinaryPlatform {
   private(set) var settings: [String] = []
   /// Another configuration of the caches, for a shadow.
   private(set) var otherCaches = ""
+  /// The values that add the cache which it changes, if the platform has none.
+  private(set) var shadowedCache: [String] = []
   /// Further values, which fill links to viewers or move the viewers.
   private(set) var load: [String] = []
   /// A live channel; and a live event, a premiere or a failure that outlasts the run.
@@ -63,6 +65,27 @@ struct OrdinaryPlatform {
     drawVendors()
     maybe("viewers.diurnal", "evening")
     maybe("network.origin_link", "null")
+    drawVendorPrices()
+    if settings.contains("cdn.edge.owned=false") { drawWithoutSites() }
+    channel += drawApart { $0.maybe("services", "{}", chance: 0.4) }
+    if longEvent.contains(where: ["live.0.length=90min", "live.0.length=3h"].contains) {
+      longEvent += drawApart { $0.maybe("live.0.every", "1d", chance: 0.5) }
+    }
+  }
+
+  private func has(_ key: String) -> Bool { settings.contains { $0.hasPrefix(key + "=") } }
+
+  private mutating func drawVendorPrices() {
+    guard has("cdn.providers") else { return }
+    maybe("cdn.providers.0.contracts.0.per_million_requests", "0.75", "5", chance: 0.5)
+    maybe("cdn.providers.0.origin_per_gb", "0", "0.05", chance: 0.5)
+  }
+
+  /// Routing by title between the vendors, and a shadow that changes the shield, which is the only own cache.
+  private mutating func drawWithoutSites() {
+    maybe("cdn.hot_titles", #"{"share":0.1,"hot":"vendor","rest":"other"}"#)
+    otherCaches = "cdn.shield." + pick(["disk=100GB", "policy=clock", "ttl=30min"])
+    if !has("cdn.shield") { shadowedCache = [#"cdn.shield={"disk":"400GB","link":"40Gbit/s"}"#] }
   }
 
   /// Returns the values that `draw` sets, and leaves `settings` as it was.

@@ -20,17 +20,12 @@ struct ShortcutPair {
     case liveCacheRun = "a cache run with live viewers against everyone played"
     case longEvent = "the bill of a run that an event outlasts against a week's"
 
-    /// The warnings that name a limit of this shortcut.
-    fileprivate var excuses: [String] {
+    fileprivate var excuses: [Excuse] {
       switch self {
-      case .sampledViewers, .sampledUnderLoad, .sampledLive, .headroom: ["slow-misses"]
-      case .cacheRun, .liveCacheRun, .shadow:
-        [
-          "slow-misses", "overloaded-link", "viewers-would-leave", "instant-overflow", "omits_prefetch",
-          "omits_server_loads",
-        ]
-      case .slice: [RunWarning.unlikeSites, "partial-slice"]
-      case .bill, .longEvent: [RunWarning.coldCache]
+      case .sampledViewers, .sampledUnderLoad, .sampledLive, .headroom: Excuse.ofVisits
+      case .cacheRun, .liveCacheRun, .shadow: Excuse.ofCacheRuns
+      case .slice: Excuse.ofSlices
+      case .bill, .longEvent: Excuse.ofBills
       }
     }
   }
@@ -86,7 +81,9 @@ struct ShortcutPair {
       common += platform.longEvent + ["cdn.history=3d"]
       reference = ["fidelity=caches", "duration=10d", "warmup=0s"]
     case .cacheRun: shortcut = ["fidelity=caches"]
-    case .shadow: reference = [platform.otherCaches]
+    case .shadow:
+      common += platform.shadowedCache
+      reference = [platform.otherCaches]
     case .slice: shortcut = ["scale.fraction=0.5"]
     case .bill:
       common.append("cdn.history=3d")
@@ -125,17 +122,22 @@ struct ShortcutPair {
     return kind == .headroom && checkedLink == nil ? [first] : [first, command("run", common + reference)]
   }
 
-  /// Runs both sides; returns their values, and the codes of the warnings that would excuse a difference.
-  mutating func run(seed: Int) throws -> (values: [ComparedValue], warnings: [String]) {
+  /// Runs both sides; returns their values, each with the excuses that the shortcut gives.
+  mutating func run(seed: Int) throws -> [ComparedValue] {
     let own = try file(shortcut, seed: seed)
-    let (values, warnings) = try kind == .headroom ? compareHeadroom(own, seed: seed) : compareRuns(own, seed: seed)
+    var found = try kind == .headroom ? compareHeadroom(own, seed: seed) : compareRuns(own, seed: seed)
     let codes =
-      (warnings + ScenarioFile.warningsOfShortcuts(in: [own])).map(\.code)
+      (found.warnings + ScenarioFile.warningsOfShortcuts(in: [own])).map(\.code)
       + (kind == .shadow ? own.scenario.asCacheRun : own.scenario).omissions.map { "omits_" + $0.rawValue }
-    return (values, kind.excuses.filter(codes.contains))
+    let excuses = kind.excuses.given(codes: codes, summary: found.summary)
+    for index in found.values.indices { found.values[index].excuses = excuses }
+    return found.values
   }
 
-  private func compareRuns(_ own: ScenarioFile, seed: Int) throws -> ([ComparedValue], [RunWarning]) {
+  /// The compared values, and what the shortcut reports besides.
+  private typealias Outcome = (values: [ComparedValue], warnings: [RunWarning], summary: [MetricRow])
+
+  private func compareRuns(_ own: ScenarioFile, seed: Int) throws -> Outcome {
     let other = try file(reference, seed: seed)
     let found = try kind == .shadow ? Self.shadow(of: other, beside: own) : Self.run(own)
     let expected = try Self.run(other)
@@ -151,7 +153,7 @@ struct ShortcutPair {
       if name == "mean_bitrate_kbps", !shortcut.contains("viewers.sample_rate=10") { return nil }
       return ComparedValue(name: name, bound: bound, runs: [(shrinks ? value / share : value, wanted.value)])
     }
-    return (values, found.warnings)
+    return (values, found.warnings, found.summary)
   }
 
   /// The results of a design in `compare --shadow`.
@@ -166,7 +168,7 @@ struct ShortcutPair {
   }
 
   /// Plays the worst failure of one link at the predicted time, and compares all links for which it is the worst.
-  private mutating func compareHeadroom(_ own: ScenarioFile, seed: Int) throws -> ([ComparedValue], [RunWarning]) {
+  private mutating func compareHeadroom(_ own: ScenarioFile, seed: Int) throws -> Outcome {
     let study = try HeadroomStudy(own, jobs: 1)
     let raised = study.headroom.links.filter { $0.cause != nil }
     guard !raised.isEmpty else { throw InputError(InputPlace(source: own.path), "no failure raises any peak") }
@@ -186,7 +188,7 @@ struct ShortcutPair {
         name: "worst_peak_gbps of \(need.link.name)", bound: .peak,
         runs: [(need.worstPeak / 1e9, played.peak(.sent, of: links) / 1e9)])
     }
-    return (values, study.warnings)
+    return (values, study.warnings, [])
   }
 
   /// How long before the end of a predicted peak the played run begins, so that it includes a premiere.

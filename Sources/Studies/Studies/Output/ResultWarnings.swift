@@ -10,6 +10,7 @@ extension MetricSummary {
     ("few-players", [Metrics.viewerSample.fewPlayers]),
     ("viewers-would-leave", [Metrics.visitLimits.lostViewers]),
     ("instant-overflow", [Metrics.visitLimits.overflowSwing]),
+    ("server-spill", [Metrics.visitLimits.spilled]),
     ("shadow-origin-outage", [Metrics.visitLimits.shadowOutage]),
     ("unscalable-policy", [Metrics.engine.unscalablePolicy]),
     ("mispredicted", [Metrics.engine.hastyEvictions, Metrics.engine.misjudgedShare]),

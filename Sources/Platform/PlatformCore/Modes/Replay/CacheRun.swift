@@ -134,6 +134,9 @@ package struct CacheRun {
     visits.phases = phases
     let replay = replay(visits, through: batch.hierarchies, jobs: jobs)
     replay.observe(in: windows)
+    let spills = batch.hierarchies.map { $0.all.compactMap(\.spills) }
+    let spillsFrom = windows[SpillEstimate.firstWindow(of: windows, warmup: world.scenario.warmup)].lowerBound
+    for estimate in spills.joined() { estimate.count(from: spillsFrom) }
     for span in windows.spans {
       let isReached = replay.advance(through: Array(windows.ends[span])) {
         if !bounded.isEmpty { Array(zip(bounded, visits.served)).each(jobs: jobs) { $0.consume($1) } }
@@ -145,6 +148,7 @@ package struct CacheRun {
     bounds?.end(bounded)
     for (index, number) in batch.configurations.enumerated() {
       found[number].traffic.add(sites: sites, visits.totals, replay.ledgers[index])
+      found[number].traffic.spilledBytes += spills[index].reduce(0) { $0 + $1.originBytes }
       if found[number].sampling?.add(batch.hierarchies[index], scenario: scenarios[number]) == nil {
         found[number].sampling = SamplingRecord(batch.hierarchies[index], scenario: scenarios[number])
       }

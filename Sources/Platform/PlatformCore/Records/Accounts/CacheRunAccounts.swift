@@ -7,6 +7,8 @@ package import SimEngine
 package struct CacheRunAccounts: Sendable {
   /// The part that bills, limits and peaks read.
   let traffic: TrafficAccounts
+  /// The share of the origin's traffic that is missing because no request spills to another server.
+  package let missingSpillShare: Double
   private let windows: CacheRunWindows
   private let visits: [RoutedVisits.Site]
   private let caches: [CacheFlow]
@@ -28,6 +30,7 @@ package struct CacheRunAccounts: Sendable {
     precondition(visits.count == topology.places.count && caches.count == topology.origin, "a link has no traffic")
     possibleBytes = visits.map(\.possibleBytes) + (visits.count...topology.origin).map(finished.possibleBytes)
     endOfWarmup = windows.snapshotTimes.endOfWarmup(finished.scenario.warmup)
+    missingSpillShare = finished.missingSpillShare
     hasRecordedContent = finished.scenario.startsWithRecordedContent
   }
 

@@ -14,6 +14,8 @@ final class PlatformTraffic {
   /// By link; those of providers are there after `finish`.
   private(set) var caches: [Int: CacheFlow] = [:]
   private(set) var atOrigin = UpstreamRequests(windows: 0)
+  /// The sum of the caches' `SpillEstimate`s.
+  var spilledBytes: Int64 = 0
   private let groups: SiteGroups
 
   /// - Parameter scenario: it differs from that of the plan in cache settings at most.

@@ -1,0 +1,84 @@
+import Findings
+import Studies
+import TextFormats
+
+/// A difference between a shortcut and its reference that a warning or a stated omission explains.
+struct Excuse: Sendable {
+  /// Where the shortcut's value lies, relative to the reference.
+  enum Direction: String {
+    case higher, lower
+    case either = "higher or lower"
+  }
+
+  /// The code of the warning, or the metric of the omission.
+  let code: String
+  /// A name also stands for that metric of single links.
+  let metrics: [String]
+  let direction: Direction
+  /// What it adds to the ordinary bound, in the same unit.
+  var bound: Double
+  /// The metric in which the warning states the size of the difference; `bound` is then a factor on its value.
+  var statedBy: Metric?
+
+  init(_ code: String, _ metrics: [String], _ direction: Direction, by bound: Double, times statedBy: Metric? = nil) {
+    (self.code, self.metrics, self.direction, self.bound, self.statedBy) = (code, metrics, direction, bound, statedBy)
+  }
+
+  func covers(_ name: String, difference: Double) -> Bool {
+    metrics.contains(String(name.prefix { $0 != " " }))
+      && (direction == .either || (direction == .higher) == (difference > 0))
+  }
+
+  private static let hits = ["byte_hit_ratio"]
+  private static let delivery = ["edge_gbps", "provider_gbps", "audio_requests", "mean_bitrate_kbps"]
+  private static let peaks = ["edge_utilisation_peak", "provider_utilisation_peak", "worst_peak_gbps"]
+  private static let origin = ["origin_gbps", "origin_peak_gbps"]
+  private static let upstream = origin + ["shield_gbps"]
+  private static let bill = ["cost_per_month"]
+
+  /// Played viewers switch down or leave when misses are slow, and visits do not.
+  static let ofVisits = [
+    Excuse("slow-misses", delivery + peaks + upstream + bill, .higher, by: 0.3),
+    Excuse("slow-misses", hits, .lower, by: 0.05),
+  ]
+
+  static let ofCacheRuns =
+    ofVisits + [
+      // A full link lowers the bit rates of played viewers, and they ask for other files.
+      Excuse("overloaded-link", delivery + peaks + upstream + bill, .higher, by: 0.4),
+      Excuse("overloaded-link", hits, .higher, by: 0.05),
+      Excuse(
+        "viewers-would-leave", delivery + peaks + upstream, .higher, by: 2, times: Metrics.visitLimits.lostViewers),
+      // Late steering overshoots, so more played viewers go to the vendor, and the links have higher peaks.
+      Excuse("instant-overflow", ["provider_gbps"] + peaks + bill, .lower, by: 0.3),
+      Excuse("instant-overflow", ["edge_gbps"], .higher, by: 0.1),
+      // Prefetching turns misses into hits, and fetches segments that nobody plays.
+      Excuse("omits_prefetch", hits, .lower, by: 0.5), Excuse("omits_prefetch", upstream, .lower, by: 0.2),
+      // A spilled request misses, but a tier above may keep it from the origin.
+      Excuse("omits_server_loads", hits, .higher, by: 0.05),
+      Excuse("omits_server_loads", ["shield_gbps"], .lower, by: 0.15),
+      Excuse("server-spill", origin, .lower, by: 1.5, times: Metrics.visitLimits.spilled),
+    ]
+
+  /// The sites that a slice leaves out may have more or less of anything.
+  static let ofSlices = [
+    Excuse(RunWarning.unlikeSites, delivery + peaks + upstream + bill, .either, by: 0.5),
+    Excuse(RunWarning.unlikeSites, hits, .either, by: 0.08),
+    Excuse("partial-slice", delivery + peaks + upstream + bill, .either, by: 0.3),
+    Excuse("partial-slice", hits, .either, by: 0.03),
+  ]
+
+  /// Caches that have not filled miss more.
+  static let ofBills = [Excuse(RunWarning.coldCache, bill, .higher, by: 0.2)]
+}
+
+extension [Excuse] {
+  /// Those that a run gives, with the bounds that follow from its metrics.
+  func given(codes: [String], summary: [MetricRow]) -> [Excuse] {
+    filter { codes.contains($0.code) }.map { excuse in
+      guard let metric = excuse.statedBy else { return excuse }
+      let stated = summary.first { $0.metric == metric.name && $0.entity == "all" }?.value ?? 0
+      return Excuse(excuse.code, excuse.metrics, excuse.direction, by: excuse.bound * stated)
+    }
+  }
+}
