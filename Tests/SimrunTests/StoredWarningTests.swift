@@ -30,6 +30,30 @@ struct StoredWarningTests {
     for case let text as String in warnings.map({ $0["text"] }) { #expect(page.contains(text), "\(text)") }
   }
 
+  @Test("a condition on a part that the platform lacks is false, and one that the mode cannot judge is an error")
+  func lackingPart() throws {
+    let scratch = try Scratch.withInputs()
+    let common = #"base.json -q --no-html -o o --set cdn.edge.sites=0 --set 'cdn.providers=[{"name": "a"}]'"#
+    for verb in ["run", "compare --replications 1 --vary cdn.providers.0.hit_ratio=0.8,0.9"] {
+      let command = "simrun \(verb) \(common) --set fidelity=caches --fail-if 'edge_utilisation_peak < 0.8'"
+      let lacking = try scratch.shell(command + " --fail-if 'shield.byte_hit_ratio < 2'")
+      #expect(lacking.status == 0 && lacking.errors.contains("no own sites") && lacking.errors.contains("no shield"))
+      #expect(try scratch.shell(command + " --fail-if 'provider_gbps > 0'").status == 3)
+      #expect(try scratch.shell(command + " --fail-if 'rebuffer_ratio > 0.1'").status == 2)
+    }
+  }
+
+  @Test("the open part of the page has a line for every vendor")
+  func vendorsOnPage() throws {
+    let scratch = try Scratch.withInputs()
+    let vendors = (0..<7).map { #"{"name": "v\#($0)", "share": 0.1}"# }.joined(separator: ",")
+    let page = try scratch.shell(
+      "simrun base.json -q -o o --set fidelity=caches --set 'cdn.providers=[\(vendors)]' && cat o/report.html"
+    ).output
+    let open = page.replacing(#/(?s)<details.*?</details>/#, with: "")
+    for number in 0..<7 { #expect(open.contains("v\(number): at most")) }
+  }
+
   @Test("a count of zero ranks first and passes a check", arguments: ["exact", "fast"])
   func zero(fidelity: String) throws {
     let scratch = try Scratch.withInputs()

@@ -71,11 +71,36 @@ struct ShortcutWarningTests {
     #expect(agrees(.total, 0.54, 0.56) && !agrees(.total, 0.55, 0.57))
   }
 
+  @Test("an excuse covers only its metrics, in its direction, and up to its bound")
+  func excuses() {
+    func passes(_ name: String, _ value: Double) -> Bool {
+      let excuse = Excuse("server-spill", ["origin_gbps"], .lower, by: 0.2)
+      return ComparedValue(name: name, bound: .total, runs: [(value, 1)], excuses: [excuse]).passes
+    }
+    #expect(passes("origin_gbps", 0.76) && passes("origin_gbps", 1.04) && passes("edge_gbps", 0.96))
+    #expect(!passes("origin_gbps", 0.74) && !passes("origin_gbps", 1.06) && !passes("edge_gbps", 0.9))
+    #expect(!passes("origin_gbps", .nan))
+  }
+
+  @Test("a cache run warns if spill-over between servers adds to the origin's traffic")
+  func spills() throws {
+    func run(_ settings: String...) throws -> Replication {
+      let common = ["cdn.regional=null", "cdn.edge.servers=4", "cdn.edge.disk=5TB", "failures=[]"]
+      return Replication(try file(common + settings).run(RunIdentity(seed: 1), jobs: 1))
+    }
+    func warns(_ run: Replication) -> Bool { run.warnings.contains { $0.code == "server-spill" } }
+    #expect(try warns(run("fidelity=caches")) && !warns(run("fidelity=caches", "cdn.edge.load_factor=3.9")))
+    #expect(try !warns(run("fidelity=caches", "cdn.edge.disk=1MB")))
+  }
+
   @Test("the platforms of swarm --agree are valid")
   func releaseTierOrdinaryPlatforms() throws {
     for seed in 1..<500 {
       let platform = OrdinaryPlatform(seed: seed)
-      #expect(throws: Never.self) { try [file(platform.settings), file(platform.settings + [platform.otherCaches])] }
+      for more in [[], platform.shadowedCache + [platform.otherCaches], platform.channel] {
+        #expect(throws: Never.self, "seed \(seed)") { try file(platform.settings + more) }
+      }
+      #expect(try platform.otherCaches.hasPrefix("cdn.edge.") == file(platform.settings).scenario.cdn.edge.ownsSites)
     }
   }
 

@@ -54,7 +54,7 @@ package struct CacheRun {
   ///
   /// - Parameter keepsGoing: told the share of the work that is done.
   package func run(jobs: Int, keepsGoing: (Double) -> Bool) -> [RunRecord]? {
-    guard let found = traffic(jobs: jobs, keepsGoing: keepsGoing) else { return nil }
+    guard let found = traffic(estimatesSpills: true, jobs: jobs, keepsGoing: keepsGoing) else { return nil }
     var records = found.indices.map { record(of: $0, found[$0]) }
     do {
       let days = try BilledDays.of(
@@ -103,17 +103,25 @@ package struct CacheRun {
   /// The traffic of each scenario; `nil` if the run was stopped.
   ///
   /// - Parameter skipsEqualGroups: whether equal groups of sites copy the traffic of the first, as they do in the history.
-  func traffic(skipsEqualGroups: Bool = false, jobs: Int, keepsGoing: (Double) -> Bool) -> [Findings]? {
+  func traffic(skipsEqualGroups: Bool = false, estimatesSpills: Bool = false, jobs: Int, keepsGoing: (Double) -> Bool)
+    -> [Findings]?
+  {
     let windows = CacheRunWindows(world.scenario, until: .zero + world.scenario.duration)
     var found: [Findings] = batches.plans.map { (PlatformTraffic($0.scenario, world.visitPlan, windows: windows), nil) }
     let isComplete = try? batches.forEach(skipsEqualGroups: skipsEqualGroups, jobs: jobs, keepsGoing: keepsGoing) {
       batch in
-      run(batch, windows, into: &found, jobs: jobs, keepsGoing: keepsGoing)
+      if estimatesSpills { startSpillEstimates(of: batch, windows) }
+      return run(batch, windows, into: &found, jobs: jobs, keepsGoing: keepsGoing)
     }
     guard let isComplete else { preconditionFailure("the caches were checked") }
     guard isComplete else { return nil }
     for (traffic, _) in found { traffic.finish() }
     return found
+  }
+
+  private func startSpillEstimates(of batch: CacheBatches.Batch, _ windows: CacheRunWindows) {
+    let start = windows[SpillEstimate.firstWindow(of: windows, warmup: world.scenario.warmup)].lowerBound
+    for cache in batch.hierarchies.flatMap(\.all) { cache.spills?.count(from: start) }
   }
 
   /// The replay of some visits from the start of the run.
@@ -134,9 +142,6 @@ package struct CacheRun {
     visits.phases = phases
     let replay = replay(visits, through: batch.hierarchies, jobs: jobs)
     replay.observe(in: windows)
-    let spills = batch.hierarchies.map { $0.all.compactMap(\.spills) }
-    let spillsFrom = windows[SpillEstimate.firstWindow(of: windows, warmup: world.scenario.warmup)].lowerBound
-    for estimate in spills.joined() { estimate.count(from: spillsFrom) }
     for span in windows.spans {
       let isReached = replay.advance(through: Array(windows.ends[span])) {
         if !bounded.isEmpty { Array(zip(bounded, visits.served)).each(jobs: jobs) { $0.consume($1) } }
@@ -148,7 +153,9 @@ package struct CacheRun {
     bounds?.end(bounded)
     for (index, number) in batch.configurations.enumerated() {
       found[number].traffic.add(sites: sites, visits.totals, replay.ledgers[index])
-      found[number].traffic.spilledBytes += spills[index].reduce(0) { $0 + $1.originBytes }
+      found[number].traffic.spilledBytes += batch.hierarchies[index].all.reduce(0) {
+        $0 + ($1.spills?.originBytes ?? 0)
+      }
       if found[number].sampling?.add(batch.hierarchies[index], scenario: scenarios[number]) == nil {
         found[number].sampling = SamplingRecord(batch.hierarchies[index], scenario: scenarios[number])
       }

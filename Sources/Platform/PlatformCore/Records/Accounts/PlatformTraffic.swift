@@ -102,7 +102,8 @@ final class PlatformTraffic {
     var own = totals(ofProvider: provider)
     var traffic: [CacheTraffic] = []
     for (window, wanted) in own.served.enumerated() {
-      let missRatio = statedRatio * (hasHits ? Double(wanted.regularBytes) / Double(max(1, wanted.all.bytes)) : 1)
+      let premieres = Double(wanted.all.bytes - wanted.regularBytes) / Double(max(1, wanted.all.bytes))
+      let missRatio = statedRatio * (hasHits ? 1 - premieres : 1)
       let down = downtimes.reduce(0) { $0 + $1.clamped(to: windows[window]).seconds } / windows[window].seconds
       own.served[window].add(wanted, times: -missRatio * down)
       own.unservedBytes[window] = Double(wanted.deliveredBytes) * missRatio * down
