@@ -11,8 +11,7 @@ extension PlatformResults {
   /// Rows of summary.csv: the share of its viewers that each site sends elsewhere because of its load.
   var diversionRows: [MetricRow] {
     guard !ownSites.isEmpty, scenario.cdn.overflow != nil || scenario.cdn.steering?.above != nil else { return [] }
-    let all = [peakAccounts, unmeasuredEvents, billingMonth.week]
-    let shares = ownSites.map { divertedShare(of: $0, in: all) }
+    let shares = ownSites.map { divertedShare(of: $0, in: month.allLoads) }
     return Metrics.diversion.rows(of: shares.max() ?? 0, in: .summary)
       + zip(siteNames, shares).flatMap { Metrics.diversion.rows(of: $1, entity: $0, in: .eachSummary) }
   }

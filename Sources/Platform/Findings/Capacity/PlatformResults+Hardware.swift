@@ -9,7 +9,7 @@ extension PlatformResults {
   /// A site's link has to carry its own viewers too, where it was so busy that they were sent elsewhere. A provider
   /// that is not overloaded then needs only its own share.
   package var peakLoads: [PeakLoad] {
-    let all = [month.loads.measured, month.loads.firstEvents, month.loads.laterEvents, month.ordinary.week]
+    let all = month.allLoads
     let shedsLoad = scenario.cdn.steering?.above != nil || scenario.cdn.overflow != nil
     return topology.links.enumerated().compactMap { number, link in
       guard link.capacity.isFinite, link.kind != .edge || scenario.cdn.edge.ownsSites else { return nil }

@@ -33,8 +33,9 @@ extension PlatformResults {
     let edgeUse = visited.reduce(0) { max($0, $1.peakUtilisation(of: Array(topology.sites))) }
     let places = Array(topology.places)
     let liveShare = visited.reduce(0) { max($0, $1.peak(.live, of: places) / max(1, $1.peak(.sent, of: places))) }
-    return Metrics.visitLimits.rows(
-      of: VisitLimits(scenario: scenario, liveShare: liveShare, edgeUse: edgeUse, isShadow: purpose.isShadow), in: .summary)
+    var limits = VisitLimits(scenario: scenario, liveShare: liveShare, edgeUse: edgeUse, isShadow: purpose.isShadow)
+    if omissions.contains(.serverLoads) { limits.spillShare = cacheRun?.missingSpillShare }
+    return Metrics.visitLimits.rows(of: limits, in: .summary)
   }
 
   /// The time series: the platform in every window, each site in those of the measured period, and each cache by day.

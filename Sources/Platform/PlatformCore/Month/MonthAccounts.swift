@@ -92,6 +92,9 @@ package struct MonthAccounts: Sendable {
     self.init(MonthParts(record, plan: plan, days: nil, events: nil)) { _, _ in nil }
   }
 
+  /// All periods whose traffic the links carry, or would carry if they were large enough.
+  package var allLoads: [TrafficAccounts] { [loads.measured, loads.firstEvents, loads.laterEvents, ordinary.week] }
+
   /// The month of some links together.
   ///
   /// - Parameter days: the days of the month that have any traffic.

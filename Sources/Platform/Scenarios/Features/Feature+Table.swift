@@ -41,7 +41,8 @@ extension Feature {
       sampled: .approximate, omission: .viewers
     ) { _ in "player" },
     Feature(
-      "Prices and the capacity plan", keys: ["cdn.prices", "cdn.capacity", "cdn.providers[].capacity_per_gbps"],
+      "Prices and the capacity plan",
+      keys: ["cdn.prices", "cdn.capacity"] + inGroup("cdn.providers[]", "capacity_per_gbps", "origin_per_gb"),
       keepsRequests: true),
   ]
 
@@ -138,7 +139,7 @@ extension Feature {
     },
     Feature(
       "Spill-over between servers", keys: inTiers("load_factor"), keepsRequests: true, fast: .approximate,
-      omission: .serverLoads
+      cacheRun: .approximated(warnings: ["server-spill"]), omission: .serverLoads
     ) {
       $0.cdn.edge.ownsSites && $0.cdn.edge.mostServers > 1 || $0.cdn.tiers.dropFirst().contains { $0.cache.servers > 1 }
         ? "servers" : nil
