@@ -42,7 +42,7 @@ struct VendorMissTests {
     let run = try TestPlatform.run(
       Self.bought + [
         "fidelity=caches", "duration=3d", "warmup=1d", "catalog.titles=1000", "catalog.complexity_cv=0",
-        #"catalog.popularity={"exponent": 0.9, "shift": 0}"#, #"catalog.rungs=["4Mbit/s"]"#,
+        #"catalog.popularity={"exponent": 0.9, "shift": 0}"#,
         #"catalog.lengths=[{"share": 1, "mean": "50min", "cv": 0}]"#,
         #"viewers.access=[{"share": 1, "rate": "40Mbit/s"}]"#,
         "viewers.sessions_per_day=5", "viewers.complete_share=1", "viewers.resume_share=0",

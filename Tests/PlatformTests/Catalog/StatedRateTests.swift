@@ -30,14 +30,18 @@ struct StatedRateTests {
     #expect(abs(rates[1] / rates[0] - 1) < 0.025)
   }
 
-  @Test("with releases and drift, the mean holds at the start, and a longer run has the same titles")
+  @Test("with releases and drift, the mean holds on every day, and a longer run has the same titles")
   func changingPopularity() throws {
     let common = [#"catalog.releases={"per_day": 2, "boost": 20}"#, "catalog.drift=0.1"]
     let (short, long) = (try catalog(common), try catalog(common + ["duration=10d"]))
+    for day in 0...10 {
+      let weights = long.popularity.weights(at: .zero + .day * Int64(day))
+      let seconds = weights.indices.map { weights[$0] * long.length(ofTitle: $0).seconds }
+      let mean = weights.indices.reduce(0) { $0 + seconds[$1] * long.complexity(ofTitle: $1) } / seconds.reduce(0, +)
+      #expect(abs(mean - 1) < (day == 0 ? 1e-9 : 0.03))
+    }
     let titles = 0..<short.regularCount
-    let seconds = titles.map { short.popularity.weights[$0] * short.length(ofTitle: $0).seconds }
-    let mean = titles.reduce(0) { $0 + seconds[$1] * short.complexity(ofTitle: $1) } / seconds.reduce(0, +)
-    #expect(abs(mean - 1) < 1e-9 && long.regularCount > short.regularCount)
+    #expect(long.regularCount > short.regularCount)
     #expect(titles.map(short.complexity) == titles.map(long.complexity))
   }
 }

@@ -43,9 +43,16 @@ struct TitleList {
       originals.append(inputs.record == nil ? stream.below(listed.count) : popularity.ranks.sample(&stream))
     }
     for original in originals { titles.append(titles[original]) }
-    draw(upTo: popularity.titleCount, inputs.settings, &stream)
+    let calibration = RateCalibration(inputs, popularity: popularity)
+    draw(upTo: max(popularity.titleCount, calibration?.popularity.titleCount ?? 0), inputs.settings, &stream)
+    let factors = calibration?.calibrated(titles.map(\.complexity)) {
+      shares(ofViewing: $0, nextEpisodeShare: inputs.nextEpisodeShare)
+    }
+    for (title, factor) in (factors ?? []).enumerated() {
+      (titles[title].complexity, titles[title].sizeScale) = (factor, factor)
+    }
+    titles.removeLast(titles.count - popularity.titleCount)
     viewingShares = shares(ofViewing: popularity.weights, nextEpisodeShare: inputs.nextEpisodeShare)
-    if listed.isEmpty, inputs.settings.complexityCV > 0 { normaliseComplexities(popularity) }
     if let premiere = inputs.premiere { add(premiere) }
     for premiere in inputs.regionalPremieres { add(premiere) }
     chooseScenes(inputs.key("offsets"))
@@ -93,17 +100,6 @@ struct TitleList {
     let seconds = zip(sessions, titles).map { $0 * Double($1.segments) * $1.segmentDuration.seconds }
     let total = max(seconds.reduce(0, +), .leastNormalMagnitude)
     return seconds.map { $0 / total }
-  }
-
-  /// Scales the random factors so that viewers get the stated bit rates on average.
-  ///
-  /// Later releases keep their draws, whose expected value is 1. No title therefore depends on the length of the run.
-  private mutating func normaliseComplexities(_ popularity: CatalogPopularity) {
-    let mean = zip(viewingShares, titles).reduce(0) { $0 + $1.0 * $1.1.complexity }
-    for title in titles.indices where mean > 0 && popularity.isAvailable(title, at: .zero) {
-      titles[title].complexity /= mean
-      titles[title].sizeScale /= mean
-    }
   }
 
   private mutating func add(_ premiere: PremiereSettings) {

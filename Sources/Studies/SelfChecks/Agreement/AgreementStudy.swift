@@ -91,8 +91,8 @@ struct ComparedValue {
 
   /// Those that name its metric and the direction of its difference; none if it agrees.
   var neededExcuses: [Excuse] { agrees ? [] : excuses.filter { $0.covers(name, difference: shortcut - reference) } }
-  private var allowedWithExcuses: Double { neededExcuses.reduce(allowed) { $0 + $1.bound * scale } }
-  /// Whether it agrees, or its excuses cover the difference.
+  private var allowedWithExcuses: Double { allowed + (neededExcuses.map(\.bound).max() ?? 0) * scale }
+  /// Whether it agrees, or its widest excuse covers the difference.
   var passes: Bool { abs(shortcut - reference) <= allowedWithExcuses }
 
   var text: String {

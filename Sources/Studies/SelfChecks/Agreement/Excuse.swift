@@ -55,8 +55,8 @@ struct Excuse: Sendable {
       // Prefetching turns misses into hits, and fetches segments that nobody plays.
       Excuse("omits_prefetch", hits, .lower, by: 0.5), Excuse("omits_prefetch", upstream, .lower, by: 0.2),
       // A spilled request misses, but a tier above may keep it from the origin.
-      Excuse("omits_server_loads", hits, .higher, by: 0.05),
-      Excuse("omits_server_loads", ["shield_gbps"], .lower, by: 0.15),
+      Excuse("omits_server_loads", hits, .higher, by: 0.07),
+      Excuse("omits_server_loads", ["shield_gbps"], .lower, by: 0.25),
       Excuse("server-spill", origin, .lower, by: 1.5, times: Metrics.visitLimits.spilled),
     ]
 

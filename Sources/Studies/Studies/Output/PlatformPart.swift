@@ -25,6 +25,7 @@ struct PlatformPart: Sendable {
 
   private static let ofSites: [[Metric]] = [
     Metrics.edge.all, Metrics.upstream.all, Metrics.edgeLinks.all, Metrics.hardware.all, Metrics.normalPeaks.all,
+    Metrics.coldCaches.all,
   ]
 
   private static let all: [PlatformPart] = [
