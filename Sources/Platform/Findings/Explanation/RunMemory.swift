@@ -50,7 +50,7 @@ package struct RunMemory {
     let (sessionBytes, onDemand) = (MemoryLayout<Viewer>.stride, audience.concurrency * scale.keptShare)
     let live = scenario.live.map { Double($0.audience.viewers) * scale.keptShare }
     let concurrent = live.reduce(onDemand, +)
-    let visits = zip(live, scenario.live).reduce(onDemand) { $0 + $1.0 / Double(scenario.visitWeight(of: $1.1)) }
+    let visits = zip(live, scenario.visitWeights).reduce(onDemand) { $0 + $1.0 / Double($1.1) }
     let (rate, cdn) = (SegmentSample.rate(scenario: scenario, catalog: demand.catalog), scenario.cdn)
     let history = HistoryWork(scenario: scenario).bufferBytes(sampleRate: rate)
     if scenario.runsFast {

@@ -64,7 +64,7 @@ final class PlaybackTemplates: @unchecked Sendable {
     players = scenario.player.models.count
     limits = viewers.recording?.totals.topRungs.isEmpty == false ? catalog.renditionCount + 1 : 1
     var places = [Int32](repeating: 0, count: catalog.titleCount)
-    let classes = Self.classes(of: catalog)
+    let classes = Self.classes(of: catalog, channels: scenario.firstEqualChannels)
     classCount = classes.count
     for titles in classes {
       for number in 0..<Self.parts {
@@ -95,7 +95,8 @@ final class PlaybackTemplates: @unchecked Sendable {
         var count = hasManyGroups ? 1 : Self.parts
         while count < Self.parts, Double(count) < share * titleShare * templates { count *= 2 }
         while varies, Double(count) < share * titleShare * Self.mostVariants { count *= 2 }
-        groups.append(Group(firstSlot: Int32(slotCount), count: Int16(count), isDrawn: varies || titles.count == 1))
+        let isDrawn = varies || titles.count == 1 || catalog.isPremiere(titles[0])
+        groups.append(Group(firstSlot: Int32(slotCount), count: Int16(count), isDrawn: isDrawn))
         slotCount += count
       }
     }
@@ -121,12 +122,16 @@ final class PlaybackTemplates: @unchecked Sendable {
   }
 
   /// Titles with the same encode, codecs and segment length whose bit rates are within a quarter of an octave, by bit rate.
-  private static func classes(of catalog: Catalog) -> [[Int]] {
+  ///
+  /// - Parameter channels: for each live channel, the first one that plays like it; these form a class.
+  private static func classes(of catalog: Catalog, channels: [Int]) -> [[Int]] {
     var (numbers, classes) = ([[Int]: Int](), [[Int]]())
     for title in 0..<catalog.titleCount {
+      let channel = title - catalog.firstLiveTitle
+      let original = channels.indices.contains(channel) ? catalog.firstLiveTitle + channels[channel] : title
       let name =
         title < singleTitles || catalog.isPremiere(title)
-        ? [title]
+        ? [original]
         : [
           Int(Float(catalog.complexity(ofTitle: title)).bitPattern >> 21),
           Int(catalog.segmentDuration(ofTitle: title).nanoseconds),

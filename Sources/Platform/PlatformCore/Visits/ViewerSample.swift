@@ -113,17 +113,11 @@ package struct ViewerSample: Sendable, Equatable {
   package static func expectedLive(_ scenario: Scenario, asVisits: Bool = false) -> (
     sessions: Double, segments: Double, pieces: Double
   ) {
-    let end = SimTime.zero + scenario.duration
-    return scenario.live.reduce((0, 0, 0)) { sum, channel in
-      let onAir = scenario.timeOnAir(of: channel)
-      let arrival = channel.audience.at.map { scenario.moment(.nanoseconds($0), of: channel) } ?? onAir.begins
-      var sessions = Double(channel.audience.viewers)
-      var seconds = sessions * max(0, min(onAir.ends.seconds, end.seconds) - arrival.seconds)
-      if let curve = AudienceCurve(of: channel, in: scenario) {
-        seconds = curve.watchedS(in: .zero..<end)
-        sessions = curve.rise(before: end) + (channel.audience.stay.map { seconds / Double($0) * 1e9 } ?? 0)
-      }
-      let kept = PlatformScale(scenario: scenario).keptShare / Double(asVisits ? scenario.visitWeight(of: channel) : 1)
+    let weights = asVisits ? scenario.visitWeights : scenario.live.map { _ in 1 }
+    return zip(scenario.live, weights).reduce((0, 0, 0)) { sum, weighted in
+      let channel = weighted.0
+      let (sessions, seconds) = scenario.expectedViewing(of: channel)
+      let kept = PlatformScale(scenario: scenario).keptShare / Double(weighted.1)
       return (
         sum.0 + sessions * kept, sum.1 + seconds * kept / channel.segment.seconds,
         sum.2 + seconds * kept / channel.piece.seconds

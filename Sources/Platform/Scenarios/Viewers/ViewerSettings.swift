@@ -117,7 +117,8 @@ public struct ViewerSettings: SettingsGroup, Equatable {
       )
       .value(
         "live_weight", \.chosenLiveWeight, .numberOrName(1...highestSampleRate),
-        "Live viewers that one visit stands for. \"auto\" keeps about 100,000 visits of each channel, and 1,000 at each site."
+        "Live viewers that one visit stands for. \"auto\" keeps about 100,000 simultaneous visits and a million "
+          + "in all, but at least 1,000 at each site."
       )
       .number(
         "tolerated_quality_loss", \.toleratedQualityLoss, 0...100,

@@ -47,6 +47,7 @@ final class LiveCrowd: Sendable {
     identity: RunIdentity
   ) -> [SiteDemand] {
     var processes: [SiteDemand] = []
+    let weights = scenario.visitWeights
     for (number, (channel, stream)) in zip(scenario.live, scenario.liveStreams).enumerated() {
       let wishes = channel.audience
       guard wishes.viewers > 0 else { continue }
@@ -55,7 +56,7 @@ final class LiveCrowd: Sendable {
       let ends = schedule.begins + schedule.start(ofSegment: schedule.segmentCount)
       let firstPlayer = scenario.player.models.count * (number + 1)
       let curve = AudienceCurve(of: channel, in: scenario).map { CurveAudience($0, stay: wishes.stay) }
-      let (part, weight) = (share / Double(scenario.cdn.edge.sites), scenario.visitWeight(of: channel))
+      let (part, weight) = (share / Double(scenario.cdn.edge.sites), weights[number])
       func wave(of viewers: Double, from start: SimTime, rise: SimDuration, fall: SimDuration) -> PiecewiseLinearRate {
         let peak = 2 * viewers * share / Double(scenario.cdn.edge.sites) / (rise + fall).seconds
         return PiecewiseLinearRate(knots: [
@@ -128,11 +129,5 @@ extension Scenario {
       return .seconds(knots[max(1, knots.firstIndex { $0.viewers > 0 } ?? 1) - 1].timeS)
     }
     return channel.audience.at.map { moment(SimDuration(nanoseconds: $0), of: channel) } ?? max(.zero, stream.begins)
-  }
-
-  /// The viewers of a channel that one visit stands for; enough visits remain for smooth shares and peaks.
-  package func visitWeight(of channel: LiveChannelSettings) -> Int {
-    let simulated = Double(channel.audience.viewers) * PlatformScale(scenario: self).keptShare
-    return viewers.liveWeight ?? Int(max(1, simulated / max(100_000, 1_000 * Double(simulatedEdgeSites))))
   }
 }
