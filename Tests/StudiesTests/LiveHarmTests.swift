@@ -4,6 +4,7 @@ import Reporting
 import Scenarios
 import SimEngine
 import Testing
+import TextFormats
 
 @testable import Studies
 

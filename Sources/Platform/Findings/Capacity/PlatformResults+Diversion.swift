@@ -11,7 +11,11 @@ extension PlatformResults {
   /// Rows of summary.csv: the share of its viewers that each site sends elsewhere because of its load.
   var diversionRows: [MetricRow] {
     guard !ownSites.isEmpty, scenario.cdn.overflow != nil || scenario.cdn.steering?.above != nil else { return [] }
-    let shares = ownSites.map { divertedShare(of: $0, in: month.allLoads) }
+    // A crowd that was played shows how many viewers steering really moves.
+    let played = month.played
+    let visited = [month.loads.measured, month.loads.firstEvents].map { $0.filter { !played.periods.contains($0) } }
+    let all = visited + [played, month.ordinary.week] + (played.periods.isEmpty ? [month.loads.laterEvents] : [])
+    let shares = ownSites.map { divertedShare(of: $0, in: all) }
     return Metrics.diversion.rows(of: shares.max() ?? 0, in: .summary)
       + zip(siteNames, shares).flatMap { Metrics.diversion.rows(of: $1, entity: $0, in: .eachSummary) }
   }
@@ -29,7 +33,7 @@ extension PlatformResults {
     for accounts in all {
       for (period, row) in zip(accounts.periods, accounts.rows) where !outages.contains(where: period.overlaps) {
         let wanted = own * row[site].demand
-        let diverted = wanted - row[site].sent - row[site].unserved
+        let diverted = wanted - row[site].sent - row[site].unserved - row[site].throttled
         let rate = diverted / (period.upperBound - period.lowerBound).seconds
         guard rate > most.rate, diverted > 1e-4 * wanted else { continue }
         let isLoaded = judged.contains {
