@@ -48,12 +48,13 @@ struct Excuse: Sendable {
       Excuse("overloaded-link", delivery + peaks + upstream + bill, .higher, by: 0.4),
       Excuse("overloaded-link", hits, .higher, by: 0.05),
       Excuse(
-        "viewers-would-leave", delivery + peaks + upstream, .higher, by: 2, times: Metrics.visitLimits.lostViewers),
-      // Late steering overshoots, so more played viewers go to the vendor, and the links have higher peaks.
-      Excuse("instant-overflow", ["provider_gbps"] + peaks + bill, .lower, by: 0.3),
-      Excuse("instant-overflow", ["edge_gbps"], .higher, by: 0.1),
-      // Prefetching turns misses into hits, and fetches segments that nobody plays.
-      Excuse("omits_prefetch", hits, .lower, by: 0.5), Excuse("omits_prefetch", upstream, .lower, by: 0.2),
+        "viewers-would-leave", delivery + peaks + upstream, .higher, by: 1.5, times: Metrics.visitLimits.lostViewers),
+      // Late steering overshoots and then swings back: own links have higher peaks, and either side may carry more.
+      Excuse("instant-overflow", ["edge_utilisation_peak"], .lower, by: 0.8),
+      Excuse("instant-overflow", ["provider_utilisation_peak"] + bill, .lower, by: 0.3),
+      Excuse("instant-overflow", ["edge_gbps", "provider_gbps", "audio_requests"], .either, by: 0.3),
+      // Prefetching turns nearly all misses into hits, and fetches segments that nobody plays.
+      Excuse("omits_prefetch", hits, .lower, by: 0.75), Excuse("omits_prefetch", upstream, .lower, by: 0.2),
       // A spilled request misses, but a tier above may keep it from the origin.
       Excuse("omits_server_loads", hits, .higher, by: 0.07),
       Excuse("omits_server_loads", ["shield_gbps"], .lower, by: 0.25),
