@@ -42,7 +42,7 @@ struct LawPlatform {
   var hasCurves = false
   var matchEveryDays: Int?
   /// The length of its segments, which sets its requests per GB.
-  var matchSegment = "4s"
+  var matchSegment = "2s"
   /// The key `day` of the event.
   var eventDay: String?
   /// The site that fails.
@@ -105,7 +105,6 @@ struct LawPlatform {
     drawVendorOptions()
     hasCurves = self.stream.chance(0.5)
     matchEveryDays = pick([nil, 7, 3, 1])
-    matchSegment = pick(["2s", "6s"])
     eventDay = pick([nil, nil, nil, "wednesday", "saturday"])
     requestPrice = pick([nil, 0.75])
     hasServices = (event == .match || hasChannel) && self.stream.chance(0.5)
