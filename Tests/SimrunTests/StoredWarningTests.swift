@@ -36,7 +36,7 @@ struct StoredWarningTests {
     let common = #"base.json -q --no-html -o o --set cdn.edge.sites=0 --set 'cdn.providers=[{"name": "a"}]'"#
     for verb in ["run", "compare --replications 1 --vary cdn.providers.0.hit_ratio=0.8,0.9"] {
       let command = "simrun \(verb) \(common) --set fidelity=caches --fail-if 'edge_utilisation_peak < 0.8'"
-      let lacking = try scratch.shell(command + " --fail-if 'shield.byte_hit_ratio < 2'")
+      let lacking = try scratch.shell(command + " --fail-if 'shield_byte_hit_ratio < 2'")
       #expect(lacking.status == 0 && lacking.errors.contains("no own sites") && lacking.errors.contains("no shield"))
       #expect(try scratch.shell(command + " --fail-if 'provider_gbps > 0'").status == 3)
       #expect(try scratch.shell(command + " --fail-if 'rebuffer_ratio > 0.1'").status == 2)
