@@ -33,8 +33,8 @@ struct StoredWarningTests {
   @Test("a condition on a part that the platform lacks is false, and one that the mode cannot judge is an error")
   func lackingPart() throws {
     let scratch = try Scratch.withInputs()
-    let common = #"base.json -q --no-html -o o --set cdn.edge.sites=0 --set 'cdn.providers=[{"name": "a"}]'"#
-    for verb in ["run", "compare --replications 1 --vary cdn.providers.0.hit_ratio=0.8,0.9"] {
+    let common = #"base.json -q --no-html --set cdn.edge.sites=0 --set 'cdn.providers=[{"name": "a"}]'"#
+    for verb in ["run -o a", "compare -o b --replications 1 --vary cdn.providers.0.hit_ratio=0.8,0.9"] {
       let command = "simrun \(verb) \(common) --set fidelity=caches --fail-if 'edge_utilisation_peak < 0.8'"
       let lacking = try scratch.shell(command + " --fail-if 'shield_byte_hit_ratio < 2'")
       #expect(lacking.status == 0 && lacking.errors.contains("no own sites") && lacking.errors.contains("no shield"))
