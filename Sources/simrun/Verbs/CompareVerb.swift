@@ -291,7 +291,7 @@ enum CompareVerb {
     guard results.failures.isEmpty else { return .failure }
     let scenarios = study.configurations.map(\.file.scenario)
     return try RunVerb.judge(thresholds, on: scenarios, invocation) { threshold throws(Threshold.Malformed) in
-      try threshold.rows(of: results).map { "\(threshold.text) by \($0.configuration)" }
+      try threshold.rows(of: results, on: scenarios).map { "\(threshold.text) by \($0.configuration)" }
     }
   }
 }

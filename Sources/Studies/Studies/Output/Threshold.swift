@@ -98,10 +98,14 @@ package struct Threshold: Sendable, Equatable {
   }
 
   /// The rows that meet the condition.
-  package func rows(of results: ComparisonResults) throws(Malformed) -> [ComparisonResults.Row] {
+  package func rows(of results: ComparisonResults, on scenarios: [Scenario]) throws(Malformed) -> [ComparisonResults
+    .Row]
+  {
     try refuseSite()
     let candidates = results.rows(metrics: [metric])
-    if candidates.isEmpty { throw Malformed(description: "the scenario has no \(metric.fullName)", lacksValue: true) }
+    if candidates.isEmpty || lackingPart(in: scenarios) != nil && !candidates.contains(where: { $0.mean.isFinite }) {
+      throw Malformed(description: "the scenario has no \(metric.fullName)", lacksValue: true)
+    }
     return candidates.filter { row in
       guard let value = value(of: row) else { return false }
       return holds(for: value)
