@@ -85,6 +85,44 @@ struct PlanTests {
     #expect(throws: PlanRefusal.self) { try layout.add("0") }
   }
 
+  private static let nodeLines = """
+    0 10.0.0.1:6379@16379,,tls-port=0,shard-id=7 myself,master - 0 0 1 connected 0-5459 5460 [5460->-1]
+    r 10.0.0.4:6379@16379 slave 0 0 1700000000000 1 connected
+    1 10.0.0.2:6379@16379,redis-1 master - 0 1700000000000 2 connected 5461-10922
+    old :0@0 master,fail,noaddr - 1 1 0 disconnected
+    2 10.0.0.3:6379 master,fail? - 0 1700000000000 3 disconnected 10923-16383
+
+    """
+
+  @Test(
+    "a layout is read from CLUSTER NODES, nodes.conf, and every format of a new cluster's plan",
+    arguments: [
+      nodeLines, (nodeLines + "vars currentEpoch 3 lastVoteEpoch 0\n").replacing("\n", with: "\r\n"),
+      "node,first_slot,last_slot\n0,0,99\n1,5461,10922\n0,100,5460\n2,10923,16383\n",
+      "node  first_slot  last_slot\n----  ----  ----\n 0  0  5460\n 1  5461  10922\n 2  10923  16383\n",
+      """
+      [{"node": 0, "first_slot": 0, "last_slot": 5460}, {"node": 1, "first_slot": 5461, "last_slot": 10922},
+       {"node": 2, "first_slot": 10923, "last_slot": 16383}]
+      """,
+    ])
+  func textLayouts(text: String) throws {
+    #expect(try ClusterLayout(parsing: Array(text.utf8), source: "nodes") == ClusterLayout(masters: 3))
+  }
+
+  @Test(
+    "a text that is no layout is refused with its line",
+    arguments: [
+      ("slot_first,slot_last,source,destination\n", "nodes:1: this line describes no node"),
+      (nodeLines.replacing("5461-", with: "5460-"), "nodes:3: slot 5460 is served twice"),
+      (nodeLines.replacing("16383", with: "16384"), "nodes:5: '10923' to '16384' is not a range"),
+      ("node,first_slot,last_slot\n0,0\n", "nodes:2: a row needs"),
+      ("node,first_slot,last_slot\n0,0,9\n", "nodes: 16374 slots are unassigned"),
+    ])
+  func badTexts(text: String, reason: String) {
+    let error = #expect(throws: InputError.self) { try ClusterLayout(parsing: Array(text.utf8), source: "nodes") }
+    #expect(error?.description.hasPrefix(reason) == true, "\(String(describing: error))")
+  }
+
   @Test(
     "a layout file that cannot be is refused with the place",
     arguments: [

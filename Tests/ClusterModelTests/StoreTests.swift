@@ -295,9 +295,9 @@ struct StoreTests {
   @Test("a short MIGRATE makes commands wait for it")
   func shortMigrate() throws {
     var latencies: [Double] = []
-    for pipeline in [1, 40] {
+    for pipeline in [1, 500] {
       var store = try store([StoreOperation(at: .seconds(20), .scaleOut(masters: 1))]) {
-        $0.keys = 16384 * 40
+        $0.keys = 16384 * 500
         $0.migration.pipeline = pipeline
       }
       var load = Load()
@@ -305,7 +305,7 @@ struct StoreTests {
       #expect(store.totals().clients.unanswered == 0)
       latencies.append(store.writeLatency.quantile(1))
     }
-    // One MIGRATE takes 0.8 ms or 12 ms, and a redirection may meet two.
+    // One MIGRATE takes 0.5 ms or 10.5 ms, and a redirection may meet two.
     #expect(latencies[0] < 0.005 && latencies[1] > 0.008 && latencies[1] < 0.03, "\(latencies)")
   }
 
@@ -341,6 +341,129 @@ struct StoreTests {
     #expect(totals[0].elections == 1 && totals[1].elections == 1)
     let difference = totals[0].unavailable.seconds - totals[1].unavailable.seconds
     #expect(abs(difference) < 4, "\(difference)")
+  }
+
+  @Test("an atomic reshard sends no ASK, loses nothing, and is over in seconds", arguments: [true, false])
+  func atomicReshard(grows: Bool) throws {
+    let action: StoreOperation.Action = grows ? .scaleOut(masters: 1) : .scaleIn(masters: 1)
+    var store = try store([StoreOperation(at: .seconds(20), action)], masters: 4) {
+      $0.keys = 4_000_000
+      $0.migration.isAtomic = true
+    }
+    var load = Load()
+    load.run(&store, perSecond: 500, until: .seconds(40))
+    let totals = store.totals()
+    #expect(store.events.contains { $0.kind == .reshardFinished && $0.time < .seconds(30) })
+    #expect(totals.failedCommands == 0 && totals.unavailable == .zero && totals.writes.lost == 0)
+    #expect(totals.clients.asked == 0 && totals.clients.moved > 0 && totals.clients.moved <= 8 * 5 * 4)
+    #expect(abs(totals.movedSlots - (grows ? 3277 : 4096)) < 5)
+    // The measured pauses are 3 to 35 ms.
+    #expect((0.003...0.035).contains(store.writeLatency.quantile(1)))
+    #expect(store.cluster.isConverged == true && store.cluster.brokenCount() == nil)
+  }
+
+  @Test("a target that stalls in the pause makes writes time out, and the late ones are lost", arguments: [0, 1])
+  func stalledImport(replicasAwaited: Int) throws {
+    func growing(_ faults: [StoreOperation]) throws -> SessionStore {
+      try store([StoreOperation(at: .seconds(20), .scaleOut(masters: 1))] + faults, timeoutMs: 15_000) {
+        $0.migration.isAtomic = true
+        $0.replicasAwaited = replicasAwaited
+      }
+    }
+    var calm = try growing([])
+    while calm.totals().movedSlots == 0 { calm.advance(through: calm.now + .milliseconds(1)) }
+    let pause = calm.now + .milliseconds(-5)
+    var store = try growing([StoreOperation(at: pause, .freeze(.nodes([6]), frozenFor: .seconds(12)))])
+    var load = Load()
+    load.run(&store, perSecond: 500, until: pause + .seconds(20))
+    let totals = store.totals()
+    #expect(abs(totals.unavailable.seconds - 10) < 0.3 && totals.failedWrites > 500, "\(totals)")
+    // A twelfth of the slots gets 75 writes in 2 s, and the retries of the 4 s before.
+    #expect((150...300).contains(totals.writes.lost) && totals.movedSlots == 4096, "\(totals)")
+    #expect(store.brokenInvariant() == nil)
+  }
+
+  @Test("a reshard waits for a new master that is down", arguments: [true, false])
+  func deadJoiner(isAtomic: Bool) throws {
+    var store = try store([
+      StoreOperation(at: .seconds(20), .scaleOut(masters: 1)),
+      StoreOperation(at: .seconds(22.5), .kill(.nodes([6]), downFor: .seconds(40))),
+    ]) { $0.migration.isAtomic = isAtomic }
+    store.advance(through: .seconds(60))
+    #expect(!store.events.contains { $0.kind == .reshardFinished })
+    store.advance(through: .seconds(100))
+    #expect(store.events.contains { $0.kind == .reshardFinished } && store.slots(servedBy: 6) == 4096)
+  }
+
+  @Test("slots are unavailable while any client cannot reach their master", arguments: [0, 0.25])
+  func cutOffClients(share: Double) throws {
+    let cut = StoreOperation.Action.partition(
+      .nodes(share == 0 ? [0, 1, 2] : [3]), clients: share, isOneWay: false, cutFor: .seconds(30))
+    var store = try store([StoreOperation(at: .seconds(20), cut)])
+    store.advance(through: .seconds(90))
+    let totals = store.totals()
+    #expect(abs(totals.unavailable.seconds - 30) < 0.01)
+    #expect(abs(totals.unavailableSlots.seconds - 30 * (share == 0 ? 1 : share)) < 0.01)
+  }
+
+  @Test("a master without the replica that its writes wait for is unavailable")
+  func missingReplica() throws {
+    var store = try store([StoreOperation(at: .seconds(20), .kill(.nodes([3]), downFor: .seconds(30)))]) {
+      $0.replicasAwaited = 1
+    }
+    store.advance(through: .seconds(90))
+    #expect(abs(store.totals().unavailable.seconds - 30) < 0.5)
+  }
+
+  @Test("where kills, freezes and partitions fail over 5 % of the commands, slots are reported as unavailable")
+  func slowTierFailuresAreUnavailability() throws {
+    var severe = 0
+    for seed in 0..<200 as Range<UInt64> {
+      var random = RandomStream(StreamKey(seed: seed, replication: 0, entity: "test", purpose: "faults"))
+      let (masters, replicas) = (3 + random.below(3), random.below(3))
+      var operations: [StoreOperation] = []
+      for _ in 0...random.below(2) {
+        var nodes = Array(0..<masters * (1 + replicas))
+        random.shuffle(&nodes)
+        let targets = StoreOperation.Targets.nodes(Array(nodes.prefix(1 + random.below(3))))
+        let span = SimDuration.seconds(random.uniform(from: 2, to: 25))
+        let (share, isOneWay) = ([0, 0.25, 1][random.below(3)], random.chance(0.3))
+        let actions: [StoreOperation.Action] = [
+          .kill(targets, downFor: span), .freeze(targets, frozenFor: span),
+          .partition(targets, clients: share, isOneWay: isOneWay, cutFor: span),
+        ]
+        operations.append(StoreOperation(at: .seconds(random.uniform(from: 5, to: 15)), actions[random.below(3)]))
+      }
+      var store = try store(operations, timeoutMs: [1000, 5000, 15_000][random.below(3)], masters: masters, seed: seed)
+      {
+        $0.cluster.replicasPerMaster = replicas
+        $0.cluster.requiresFullCoverage = random.chance(0.5)
+        $0.replicasAwaited = min(replicas, random.below(2))
+      }
+      var load = Load()
+      load.run(&store, perSecond: 40, until: .seconds(45))
+      let totals = store.totals()
+      let failed = Double(totals.failedCommands) / Double(totals.commands)
+      guard failed > 0.05 else { continue }
+      severe += 1
+      // Commands fail for no longer than slots are unavailable, apart from chance.
+      #expect(totals.unavailable.seconds > 0.7 * failed * 45, "seed \(seed): \(failed) failed, \(totals.unavailable)")
+    }
+    #expect(severe > 80)
+  }
+
+  @Test("only the automatic failover of a master that has not died is a false one")
+  func falseFailovers() throws {
+    let actions: [(StoreOperation.Action, Int64)] = [
+      (.freeze(.nodes([1]), frozenFor: .seconds(8)), 1), (.kill(.nodes([1]), downFor: .seconds(8)), 0),
+      (.handOver(.nodes([1]), mode: .handshake), 0),
+    ]
+    for (action, expected) in actions {
+      var store = try store([StoreOperation(at: .seconds(20), action)])
+      store.advance(through: .seconds(40))
+      let totals = store.totals()
+      #expect(totals.elections == 1 && totals.falseFailovers == expected)
+    }
   }
 
   @Test("operations that cannot be are refused with the reason")

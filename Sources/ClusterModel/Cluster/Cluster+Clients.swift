@@ -143,7 +143,7 @@ extension Cluster {
   private func value(_ key: String, _ node: Int) -> String? { entry(key, node)?.value }
 
   private mutating func write(_ key: String, _ value: String?, expiresAtMs: Int64? = nil, at node: Int) {
-    acknowledge(at: node)
+    acknowledge(at: node, slot: HashSlot(key: key).index)
     let entry = value.map { Keyspace.Entry(value: $0, expiresAtMs: expiresAtMs) }
     nodes[node].keyspace.write(key, entry, number: nodes[node].replication.applied)
   }

@@ -94,7 +94,7 @@ extension Cluster {
   }
 
   /// A write of the stream that no client waits for.
-  private mutating func transfer(_ key: String, _ value: Keyspace.Entry?, at node: Int) {
+  mutating func transfer(_ key: String, _ value: Keyspace.Entry?, at node: Int) {
     makeUntoldWrite(at: node)
     nodes[node].keyspace.write(key, value, number: nodes[node].replication.applied)
   }

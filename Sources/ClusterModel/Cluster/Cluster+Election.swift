@@ -146,6 +146,7 @@ extension Cluster {
   private mutating func win(_ node: Int, _ master: Int) {
     let epoch = nodes[node].election.epoch
     note(.electionWon, node, about: master, value: epoch)
+    if isFalseFailover(of: master, by: node) { falseFailovers += 1 }
     if belief(node, node).pointee.configEpoch < epoch { belief(node, node).pointee.configEpoch = epoch }
     if !rules.reusesWonElections { nodes[node].election = ElectionState() }
     replaceMaster(node, master)
@@ -159,6 +160,12 @@ extension Cluster {
     endHandover(node)
     updateState(node)
     queue.schedule(.synced(node: UInt16(node)), at: now + configurationSync())
+  }
+
+  /// Whether a replica replaces a master that was only stalled, slow or cut off, although no operator asked for it.
+  private func isFalseFailover(of master: Int, by node: Int) -> Bool {
+    let hasRestarted = nodes[master].startedAt > belief(node, master).pointee.failedSince - timeoutMs
+    return nodes[node].handover.end == 0 && !isDead(master) && !hasRestarted
   }
 
   /// Follows a new master.

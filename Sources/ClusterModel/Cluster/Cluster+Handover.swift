@@ -46,7 +46,7 @@ extension Cluster {
     endHandover(node)
     nodes[node].handover.end = nowMs + Self.handoverTimeoutMs
     nodes[node].handover.replica = Int32(replica)
-    nodes[node].writesPausedUntil = nowMs + 2 * Self.handoverTimeoutMs
+    nodes[node].writesPausedUntil = nowMs + Self.longestPauseMs
     if clock(node, replica).pointee.link != .down { sendHeartbeat(.ping, from: node, to: replica) }
   }
 
@@ -77,7 +77,10 @@ extension Cluster {
   }
 
   mutating func endHandover(_ node: Int) {
-    if nodes[node].handover.replica >= 0 { nodes[node].writesPausedUntil = 0 }
+    if nodes[node].handover.replica >= 0 {
+      nodes[node].writesPausedUntil = 0
+      mayChangeCoverage = true
+    }
     nodes[node].handover = HandoverState()
   }
 }

@@ -66,7 +66,8 @@ extension Cluster {
   }
 
   /// A master acknowledges a write; it reaches the replicas later.
-  mutating func acknowledge(at node: Int) {
+  mutating func acknowledge(at node: Int, slot: Int) {
+    guard slotExport?.source != node else { return acknowledge(makeUntoldWrite(at: node), slot: slot) }
     makeWrite(at: node)
     writes.acknowledged += 1
   }
@@ -90,10 +91,15 @@ extension Cluster {
   }
 
   /// The client of a write is told that it is done.
-  mutating func acknowledge(_ write: WriteIdentity) {
+  mutating func acknowledge(_ write: WriteIdentity, slot: Int) {
+    writes.acknowledged += 1
+    if isLate(write, to: slot) {
+      // The export accounts for it, so that a failover does not count it again.
+      slotExport?.lateWrites.append(write)
+      return
+    }
     let stream = Int(write.stream)
     streams[stream].untold.remove(write.number)
-    writes.acknowledged += 1
     // A failover may have dropped it already while a replica's word was on its way.
     if write.number <= streams[stream].settled, write.number > streams[stream].kept {
       tellLoss(of: 1, in: stream, to: nil, because: "acknowledged after a failover had dropped it")
@@ -133,7 +139,7 @@ extension Cluster {
   /// Counts a write that `absorb` will take in.
   mutating func countWrite() { writes.acknowledged += 1 }
 
-  /// Whether clients' writes are held back: a handover is under way.
+  /// Whether clients' writes are held back, for a manual failover or an atomic migration.
   @inline(__always)
   func holdsWrites(_ node: Int) -> Bool { nodes[node].writesPausedUntil > nowMs }
 
@@ -178,6 +184,7 @@ extension Cluster {
     nodes[node].replication.isConnected = false
     nodes[node].replication.isLoading = false
     nodes[node].replication.downSince = nowMs
+    mayChangeCoverage = true
   }
 
   /// A replica finds its master, and goes on where it was if it can; else it loads everything anew.
@@ -221,6 +228,7 @@ extension Cluster {
     nodes[node].replication.applied = nodes[master].replication.applied
     nodes[node].replication.offset = nodes[master].replication.offset
     nodes[node].keyspace.replace(with: nodes[master].keyspace)
+    mayChangeCoverage = true
   }
 
   /// A replica becomes a master: its own stream begins where it stands.
@@ -279,7 +287,7 @@ extension Cluster {
           : "acknowledged by a master that could not reach its replicas, or was replaced and did not know"))
   }
 
-  private mutating func tellLoss(of count: Int64, in stream: Int, to successor: Int?, because reason: String) {
+  mutating func tellLoss(of count: Int64, in stream: Int, to successor: Int?, because reason: String) {
     writes.lost += count
     note(.writesLost, streams[stream].writer, about: successor, value: count, reason: reason)
   }

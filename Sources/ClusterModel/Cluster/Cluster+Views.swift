@@ -65,12 +65,17 @@ extension Cluster {
   /// How many slots are served by a running master that considers the cluster as up.
   ///
   /// O(nodes x slots / 64).
-  public mutating func coveredSlots() -> Int {
+  public mutating func coveredSlots() -> Int { slotCount(of: upMasters) }
+
+  /// The running masters with slots that consider the cluster as up.
+  var upMasters: [Int] {
+    (0..<nodeCount).filter { isRunning($0) && isStateOK($0) && isMaster($0) && servedSlots($0) > 0 }
+  }
+
+  /// How many different slots some masters serve, each in its own view.
+  mutating func slotCount(of masters: [Int]) -> Int {
     var covered = SlotSet()
-    for node in 0..<nodeCount where nodes[node].process == .running && nodes[node].isStateOK {
-      guard isMaster(node, for: node), belief(node, node).pointee.slotCount > 0 else { continue }
-      covered.formUnion(claims[Int(claim(of: node, for: node))].slots)
-    }
+    for node in masters { covered.formUnion(claims[Int(claim(of: node, for: node))].slots) }
     return covered.count
   }
 

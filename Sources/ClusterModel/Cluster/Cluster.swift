@@ -21,6 +21,7 @@ public import SimEngine
 ///     +Gossip       what is told about others          +Commands    redirections, reads, writes, open slots
 ///     +SlotClaims   who serves what, epochs            +Faults      kill, freeze, restart, partitions
 ///     +Verdict      FAIL, and the cluster's state      +Replication offsets, acknowledged and lost writes
+///     +Export       the hand-over of an atomic migration
 ///
 /// Memory: 120 bytes a pair of nodes, 33 KB a node. Times given to the cluster must not go back.
 public struct Cluster: ~Copyable {
@@ -54,6 +55,11 @@ public struct Cluster: ~Copyable {
   var network = NetworkConditions()
   var streams: [WriteStream] = []
   var slotOnTheMove: SlotOnTheMove?
+  var slotExport: SlotExport?
+  /// Set by changes that leave no event, but may change which slots clients can use.
+  var mayChangeCoverage = false
+  /// Automatic failovers of masters that had not died.
+  var falseFailovers: Int64 = 0
 
   /// What happened, in order; see `recordsEvents`.
   public internal(set) var events: [ClusterEventRecord] = []
@@ -158,6 +164,10 @@ public struct Cluster: ~Copyable {
       guard nodes[index].incarnation == incarnation else { return }
       digest.record(time: now, target: UInt32(node), kind: 0, draws: random.draws)
       if nodes[index].process == .running { tick(index) }
+      if nodes[index].writesPausedUntil != 0 {
+        mayChangeCoverage = true
+        if !holdsWrites(index) { nodes[index].writesPausedUntil = 0 }
+      }
       scheduleTick(index)
     case .arrival(let place): deliver(place)
     case .goesOn(let node): readHeld(Int(node), before: .distantFuture)

@@ -228,11 +228,11 @@ extension Cluster {
   /// The keys are not kept one by one: a slot on the move says how many of them have moved.
   public mutating func serve(_ request: ClientRequest, at node: Int) -> Redirection {
     let answer = answer(to: request, at: node)
-    if answer == .serve, request.isWrite { acknowledge(at: node) }
+    if answer == .serve, request.isWrite { acknowledge(at: node, slot: Int(request.slot)) }
     return answer
   }
 
-  /// The same, but a write that is served is acknowledged only when `acknowledge(_:)` says so.
+  /// The same, but a write that is served is acknowledged only when `acknowledge(_:slot:)` says so.
   mutating func serveUntold(_ request: ClientRequest, at node: Int) -> (answer: Redirection, write: WriteIdentity?) {
     let answer = answer(to: request, at: node)
     guard answer == .serve, request.isWrite else { return (answer, nil) }

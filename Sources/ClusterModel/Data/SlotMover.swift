@@ -8,25 +8,33 @@ public struct MigrationTiming: Sendable {
   public var command = SimDuration.microseconds(303)
   /// Keys moved by one MIGRATE (`--cluster-pipeline`).
   public var pipeline = 10
-  /// One MIGRATE, beside the keys; 190 slots a second were measured with 9.2 keys of 100 bytes each.
+  /// One MIGRATE, beside the keys: the measured CPU time of both ends.
   public var migrate = SimDuration.microseconds(500)
   /// One key of 100 bytes.
-  public var key = SimDuration.microseconds(290)
+  public var key = SimDuration.microseconds(20)
   /// Bytes a second that a MIGRATE moves beyond that; both ends are blocked meanwhile.
   public var bytesPerSecond = 100e6
   /// Bytes of one key and its value.
   public var keyBytes = 100.0
   /// How much longer a round trip between two nodes is than on the local network of the measurements.
   package var extraRoundTrip = SimDuration.zero
+  /// The bandwidth between two nodes.
+  package var linkBytesPerSecond = 1.25e9
+  /// Whether a store migrates whole slots atomically, and not key by key.
+  package var isAtomic = false
 
   /// The measured times.
   public init() {}
 
   /// How long one MIGRATE of some keys takes, and blocks both ends.
-  func duration(keys: Int) -> SimDuration {
+  package func duration(keys: Int) -> SimDuration {
     let extra = max(0, keyBytes - 100) / bytesPerSecond
-    return migrate + key * Int64(keys) + .seconds(extra * Double(keys))
+    let work = key * Int64(keys) + .seconds(extra * Double(keys))
+    return migrate + max(work, .seconds(transferSeconds(keys: Double(keys))))
   }
+
+  /// How long keys take on the network, each with 40 bytes of protocol.
+  func transferSeconds(keys: Double) -> Double { keys * (keyBytes + 40) / linkBytesPerSecond }
 }
 
 /// A slot that is being moved.
@@ -44,7 +52,7 @@ struct SlotOnTheMove: Sendable {
 ///       cluster.advance(through: next)      // and clients meanwhile
 ///       try mover.step(&cluster)
 ///     }
-public struct SlotMover: Sendable {
+public struct SlotMover: Sendable, SlotMoving {
   /// When the next step is due; `nil` once all is done.
   public private(set) var nextStep: SimTime?
   /// Slots moved so far.

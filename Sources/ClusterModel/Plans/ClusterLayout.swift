@@ -23,9 +23,20 @@ public struct ClusterLayout: Sendable, Equatable {
   ///   backwards or leave 0 to 16383, slots that nobody serves.
   public init(_ text: JSONText) throws(InputError) {
     var reader = LayoutReader()
-    reader.read(text.root)
-    guard reader.findings.isEmpty else { throw InputError(reader.findings) }
-    owners = reader.owners
+    if case .array(let rows) = text.root.content { reader.read(rows: rows) } else { reader.read(text.root) }
+    owners = try reader.finish(at: text.root["nodes"]?.place ?? text.root.place)
+  }
+
+  /// Reads a layout in JSON, the reply to `CLUSTER NODES`, nodes.conf, or the output of `cluster plan create`.
+  package init(parsing bytes: [UInt8], source: String) throws(InputError) {
+    let text = String(decoding: bytes, as: UTF8.self)
+    guard let first = text.first(where: { !$0.isWhitespace }), first.isLetter || first.isNumber else {
+      self = try ClusterLayout(JSONText(lenient: bytes, source: source))
+      return
+    }
+    var reader = LayoutReader()
+    reader.read(text: text, source: source)
+    self = ClusterLayout(owners: try reader.finish(at: InputPlace(source: source)))
   }
 
   /// The position of a master by its name.
@@ -53,7 +64,7 @@ public struct ClusterLayout: Sendable, Equatable {
 }
 
 /// Walks a layout and collects what is wrong with it.
-private struct LayoutReader {
+struct LayoutReader {
   var owners: [SlotOwner] = []
   var findings: [InputDiagnostic] = []
   /// The position of each slot's owner.
@@ -66,13 +77,22 @@ private struct LayoutReader {
       return find(nodes.place, "'nodes' is \(nodes.kindPhrase), not an array of nodes")
     }
     for item in items { readNode(item) }
-    guard findings.isEmpty else { return }
+  }
+
+  /// The masters, if nothing is wrong and they serve all slots.
+  func finish(at place: InputPlace) throws(InputError) -> [SlotOwner] {
+    guard findings.isEmpty else { throw InputError(findings) }
     var unserved = SlotSet()
     for slot in 0..<HashSlot.count where ownerOfSlot[slot] == nil { unserved.insert(slot) }
-    guard let first = unserved.ranges.first else { return }
-    find(
-      nodes.place, "\(unserved.count) slots are unassigned, starting with \(first.lowerBound)-\(first.upperBound)",
-      "all of 0 to \(HashSlot.count - 1) must be served")
+    guard let first = unserved.ranges.first else { return owners }
+    throw InputError(
+      place, "\(unserved.count) slots are unassigned, starting with \(first.lowerBound)-\(first.upperBound)",
+      suggestion: "all of 0 to \(HashSlot.count - 1) must be served")
+  }
+
+  mutating func add(_ name: String, at place: InputPlace) {
+    if owners.contains(where: { $0.name == name }) { find(place, "there is a node '\(name)' already") }
+    owners.append(SlotOwner(name: name))
   }
 
   private mutating func readNode(_ node: JSONNode) {
@@ -80,34 +100,28 @@ private struct LayoutReader {
     guard case .text(let name)? = node["id"]?.content, !name.isEmpty else {
       return find(node["id"]?.place ?? node.place, "a node needs an 'id' string")
     }
-    if owners.contains(where: { $0.name == name }) { find(node.place, "there is a node '\(name)' already") }
+    add(name, at: node.place)
     guard let slots = node["slots"], case .array(let ranges) = slots.content else {
       return find(node["slots"]?.place ?? node.place, "a node needs 'slots': an array of pairs [first, last]")
     }
-    var owner = SlotOwner(name: name)
     for range in ranges {
       guard case .array(let ends) = range.content, ends.count == 2, let first = slot(ends[0]), let last = slot(ends[1])
       else {
         find(range.place, "\(range.kindPhrase) is not a range", "write [first, last] with slots from 0 to 16383")
         continue
       }
-      guard first <= last else {
-        find(range.place, "the range runs backwards, from \(first) to \(last)")
-        continue
-      }
-      take(first...last, for: &owner, at: range.place)
+      take(from: first, to: last, for: owners.count - 1, at: range.place)
     }
-    owners.append(owner)
   }
 
-  private mutating func take(_ range: ClosedRange<Int>, for owner: inout SlotOwner, at place: InputPlace) {
-    if let taken = range.first(where: { ownerOfSlot[$0] != nil }), let other = ownerOfSlot[taken] {
-      let name = other < owners.count ? owners[other].name : owner.name
-      return find(place, "slot \(taken) is served twice: '\(name)' has it already")
+  mutating func take(from first: Int, to last: Int, for owner: Int, at place: InputPlace) {
+    guard first <= last else { return find(place, "the range runs backwards, from \(first) to \(last)") }
+    if let taken = (first...last).first(where: { ownerOfSlot[$0] != nil }), let other = ownerOfSlot[taken] {
+      return find(place, "slot \(taken) is served twice: '\(owners[other].name)' has it already")
     }
-    for slot in range {
-      ownerOfSlot[slot] = owners.count
-      owner.slots.insert(slot)
+    for slot in first...last {
+      ownerOfSlot[slot] = owner
+      owners[owner].slots.insert(slot)
     }
   }
 
@@ -118,7 +132,7 @@ private struct LayoutReader {
     return Int(integer)
   }
 
-  private mutating func members(of node: JSONNode, known: [String]) -> Bool {
+  mutating func members(of node: JSONNode, known: [String]) -> Bool {
     guard case .object(let members) = node.content else {
       find(node.place, "expected an object, found \(node.kindPhrase)")
       return false
@@ -130,7 +144,7 @@ private struct LayoutReader {
     return true
   }
 
-  private mutating func find(_ place: InputPlace, _ message: String, _ suggestion: String? = nil) {
+  mutating func find(_ place: InputPlace, _ message: String, _ suggestion: String? = nil) {
     findings.append(InputDiagnostic(place: place, message: message, suggestion: suggestion))
   }
 }

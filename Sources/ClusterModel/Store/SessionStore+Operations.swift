@@ -75,12 +75,13 @@ extension SessionStore {
     }
     let inside = Int((clientShare * Double(clients.count)).rounded())
     for client in clients.indices { clients[client].unreachable = Set(client < inside ? others : isOneWay ? [] : side) }
-    // Clients outside are cut off from a minority that still serves, so its slots count as served only to those inside.
+    cluster.mayChangeCoverage = true
   }
 
   private mutating func heal() {
     cluster.heal()
     for client in clients.indices { clients[client].unreachable = [] }
+    cluster.mayChangeCoverage = true
   }
 
   private static func list(_ nodes: [Int]) -> String { nodes.map { "\($0)" }.joined(separator: " ") }

@@ -30,7 +30,7 @@ struct Reshard {
   var masters: [Int] = []
   /// See `masters`.
   var replicas: [Int] = []
-  var mover: SlotMover?
+  var mover: (any SlotMoving)?
   var movedSlots = 0
   var startedAt: SimTime
 
@@ -129,8 +129,17 @@ extension SessionStore {
       return
     }
     if reshards[index].mover == nil {
-      reshards[index].mover = SlotMover(
-        plan(reshards[index]), keys: settings.keys, timing: settings.migration, start: now)
+      // A plan that left out a master which is down would end with its slots unmoved.
+      let joiners = reshards[index].direction == .growing ? reshards[index].masters : []
+      let isJoinerDown = joiners.contains { !cluster.isRunning($0) }
+      guard !isJoinerDown, cluster.coveredSlots() == HashSlot.count
+      else { return agenda.add(.reshard(index), at: now + Self.pollingPeriod) }
+      let (moves, timing) = (plan(reshards[index]), settings.migration)
+      if timing.isAtomic {
+        reshards[index].mover = AtomicSlotMover(moves, keys: settings.keys, timing: timing, start: now)
+      } else {
+        reshards[index].mover = SlotMover(moves, keys: settings.keys, timing: timing, start: now)
+      }
     }
     do throws(CommandError) {
       try reshards[index].mover?.step(&cluster)
@@ -180,11 +189,9 @@ extension SessionStore {
   /// A replica of a master that is to leave, or has just joined, was elected in its place.
   mutating func followElection(of node: Int, over master: Int) {
     for index in reshards.indices where !reshards[index].isDone {
-      guard let place = reshards[index].masters.firstIndex(of: master),
-        let replica = reshards[index].replicas.firstIndex(of: node)
-      else { continue }
+      guard let place = reshards[index].masters.firstIndex(of: master) else { continue }
       reshards[index].masters[place] = node
-      reshards[index].replicas[replica] = master
+      if let replica = reshards[index].replicas.firstIndex(of: node) { reshards[index].replicas[replica] = master }
     }
   }
 

@@ -151,7 +151,7 @@ public struct SessionStore: ~Copyable {
       if restsUntil > .zero { wake() }
       let looks = settings.leapsOverRest && restLookAt <= time
       while cluster.step(through: looks ? restLookAt : time) {
-        guard !cluster.events.isEmpty else { continue }
+        guard !cluster.events.isEmpty || cluster.mayChangeCoverage else { continue }
         now = max(now, cluster.now)
         readEvents()
       }
@@ -203,8 +203,12 @@ public struct SessionStore: ~Copyable {
 
   /// A command reaches the node that it is sent to, or its time to wait there is over.
   private mutating func hop(_ place: UInt32, at time: SimTime) {
+    var arrival = time
     switch pending[place].stage {
     case .travelling: break
+    case .paused(let since):
+      arrival = since
+      pending[place].stage = .travelling
     case .held(let since): return giveUpWaiting(place, since: since, at: time)
     case .confirming(let write, let since): return lookForConfirmations(place, of: write, since: since, at: time)
     case .overdue: return goesElsewhere(place, at: time)
@@ -218,7 +222,8 @@ public struct SessionStore: ~Copyable {
       return follow(step, place, answeredAt: time + settings.clientLatency)
     }
     if isWrite, cluster.holdsWrites(node) {
-      // Writes wait for the end of a handover.
+      guard time - arrival < clients[client].answerTimeout else { return goesElsewhere(place, at: time) }
+      pending[place].stage = .paused(since: arrival)
       queue.schedule(place, at: time + .milliseconds(5))
       return
     }
@@ -316,7 +321,7 @@ public struct SessionStore: ~Copyable {
     let client = Int(pending[place].instance)
     let isThere = clients[client].reaches(node, of: cluster)
     if isThere, cluster.confirmations(of: write, by: node) >= settings.replicasAwaited {
-      cluster.acknowledge(write)
+      cluster.acknowledge(write, slot: Int(pending[place].request.slot))
       let step = clients[client].react(to: .serve, &pending[place].request, cluster)
       return follow(step, place, answeredAt: time + settings.clientLatency)
     }
@@ -366,19 +371,16 @@ public struct SessionStore: ~Copyable {
 
   /// Takes over what happened in the cluster.
   mutating func readEvents() {
-    guard !cluster.events.isEmpty else { return }
-    var changesCoverage = false
+    var changesCoverage = cluster.mayChangeCoverage
     for event in cluster.events {
       measures.read(event)
       if event.kind == .electionWon, let master = event.subject { followElection(of: event.node, over: master) }
       changesCoverage = changesCoverage || event.kind.mayChangeCoverage
+      // Clients may be unable to use the new owner of a slot. A look at its first slot and at every 64th is enough.
+      if event.kind == .slotAssigned, cluster.servedSlots(event.node) % 64 == 1 { changesCoverage = true }
     }
     cluster.clearEvents()
     if changesCoverage { lookAtCoverage() }
-  }
-
-  mutating func lookAtCoverage() {
-    measures.cover(slots: cluster.coveredSlots(), at: max(cluster.now, now))
   }
 }
 
@@ -398,6 +400,8 @@ private enum CommandStage: BitwiseCopyable {
   case travelling
   /// In the socket of a node that stands still.
   case held(since: SimTime)
+  /// A write at a master that has paused its writes.
+  case paused(since: SimTime)
   /// Done at the master, which waits for its replicas' word.
   case confirming(WriteIdentity, since: SimTime)
   /// Behind more commands than the node gets through before the client gives up.

@@ -23,9 +23,9 @@ public struct StoreTotals: RunningTotals {
   public var clients = ClientCounts()
   /// Acknowledged writes, and those that were lost.
   public var writes = WriteCounts()
-  /// How long at least one slot was not served.
+  /// How long at least one client could not use at least one slot.
   public var unavailable = SimDuration.zero
-  /// The same, each moment weighed by the share of slots.
+  /// The same, each moment weighed by the share of the slots that the average client could not use.
   public var unavailableSlots = SimDuration.zero
   /// Messages and bytes on the bus.
   public var busMessages: Int64 = 0
@@ -35,6 +35,8 @@ public struct StoreTotals: RunningTotals {
   public var elections: Int64 = 0
   /// Slots that changed hands in reshards.
   public var movedSlots: Int64 = 0
+  /// Automatic failovers of masters that had not died.
+  package var falseFailovers: Int64 = 0
 }
 
 /// Observers of a store.
@@ -47,7 +49,7 @@ struct StoreMeasures {
   var events: [ClusterEventRecord] = []
   /// Lost writes that events explain.
   var explainedLosses: Int64 = 0
-  private var covered = HashSlot.count
+  private var missing = 0.0
   private var coveredSince = SimTime.zero
 
   /// Bus traffic before and after the stretch that is skipped, and where that lies.
@@ -80,18 +82,18 @@ struct StoreMeasures {
     events.append(event)
   }
 
-  /// So many slots are served from a moment on.
-  mutating func cover(slots: Int, at time: SimTime) {
+  /// The average client cannot use a share of the slots from a moment on.
+  mutating func cover(missing share: Double, at time: SimTime) {
     settle(at: time)
-    covered = slots
+    missing = share
   }
 
   private mutating func settle(at time: SimTime) {
     let span = max(.zero, time - coveredSince)
     coveredSince = max(time, coveredSince)
-    guard covered < HashSlot.count else { return }
+    guard missing > 0 else { return }
     totals.unavailable += span
-    totals.unavailableSlots += span.scaled(by: Double(HashSlot.count - covered) / Double(HashSlot.count))
+    totals.unavailableSlots += span.scaled(by: missing)
   }
 
   // MARK: Rest
@@ -130,6 +132,7 @@ extension SessionStore {
     var totals = measures.totals(at: now, sent: cluster.sent)
     totals.clients = clients.reduce(ClientCounts()) { $0 + $1.counts }
     totals.writes = cluster.writes
+    totals.falseFailovers = cluster.falseFailovers
     return totals
   }
 

@@ -13,6 +13,12 @@ package struct UnusedKeys {
 
   package init(_ scenario: Scenario) {
     self.scenario = scenario
+    if let cluster = scenario.cluster {
+      add(
+        ["migration", "bandwidth", "pipeline", "key_bytes"], in: "cluster", "no event scales the cluster",
+        if: cluster.reshardTimes(after: scenario.start).isEmpty)
+      add(["cluster.pipeline"], "an atomic migration sends no MIGRATE", if: cluster.migration == .atomic)
+    }
     if scenario.kind == .cluster {
       add(["catalog", "live", "regions", "player", "network", "cdn", "services", "ingest"], "a cluster runs alone")
       return

@@ -8,7 +8,7 @@ enum ClusterRunVerbs {
   private static let sizeOptions: [Option] = [
     .value("masters", "M", standard: "3", "Number of masters, at least 3."),
     .value("replicas", "R", standard: "1", "Replicas of each master."),
-    .value("node-timeout", "MS", standard: "15000", "cluster-node-timeout in milliseconds."),
+    .value("node-timeout", "DURATION", standard: "15s", "cluster-node-timeout; a plain number is milliseconds."),
     .value("seed", "S", standard: "1", "Root seed of all random streams."),
     .value("lateness", "DURATION", "Mean scheduling delay of the processes, as on an oversubscribed machine."),
     .choice(
@@ -19,21 +19,23 @@ enum ClusterRunVerbs {
 
   static let failoverVerb = Verb(
     "failover", "Stop masters of an idle cluster and print each stage of the failover.",
-    discussion: "Times are milliseconds after the fault; a stage that was not reached is empty.",
+    discussion:
+      "A terminal shows the median and p95 of each stage. A pipe or --format gives a row for each run, in milliseconds "
+      + "after the fault; a stage that was not reached is empty.",
     options: sizeOptions + [
       .value("kill", "N", standard: "1", "How many masters stop at once."),
       .choice("faults", MasterFault.allCases.map(\.rawValue), standard: "kill", "How they stop."),
       .value("runs", "K", standard: "1", "Number of runs, each with its own random streams."),
     ],
     examples: [
-      Example("simrun cluster failover --masters 3 --replicas 1 --node-timeout 2000 --runs 200", "One row a run.")
+      Example("simrun cluster failover --masters 3 --replicas 1 --node-timeout 2s --runs 200", "The median and p95.")
     ])
 
   static let gossipVerb = Verb(
     "gossip", "Print the gossip traffic of an idle cluster, per node and second.",
     options: sizeOptions + [.value("duration", "DURATION", standard: "60s", "Measurement period.")],
     examples: [
-      Example("simrun cluster gossip --masters 6 --replicas 1 --node-timeout 5000 --duration 60s", "One row a message.")
+      Example("simrun cluster gossip --masters 6 --replicas 1 --node-timeout 5s --duration 60s", "One row a message.")
     ])
 
   static let scriptVerb = Verb(
@@ -66,10 +68,14 @@ enum ClusterRunVerbs {
         "election_scheduled_ms", "election_started_ms", "rank", "elections", "votes_granted", "won_ms", "served_ms",
         "all_nodes_agree_ms",
       ], text: ["fail_declared_by"])
-    for run in 0..<Int(try invocation.integer("runs", in: 1...1_000_000) ?? 1) {
-      let timeline = try ClusterVerbs.refusing(invocation) { () throws(PlanRefusal) in
-        try experiment.timeline(run: run)
-      }
+    let timelines = try (0..<Int(try invocation.integer("runs", in: 1...1_000_000) ?? 1)).map { run in
+      try ClusterVerbs.refusing(invocation) { () throws(PlanRefusal) in try experiment.timeline(run: run) }
+    }
+    if invocation.text("format") == nil, let width = Screen.terminalWidth() {
+      print(FailoverSummary(timelines: timelines).screen(width: width).text, terminator: "")
+      return .success
+    }
+    for (run, timeline) in timelines.enumerated() {
       table.append([
         .integer(Int64(run)), cell(timeline.firstSuspectedMs), cell(timeline.lastSuspectedMs),
         cell(timeline.declaredMs), timeline.declaredBy.map { .text($0) } ?? .empty,
@@ -142,7 +148,7 @@ enum ClusterRunVerbs {
     var settings = ClusterSettings()
     settings.masters = Int(try invocation.integer("masters", in: 0...1_000_000) ?? 3)
     settings.replicasPerMaster = Int(try invocation.integer("replicas", in: 0...1_000_000) ?? 1)
-    settings.nodeTimeoutMs = try invocation.integer("node-timeout") ?? 15_000
+    settings.nodeTimeoutMs = try nodeTimeoutMs(invocation)
     settings.seed = UInt64(try invocation.integer("seed", in: 0...Int64.max) ?? 1)
     if let lateness = try invocation.quantity("lateness", .duration, in: 0...1_000_000_000) {
       settings.timing = .wakingLate(by: SimDuration(nanoseconds: lateness))
@@ -150,6 +156,13 @@ enum ClusterRunVerbs {
     settings.rules = ProtocolRules.profiles.first { $0.name == invocation.text("profile") }?.rules ?? .version7_0
     try ClusterVerbs.refusing(invocation) { () throws(PlanRefusal) in try settings.check() }
     return settings
+  }
+
+  private static func nodeTimeoutMs(_ invocation: Invocation) throws -> Int64 {
+    if let milliseconds = invocation.text("node-timeout").flatMap({ Int64($0) }) { return milliseconds }
+    let nanoseconds = try invocation.quantity("node-timeout", .duration) ?? 15_000_000_000
+    guard nanoseconds % 1_000_000 == 0 else { throw invocation.error("node-timeout", "must be whole milliseconds") }
+    return nanoseconds / 1_000_000
   }
 
   private static func cell(_ milliseconds: Double?) -> Table.Cell {

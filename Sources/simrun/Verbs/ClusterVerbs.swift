@@ -5,7 +5,7 @@ import TextFormats
 /// `simrun cluster ...`: the sharded session store, on its own.
 enum ClusterVerbs {
   static let verb = Verb(
-    "cluster", "Simulate the Redis-like session cluster: slots, plans, failovers, gossip, redirections.",
+    "cluster", "Simulate a Redis cluster: slots, plans, failovers, gossip, redirections.",
     verbs: [
       slotVerb,
       Verb("plan", "Plan the assignment of slots to masters.", verbs: [createVerb, reshardVerb, rebalanceVerb]),
@@ -56,7 +56,9 @@ enum ClusterVerbs {
     examples: [Example("simrun cluster plan create --masters 6", "One row a master: node,first_slot,last_slot.")])
 
   private static let stateOption = Option.value(
-    "from-file", "STATE", completion: .file, "Slot assignment: {\"nodes\": [{\"id\": \"a\", \"slots\": [[0, 5460]]}]}.")
+    "from-file", "STATE", completion: .file,
+    "Slot assignment: the reply to CLUSTER NODES, nodes.conf, the output of 'plan create', or "
+      + "{\"nodes\": [{\"id\": \"a\", \"slots\": [[0, 5460]]}]}. The unique start of a node's ID names it.")
 
   private static let reshardVerb = Verb(
     "reshard", "Plan to move a number of slots to one master.",
@@ -139,7 +141,8 @@ enum ClusterVerbs {
   // MARK: Arguments
 
   private static func layout(_ invocation: Invocation) throws -> ClusterLayout {
-    try ClusterLayout(JSONText(readingFile: try required(invocation.text("from-file"), "from-file", invocation)))
+    let path = try required(invocation.text("from-file"), "from-file", invocation)
+    return try ClusterLayout(parsing: InputFile.text(path), source: path)
   }
 
   private static func node(
@@ -147,6 +150,8 @@ enum ClusterVerbs {
   ) throws -> Int {
     if let index = layout.index(of: name) { return index }
     let names = layout.owners.map(\.name)
+    let matches = names.indices.filter { names[$0].count == 40 && names[$0].hasPrefix(name) }
+    if matches.count == 1, !name.isEmpty { return matches[0] }
     let known = names.prefix(12).joined(separator: ", ") + (names.count > 12 ? ", ..." : "")
     throw invocation.error(
       option, "there is no node '\(name)'",

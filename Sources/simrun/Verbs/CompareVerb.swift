@@ -75,7 +75,7 @@ enum CompareVerb {
   static let rankOption = Option.value(
     "rank-by", "M",
     "Ranking criterion: cost (per month), origin, quality, stalls or any metric; for a cluster-only scenario unavailability, "
-      + "failures, losses or writes. By default the first that applies.")
+      + "failures, losses, writes, reshard or gossip. By default the first that applies.")
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     try SummaryOption.begin(invocation)

@@ -10,6 +10,8 @@ package struct ClusterSpan: Sendable {
   var writeLatencies = LogLinearHistogram()
   /// The use of the busiest node, in every window.
   var busiestNode = ResourceUse()
+  /// How long reshards were under way in the whole run, and how many did not finish; `nil` if the scenario has none.
+  var reshards: (seconds: Double, unfinished: Int)?
 
   init(_ totals: StoreTotals, nodes: Int) {
     self.totals = totals
@@ -110,12 +112,13 @@ package struct ClusterMetrics: MetricGroup {
   ) { $0.busiestNode.fullSeconds }
 
   package let unavailable = Measure<ClusterSpan>(
-    "cluster_unavailable_s", "time with at least one slot unavailable", unit: "s", better: .less,
+    "cluster_unavailable_s", "time in which any client could not use some slot", unit: "s", better: .less,
     in: [.summary, .series], .comparison, .ranked(.unavailability),
     .comparedOverTime, .line(.cluster, "partly unavailable for {}"), .chart(.unavailability)
   ) { $0.totals.unavailable.seconds }
   package let unavailableSlots = Measure<ClusterSpan>(
-    "cluster_unavailable_slot_s", "unavailable time, weighted by the share of slots", unit: "s", better: .less
+    "cluster_unavailable_slot_s", "unavailable time, weighted by the shares of slots and clients", unit: "s",
+    better: .less
   ) { $0.totals.unavailableSlots.seconds }
   package let acknowledgedWrites = Measure<ClusterSpan>("cluster_acknowledged_writes", "acknowledged writes") {
     Double($0.totals.writes.acknowledged)
@@ -135,7 +138,7 @@ package struct ClusterMetrics: MetricGroup {
   ) { $0.perSecond($0.totals.busBytes) }
   package let gossipPerNode = Measure<ClusterSpan>(
     "cluster_gossip_bytes_per_s_per_node", "gossip traffic per node", unit: "bytes/s", better: .less, .comparison,
-    .line(.gossip, "{} per node")
+    .ranked(.gossip), .line(.gossip, "{} per node")
   ) { $0.perSecond($0.totals.busBytes) / Double($0.nodes) }
   package let nodes = Measure<ClusterSpan>("cluster_nodes", "cluster nodes", .line(.gossip, "{} nodes")) {
     Double($0.nodes)
@@ -147,6 +150,25 @@ package struct ClusterMetrics: MetricGroup {
     "cluster_moved_slots", "migrated slots", in: [.summary, .series], .line(.gossip, "{} slots migrated"),
     .chart(.movedSlots)
   ) { Double($0.totals.movedSlots) }
+  package let falseFailovers = Measure<ClusterSpan>(
+    "cluster_false_failovers", "failovers of masters that were only stalled, slow or cut off", better: .less,
+    .ranked(.falseFailovers)
+  ) { Double($0.totals.falseFailovers) }
+  package let movedReplies = Measure<ClusterSpan>(
+    "cluster_moved_replies", "MOVED replies", better: .less, .ranked(.moved)
+  ) {
+    Double($0.totals.clients.moved)
+  }
+  package let askReplies = Measure<ClusterSpan>("cluster_ask_replies", "ASK replies", better: .less, .ranked(.asked)) {
+    Double($0.totals.clients.asked)
+  }
+  package let reshardTime = Measure<ClusterSpan>(
+    "cluster_reshard_s", "duration of the reshards, if all finished", unit: "s", better: .less, .ranked(.reshard),
+    when: { $0.reshards != nil },
+    value: { span in span.reshards.flatMap { $0.unfinished == 0 ? $0.seconds : nil } ?? .nan })
+  package let unfinishedReshards = Measure<ClusterSpan>(
+    "cluster_unfinished_reshards", "reshards that did not finish", better: .less,
+    when: { $0.reshards != nil }, value: { Double($0.reshards?.unfinished ?? 0) })
 }
 
 /// The nodes of the cluster, one by one.

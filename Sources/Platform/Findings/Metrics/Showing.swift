@@ -57,12 +57,17 @@ package enum RankedColumn: String, CaseIterable, Sendable {
   case failures = "failed commands"
   case losses = "lost writes"
   case writes = "p99 of writes"
+  case reshard = "reshard time"
+  case gossip
+  case falseFailovers = "false failovers"
+  case moved = "MOVED"
+  case asked = "ASK"
 
   /// Whether it is of the session cluster: viewers matter more, so these are for configurations without any.
   package var isOfCluster: Bool {
     switch self {
     case .cost, .origin, .quality, .stalls, .latency: false
-    case .unavailability, .failures, .losses, .writes: true
+    case .unavailability, .failures, .losses, .writes, .reshard, .gossip, .falseFailovers, .moved, .asked: true
     }
   }
 }

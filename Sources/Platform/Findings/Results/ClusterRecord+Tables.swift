@@ -18,12 +18,13 @@ extension ClusterRecord {
     func window(_ span: ObservationGrid.Span) -> Window { ((span.start ?? -1) + 1, span.end + 1) }
     let series = grid.series.map(window)
     return ComponentResults(
-      summary: summary(series, steps: grid.steps.map(window)), timeseries: timeseries(series), tables: [table])
+      summary: summary(series, steps: grid.steps.map(window), of: scenario), timeseries: timeseries(series),
+      tables: [table])
   }
 
   // MARK: Tables
 
-  private func summary(_ series: [Window], steps: [Window]) -> [MetricRow] {
+  private func summary(_ series: [Window], steps: [Window], of scenario: Scenario) -> [MetricRow] {
     var span = ClusterSpan(totals[totals.count - 1] - totals[cut], nodes: nodes)
     span.readLatencies = readLatencies
     span.writeLatencies = writeLatencies
@@ -32,7 +33,20 @@ extension ClusterRecord {
         busiestNode(in: window), seconds: (totals[window.end] - totals[window.start]).elapsed.seconds)
     }
     span.busiestNode.peak = steps.map(busiestNode).max() ?? .nan
+    span.reshards = reshards(of: scenario)
     return Metrics.cluster.rows(of: span, in: .summary)
+  }
+
+  /// A reshard that begins in the warm-up counts in full, and the time of overlapping ones counts once.
+  private func reshards(of scenario: Scenario) -> (seconds: Double, unfinished: Int)? {
+    guard let starts = scenario.cluster?.reshardTimes(after: scenario.start), !starts.isEmpty else { return nil }
+    var (seconds, running, last) = (0.0, 0, SimTime.zero)
+    for event in events where event.kind == .reshardStarted || event.kind == .reshardFinished {
+      if running > 0 { seconds += (event.time - last).seconds }
+      running += event.kind == .reshardStarted ? 1 : -1
+      last = event.time
+    }
+    return (seconds, starts.count - events.count { $0.kind == .reshardFinished })
   }
 
   private func timeseries(_ series: [Window]) -> [MetricRow] {

@@ -27,6 +27,8 @@ extension ClusterTable {
     settings.replicasAwaited = waitReplicas
     settings.migration.pipeline = pipeline
     settings.migration.keyBytes = Double(keyBytes)
+    settings.migration.isAtomic = migration == .atomic
+    settings.migration.linkBytesPerSecond = Double(bandwidth) / 8
     // The steps were measured at the default latencies. The tool that sends them is as far away as the clients.
     let local = ClusterTable()
     settings.migration.extraRoundTrip = max(.zero, latency - local.latency) * 2
@@ -38,6 +40,11 @@ extension ClusterTable {
     }
     settings.operations = events.map { StoreOperation(at: $0.moment(after: start), $0.storeAction) }
     return settings
+  }
+
+  /// When each scale-out and scale-in begins, in a run that starts at a local time of day.
+  package func reshardTimes(after start: SimDuration) -> [SimTime] {
+    events.filter { $0.action == .scaleOut || $0.action == .scaleIn }.map { $0.moment(after: start) }
   }
 }
 

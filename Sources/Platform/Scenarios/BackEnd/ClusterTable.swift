@@ -21,6 +21,14 @@ public struct ClusterTable: SettingsGroup, Equatable {
     case never
   }
 
+  /// How slots change their master.
+  package enum Migration: String, CaseIterable, Sendable {
+    /// With MIGRATE, as redis-cli does.
+    case keyByKey = "key-by-key"
+    /// With CLUSTER MIGRATION IMPORT of Redis 8.
+    case atomic
+  }
+
   /// Masters at the start.
   public var masters = 6
   /// Replicas of each master.
@@ -55,6 +63,9 @@ public struct ClusterTable: SettingsGroup, Equatable {
   public var pipeline = 10
   /// Bytes of a key with its value.
   public var keyBytes: Int64 = 100
+  package var migration = Migration.keyByKey
+  /// Bits a second between two nodes.
+  package var bandwidth: Int64 = 10_000_000_000
   /// Resume offsets.
   public var resume = ResumeSettings()
   /// Commands that do not come from viewers.
@@ -104,6 +115,8 @@ public struct ClusterTable: SettingsGroup, Equatable {
       .integer("wait_replicas", \.waitReplicas, 0...10, "Replicas that must have a write before it is acknowledged.")
       .integer("pipeline", \.pipeline, 1...10_000, "Keys moved by one MIGRATE.")
       .bytes("key_bytes", \.keyBytes, 1...1_000_000_000, "Size of a key with its value.")
+      .choice("migration", \.migration, "How slots migrate: key by key as with redis-cli, or atomically as in Redis 8.")
+      .bitRate("bandwidth", \.bandwidth, 1_000_000...10_000_000_000_000, "Bandwidth for migrations between two nodes.")
     return
       clients
       .group("resume", \.resume, "Resume positions.")

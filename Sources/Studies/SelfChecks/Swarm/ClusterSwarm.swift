@@ -33,6 +33,8 @@ struct ClusterSwarm {
     ]
     let happenings = (0..<stream.below(6)).map { _ in happening(masters: masters, replicas: replicas) }
     fields.append("\"events\": [\(happenings.joined(separator: ", "))]")
+    fields.append("\"migration\": \"\(pick(["key-by-key", "atomic"]))\"")
+    fields.append("\"bandwidth\": \"\(pick(["10Gbit/s", "100Mbit/s"]))\"")
     return "{ \(fields.joined(separator: ", ")) }"
   }
 

@@ -15,7 +15,7 @@ struct Objection {
   ///   - runs: those in which limits are checked.
   ///   - toleratesFailures: whether links may be overloaded by the scenario's failures.
   init?(runs: [Replication], harm: String?, isOracle: Bool, toleratesFailures: Bool = false) {
-    let limit = Self.exceededLimit(in: runs, toleratesFailures: toleratesFailures)
+    let limit = Self.exceededLimit(in: runs, toleratesFailures: toleratesFailures) ?? Self.unfinishedReshard(in: runs)
     guard limit != nil || harm != nil || isOracle else { return nil }
     self.limit = limit
     cure = limit == nil ? nil : Purchase(for: runs)

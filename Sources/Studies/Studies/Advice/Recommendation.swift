@@ -75,7 +75,7 @@ struct Recommendation {
     }
     let facts: [(String, String?)] = [
       ("Quality", quality(winner)), ("Simpler", simpler), ("Viewers", effectOnViewers(winner)),
-      ("Certainty", certainty),
+      ("Trade-off", timeoutCosts(winner)), ("Certainty", certainty),
       (decision.isAgainstScenario ? "Today" : "Baseline", decision.objections[reference]?.text),
       ("Capacity", capacity(winner)), ("Holds while", priceRanges), ("Range", endOfRange(winner)),
     ]

@@ -19,6 +19,9 @@ struct MetricColumn {
     if unit == "bytes" || unit == "Gbit/s" && largest >= 1_000 {
       let display = DisplayUnit(for: largest, in: unit)
       (unit, factor) = (display.name, display.factor)
+    } else if unit == "bytes/s" {
+      let display = DisplayUnit(for: largest, in: "bytes")
+      (unit, factor) = (display.name + "/s", display.factor)
     } else if unit == "s", largest < Self.longestInMilliseconds {
       (unit, factor) = ("ms", 1_000)
     }

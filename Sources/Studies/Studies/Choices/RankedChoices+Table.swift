@@ -63,6 +63,7 @@ extension RankedChoices {
 
   /// A narrow table drops the columns with the lowest value first.
   private func importance(of metric: Metric) -> Int {
+    if let importance = clusterImportance(of: metric) { return importance }
     if hasOwnColumns || [Metrics.monthlyCost.total, Metrics.playback.pictureQuality].contains(metric) { return 3 }
     if [Metrics.regional.byteHitRatio, Metrics.upstream.bytes].contains(metric) { return 0 }
     return metric.shown.contains(.ranked(.origin)) ? 1 : 2

@@ -216,7 +216,7 @@ package struct ComparisonResults: Sendable {
       }
     }
     let platform = metrics(ofCluster: false)
-    return platform.isEmpty ? metrics(ofCluster: true) : platform
+    return platform.isEmpty ? clusterColumns(among: metrics(ofCluster: true)) : platform
   }
 
   /// compare.csv.

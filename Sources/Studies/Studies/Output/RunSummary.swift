@@ -38,7 +38,8 @@ struct RunSummary {
     let vendors: [(String, String?)] = providers(atMost: mostProviders).enumerated().map {
       ($0 == 0 ? "Providers" : "", $1)
     }
-    return (topics + vendors + [("Cluster", cluster), ("Ingest", ingest), ("Cost", cost)]).compactMap { label, text in
+    let cluster = ClusterSummary(figures: figures).topics
+    return (topics + vendors + cluster + [("Ingest", ingest), ("Cost", cost)]).compactMap { label, text in
       text.map { Fact(label, $0) }
     }
   }
@@ -130,28 +131,6 @@ struct RunSummary {
     guard !lines.isEmpty else { return [figures.line(.overflow)].compactMap(\.self) }
     guard lines.count > mostProviders else { return lines }
     return lines.prefix(mostProviders - 1) + ["and \(lines.count - mostProviders + 1) more in summary.csv"]
-  }
-
-  private var cluster: String? {
-    let cluster = Metrics.cluster
-    // Without viewers, the commands are what the run is about.
-    let load = [
-      ("{} commands", cluster.commands), ("{} failed", cluster.failedCommands),
-      ("p99 of writes {}", cluster.writeLatest),
-    ]
-    let events = [
-      ("{} slots migrated", cluster.movedSlots), ("{} failover{s}", cluster.elections),
-      ("unavailable slots for {}", cluster.unavailable),
-    ]
-    // Redirections are measured as rates, and only a platform records its measured period.
-    let redirections = [("MOVED", cluster.moved), ("ASK", cluster.asked)].compactMap { name, metric -> String? in
-      guard let rate = figures.mean(metric), rate > 0 else { return nil }
-      return figures.mean(Metrics.cost.hours).map { "\(DisplayNumber.count(rate * $0 * 3_600)) \(name)" }
-        ?? figures.phrase("{} \(name)/s", metric)
-    }
-    guard let lost = phrases([("{} acknowledged write{s} lost", cluster.lostWrites)]) else { return nil }
-    let others = phrases((audience == nil ? load : []) + events.filter { figures.mean($0.1) ?? 0 > 0 })
-    return ([others].compactMap(\.self) + redirections + [lost]).joined(separator: ", ")
   }
 
   private var ingest: String? {

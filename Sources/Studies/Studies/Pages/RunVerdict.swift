@@ -17,6 +17,7 @@ struct RunVerdict {
     (Metrics.providers.peakUse, "peak utilisation, at {where}"), (Metrics.origin.peakTraffic, "peak origin traffic"),
     (Metrics.providers.concurrencyPeak, "peak concurrent viewers at providers"),
     (Metrics.arrivals.sessions, "sessions"),
+    (Metrics.cluster.reshardTime, "for the reshard"),
     (Metrics.cluster.unavailable, "with unavailable slots"), (Metrics.cluster.lostWrites, "acknowledged writes lost"),
     (Metrics.cluster.failedCommands, "failed commands"), (Metrics.cluster.writeLatest, "p99 write latency"),
     (Metrics.publication.publishLate, "p95 time to publish"),
@@ -25,7 +26,8 @@ struct RunVerdict {
   /// The worst failure that viewers noticed; without one, whether anything reached its limit.
   var sentence: String? {
     if let worst = effects.worst, worst.isNoticed { return effects.headline(of: worst) + "." }
-    let clauses = [effects.harmlessClause, PlatformLimit(figures).clause].compactMap(\.self)
+    let clauses = [ClusterSummary(figures: figures).clause, effects.harmlessClause, PlatformLimit(figures).clause]
+      .compactMap(\.self)
     return clauses.isEmpty ? nil : clauses.joined(separator: "; ").capitalisedFirst + "."
   }
 

@@ -1,0 +1,51 @@
+import Foundation
+import Testing
+
+@Suite("The cluster's answers")
+struct ClusterAnswerTests {
+  private static let scenario = """
+    {"name": "c", "kind": "cluster", "duration": "90s", "cluster": {"masters": 3, "keys": 1000000,
+     "load": {"commands": "20/s"}, "events": [{"at": "00:00:10", "action": "scale-out"}]}}
+    """
+
+  /// What a command prints, with single spaces between its words.
+  private func said(_ command: String) throws -> String {
+    let scratch = try Scratch()
+    _ = try scratch.write(Self.scenario, to: "c.json")
+    return try scratch.shell(command).output.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+  }
+
+  @Test("a run says how long its reshard took, or that it did not finish")
+  func reshard() throws {
+    let finished = try said("simrun run c.json --no-html")
+    #expect(
+      finished.contains(#/Reshard took [34]\d(\.\d)? s, 4,096 slots migrated Clients no slot was/#), "\(finished)")
+    #expect(finished.contains(#/\d MOVED/#) && finished.contains("0 acknowledged writes lost"))
+    #expect(try said("simrun run c.json --no-html --set cluster.pipeline=1").contains("Reshard did not finish"))
+  }
+
+  @Test("a comparison ranks reshards by their time, and rules out one that does not finish")
+  func comparison() throws {
+    let text = try said("simrun compare c.json --no-html --replications 2 --vary cluster.pipeline=1,10,50")
+    #expect(
+      text.contains("ranked by reshard time") && text.contains(#/1 50 .* 3 1 .*an unfinished reshard/#), "\(text)")
+  }
+
+  @Test("a comparison of timeouts shows their gossip and false failovers")
+  func timeouts() throws {
+    let text = try said(
+      "simrun compare c.json --no-html --replications 2 --vary cluster.node_timeout=1s,15s --set "
+        + #"'cluster.events=[{"at": "00:00:10", "action": "freeze", "for": "6s"}]'"#)
+    #expect(text.contains("times the gossip, and 1 false failover instead of 0"), "\(text)")
+    #expect(text.contains("gossip false failovers"), "\(text)")
+  }
+
+  @Test("failovers open with their median and p95 on a terminal only, and the timeout takes a unit")
+  func failover() throws {
+    let command = "simrun cluster failover --runs 5 --node-timeout"
+    let rows = try said("\(command) 2s")
+    #expect(try rows.hasPrefix("run,pfail_first_ms,") && rows == said("\(command) 2000"))
+    let screen = try said("script -qec '\(command) 2s' /dev/null < /dev/null")
+    #expect(screen.contains(#/^Time until the slots are served again: median [34]\.?\d* s, p95/#), "\(screen)")
+  }
+}
