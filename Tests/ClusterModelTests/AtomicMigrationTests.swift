@@ -13,7 +13,8 @@ struct AtomicMigrationTests {
     var cluster: Cluster
     var mover: AtomicSlotMover
     /// Hash tags of the slot, and of one that stays at the source.
-    let (moving, staying) = (Self.tag(0), Self.tag(1))
+    let moving = Migration.tag(0)
+    let staying = Migration.tag(1)
 
     init(timeoutMs: Int64 = 15_000) throws {
       var settings = ClusterSettings()

@@ -452,11 +452,12 @@ struct StoreTests {
     #expect(severe > 80)
   }
 
-  @Test("only the automatic failover of a master that has not died is a false one")
+  @Test("only the automatic failover of a master that is neither dead nor cut off is a false one")
   func falseFailovers() throws {
     let actions: [(StoreOperation.Action, Int64)] = [
       (.freeze(.nodes([1]), frozenFor: .seconds(8)), 1), (.kill(.nodes([1]), downFor: .seconds(8)), 0),
       (.handOver(.nodes([1]), mode: .handshake), 0),
+      (.partition(.nodes([1]), clients: 0, isOneWay: false, cutFor: .seconds(8)), 0),
     ]
     for (action, expected) in actions {
       var store = try store([StoreOperation(at: .seconds(20), action)])

@@ -36,7 +36,7 @@ struct ClusterAnswerTests {
     let text = try said(
       "simrun compare c.json --no-html --replications 2 --vary cluster.node_timeout=1s,15s --set "
         + #"'cluster.events=[{"at": "00:00:10", "action": "freeze", "for": "6s"}]'"#)
-    #expect(text.contains("times the gossip, and 1 false failover instead of 0"), "\(text)")
+    #expect(text.contains("times the gossip, and 1 false failover instead of 0; the best without any is"), "\(text)")
     #expect(text.contains("gossip false failovers"), "\(text)")
   }
 

@@ -162,10 +162,11 @@ extension Cluster {
     queue.schedule(.synced(node: UInt16(node)), at: now + configurationSync())
   }
 
-  /// Whether a replica replaces a master that was only stalled, slow or cut off, although no operator asked for it.
+  /// Whether a replica replaces a master that was only stalled or slow, although no operator asked for it.
   private func isFalseFailover(of master: Int, by node: Int) -> Bool {
     let hasRestarted = nodes[master].startedAt > belief(node, master).pointee.failedSince - timeoutMs
-    return nodes[node].handover.end == 0 && !isDead(master) && !hasRestarted
+    let isCutOff = (0..<nodeCount).contains { isCut(master, $0) }
+    return nodes[node].handover.end == 0 && !isDead(master) && !hasRestarted && !isCutOff
   }
 
   /// Follows a new master.

@@ -58,7 +58,7 @@ public struct Cluster: ~Copyable {
   var slotExport: SlotExport?
   /// Set by changes that leave no event, but may change which slots clients can use.
   var mayChangeCoverage = false
-  /// Automatic failovers of masters that had not died.
+  /// Automatic failovers of masters that had only stalled or were slow.
   var falseFailovers: Int64 = 0
 
   /// What happened, in order; see `recordsEvents`.

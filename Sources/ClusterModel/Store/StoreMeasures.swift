@@ -35,7 +35,7 @@ public struct StoreTotals: RunningTotals {
   public var elections: Int64 = 0
   /// Slots that changed hands in reshards.
   public var movedSlots: Int64 = 0
-  /// Automatic failovers of masters that had not died.
+  /// Automatic failovers of masters that had only stalled or were slow.
   package var falseFailovers: Int64 = 0
 }
 

@@ -151,7 +151,7 @@ package struct ClusterMetrics: MetricGroup {
     .chart(.movedSlots)
   ) { Double($0.totals.movedSlots) }
   package let falseFailovers = Measure<ClusterSpan>(
-    "cluster_false_failovers", "failovers of masters that were only stalled, slow or cut off", better: .less,
+    "cluster_false_failovers", "failovers of masters that had only stalled or were slow", better: .less,
     .ranked(.falseFailovers)
   ) { Double($0.totals.falseFailovers) }
   package let movedReplies = Measure<ClusterSpan>(

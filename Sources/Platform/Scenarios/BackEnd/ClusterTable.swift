@@ -254,6 +254,7 @@ public struct ClusterHappening: SettingsGroup, Equatable {
       .fraction("clients", \.clients, "Share of the gateway instances on the nodes' side of a partition.")
       .flag("one_way", \.isOneWay, "Whether the partition is asymmetric: the nodes still receive from the others.")
       .flag("hand_over", \.handsOver, "Whether masters fail over manually before they restart.")
+      .marked(.choice)
       .required("at", "action")
       .check { happening, places in happening.contradictions(places) }
   }

@@ -33,7 +33,8 @@ extension RankedChoices {
   func clusterImportance(of metric: Metric) -> Int? {
     let cluster = Metrics.cluster
     guard !hasOwnColumns, metric.component == cluster.unavailable.component else { return nil }
-    if [cluster.gossipPerNode, cluster.falseFailovers].contains(metric) { return settings.hasNodeTimeout ? 2 : 0 }
+    let isAboutTimeout = settings.hasNodeTimeout && settings.paths.count == 1
+    if [cluster.gossipPerNode, cluster.falseFailovers].contains(metric) { return isAboutTimeout ? 2 : 0 }
     if [cluster.reshardTime, cluster.unavailable, cluster.lostWrites].contains(metric) { return 3 }
     return metric == cluster.writeLatest ? 0 : 1
   }
@@ -48,12 +49,14 @@ extension Recommendation {
     let factor = gossip[best] / gossip[decision.reference]
     guard factor.isFinite, factor > 1.1, failovers.allSatisfy(\.isFinite) else { return nil }
     let counts = [best, decision.reference].map { DisplayNumber.significant(failovers[$0], digits: 2) }
+    let safest = failovers[best] > 0 ? decision.eligible.first { failovers[$0] == 0 } : nil
     let mistakes =
       failovers.allSatisfy { $0 == 0 }
       ? "no false failover here; add \"freeze\" events for the stalls of your masters"
       : "\(counts[0]) false failover\(counts[0] == "1" ? "" : "s") "
         + (counts[0] == counts[1] ? "as before" : "instead of \(counts[1])")
     return "\(DisplayNumber.significant(factor, digits: 2)) times the gossip, and \(mistakes)"
+      + (safest.map { "; the best without any is \(decision.words($0))" } ?? "")
   }
 }
 

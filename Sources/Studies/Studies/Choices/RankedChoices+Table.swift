@@ -108,7 +108,7 @@ extension RankedChoices {
     if MetricText(columns[0].name, unit: columns[0].unit).unit == "%" {
       return "\(sign)\(DisplayNumber.significant(100 * abs(difference), digits: 2)) points"
     }
-    guard row.reference != 0 else { return sign + text(abs(difference)) }
+    guard text(row.reference) != text(0) else { return sign + text(abs(difference)) }
     let percent = 100 * abs(difference / row.reference)
     guard percent >= 0.1 else { return "\(sign)\(DisplayNumber.significant(percent, digits: 1)) %" }
     return "\(sign)\(DisplayNumber.fixed(percent, decimals: percent < 100 ? 1 : 0)) %"
