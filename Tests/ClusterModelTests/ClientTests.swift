@@ -75,9 +75,9 @@ struct ClientTests {
     }
     #expect(mover.movedSlots == 1000)
     #expect(mover.movedKeys == 9000)
-    // Measured: 1.82 ms for an empty slot, and 0.66 to 0.86 ms for a MIGRATE of ten keys.
+    // Measured: 1.82 ms for an empty slot, 0.3 ms to list its keys, and 0.66 to 0.86 ms for a MIGRATE of ten keys.
     let slotsPerSecond = 1000 / (finished - start).seconds
-    #expect(slotsPerSecond > 373 && slotsPerSecond < 403, "\(slotsPerSecond)")
+    #expect(slotsPerSecond > 335 && slotsPerSecond < 360, "\(slotsPerSecond)")
     #expect(load.total.failed == 0)
     #expect(load.total.moved > 50 && load.total.asked < 30)
     #expect(cluster.writes.acknowledged == load.acknowledged)

@@ -365,7 +365,7 @@ struct StoreTests {
   @Test("a target that stalls in the pause makes writes time out, and the late ones are lost", arguments: [0, 1])
   func stalledImport(replicasAwaited: Int) throws {
     func growing(_ faults: [StoreOperation]) throws -> SessionStore {
-      try store([StoreOperation(at: .seconds(20), .scaleOut(masters: 1))] + faults, timeoutMs: 15_000) {
+      try self.store([StoreOperation(at: .seconds(20), .scaleOut(masters: 1))] + faults, timeoutMs: 15_000) {
         $0.migration.isAtomic = true
         $0.replicasAwaited = replicasAwaited
       }

@@ -23,7 +23,11 @@ public struct ClusterLayout: Sendable, Equatable {
   ///   backwards or leave 0 to 16383, slots that nobody serves.
   public init(_ text: JSONText) throws(InputError) {
     var reader = LayoutReader()
-    if case .array(let rows) = text.root.content { reader.read(rows: rows) } else { reader.read(text.root) }
+    if case .array(let rows) = text.root.content, !rows.isEmpty {
+      reader.read(rows: rows)
+    } else {
+      reader.read(text.root)
+    }
     owners = try reader.finish(at: text.root["nodes"]?.place ?? text.root.place)
   }
 
