@@ -35,6 +35,17 @@ struct GoldenTests {
     }
   }
 
+  @Test(
+    "audio has the channels of its codec configuration, as ffprobe counts them",
+    arguments: [
+      ("prog_moov_first.mp4", 1), ("quicktime.mov", 1), ("audio_only.m4a", 2), ("ac3.mp4", 2), ("eac3.mp4", 2),
+      ("opus.mp4", 2),
+    ])
+  func channels(name: String, count: Int) throws {
+    let file = try MediaFile(path: ReferenceFiles.folder + "files/" + name)
+    #expect(file.tracks.compactMap(\.decodedChannels) == [count])
+  }
+
   @Test("sample tables equal the reference of every file")
   func samples() throws {
     var compared = 0

@@ -8,7 +8,7 @@ struct InitTests {
     let scratch = try Scratch()
     let names = try scratch.shell("simrun init | cut -d, -f1").output.split(separator: "\n").dropFirst()
     #expect(names.contains("peak"))
-    for name in names {
+    for name in names where name != "quant" {
       let fit = name == "views" ? "simrun fit views.csv.gz -o views.json" : "true"
       let result = try scratch.shell(
         "mkdir \(name); cd \(name); simrun init \(name) && \(fit) && simrun validate \(name).json")

@@ -26,7 +26,7 @@ struct TerminalWidthTests {
     "sweep plan \(short) --vary cdn.edge.policy=lru,fifo --replications 1 --out sweep",
     "run --from sweep/design.txt --line 1", "run --from sweep/design.txt --line 2", "sweep collect sweep",
     "export \(short) -o edge.csv", "metrics", "cache generate trace.csv --requests 20000",
-    "cache trace.csv --policy lru,s3fifo --size 1%,10%", "media inspect media/init-0.mp4 > /dev/null",
+    "cache trace.csv --policy lru,s3fifo --size 1%,10%", "media inspect media/init-0.mp4",
     "media samples media/seg-0-001.m4s --init media/init-0.mp4", "media segments media/manifest.mpd",
     "media rewrite media/init-0.mp4 copy.mp4", "media check media/manifest.mpd", "media ladder media/manifest.mpd",
     "media init media/manifest.mpd -o init.mp4", "pipeline media/manifest.mpd --stages",

@@ -10,6 +10,8 @@ public struct MediaCheck {
 
   /// Findings in the order of the manifest.
   public private(set) var findings: [MediaFinding] = []
+  /// The audio and video renditions that were checked, and their segments.
+  package private(set) var checked = (renditions: 0, segments: 0)
   let folder: LocalResources
   private var boxStarts: [String: Set<UInt64>] = [:]
 
@@ -54,6 +56,8 @@ public struct MediaCheck {
   private mutating func checkRepresentation(
     _ representation: Representation, _ track: PresentationTrack, _ presentation: Presentation
   ) {
+    checked.renditions += 1
+    checked.segments += representation.segments.count
     var measured: [MeasuredSegment] = []
     var initializations: [ResourceRange: MediaFile?] = [:]
     for (index, segment) in representation.segments.enumerated() where !segment.isGap {

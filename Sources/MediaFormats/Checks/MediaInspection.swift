@@ -1,9 +1,9 @@
 internal import TextFormats
 
-/// What `simrun media inspect` prints: one JSON object with the boxes, tracks, fragments, indexes, events and findings
-/// of a file.
+/// What `simrun media inspect` writes to a pipe: one JSON object with the boxes, tracks, fragments, indexes, events
+/// and findings of a file.
 public struct MediaInspection: Sendable {
-  private let file: MediaFile
+  package let file: MediaFile
   private let hasInitialization: Bool
 
   /// Prepares the description of a file.
@@ -123,6 +123,11 @@ public struct MediaInspection: Sendable {
     } else {
       out.null()
     }
+    guard let channels = track.decodedChannels else { return }
+    out.key("decoded_channels")
+    out.value(channels)
+    out.key("volume")
+    if let volume = track.volume { out.value(volume) } else { out.null() }
   }
 
   private func writeEdits(_ edits: [MediaEdit], _ out: inout JSONWriter) {

@@ -60,6 +60,10 @@ public struct MediaTrack: Sendable {
   public internal(set) var size: (width: Int, height: Int)?
   /// Channels, hertz, and bits a sample as the sample entry declares them; audio only.
   public internal(set) var audio: (channels: Int, sampleRate: Int, sampleBits: Int)?
+  /// The channels that a decoder gives, which the sample entry may misstate; audio only.
+  package internal(set) var decodedChannels: Int?
+  /// The volume of the track header, where 1 is full; `nil` without that header.
+  package internal(set) var volume: Double?
   /// Edit list; empty where there is none.
   public internal(set) var edits: [MediaEdit]
   /// Bytes of a per-sample encryption vector, where the track is protected.

@@ -63,6 +63,7 @@ struct MovieReader {
     if let header = tree.child("tkhd", of: index) {
       let box = try tree.fields(TrackHeaderBox.self, at: header, in: source)
       track.id = box.trackID
+      track.volume = Double(Int16(bitPattern: box.volume)) / 256
       track.movieDuration = box.isDurationUnknown ? UInt64.max : box.duration
     } else {
       violation(index, "tkhd is missing")
@@ -135,6 +136,7 @@ struct MovieReader {
       track.size = (Int(box.width), Int(box.height))
     } else if let box = try entryFields(AudioSampleEntry.self, entry) {
       track.audio = (Int(box.channelCount), Int(box.sampleRate >> 16), Int(box.sampleSize))
+      track.decodedChannels = AudioChannels(source: source, tree: tree).count(ofEntry: entry) ?? Int(box.channelCount)
     }
     if let box = tree.descendant("sinf", "schi", "tenc", of: entry) {
       track.vectorSize = Int(try tree.fields(TrackEncryptionBox.self, at: box, in: source).vectorSize)

@@ -35,6 +35,7 @@ struct CodecComponent {
   var hasEnded = false
   var feedPending = false
   var counters: FrameCounters
+  var decodingTime = SimDuration.zero
   /// Cost of a picture relative to H.264, where the settings say nothing of it.
   private let usualFactor: Double
 

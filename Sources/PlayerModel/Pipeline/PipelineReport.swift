@@ -59,6 +59,8 @@ public struct PipelineReport: Sendable, Equatable {
   public internal(set) var startedAt: SimTime?
   /// Time spent waiting for the network after playback began.
   public internal(set) var bufferingTime = SimDuration.zero
+  /// The time that the decoder of each row of `counters` was busy.
+  package internal(set) var decodingTimes: [SimDuration] = []
   /// Why the run failed; `nil` if it did not.
   public internal(set) var failure: String?
 

@@ -85,6 +85,7 @@ struct PipelineRun: ~Copyable {
     } catch {
       fail(error)
     }
+    report.decodingTimes = codecs.map(\.decodingTime)
     report.counters = codecs.map(\.counters)
     return report
   }
@@ -101,6 +102,7 @@ struct PipelineRun: ~Copyable {
       leave(at: .zero + media.watched)
       log("player", "Ended", "the viewer left")
     }
+    report.decodingTimes = codecs.map(\.decodingTime)
     report.counters = codecs.map(\.counters)
     return report
   }
@@ -311,9 +313,9 @@ struct PipelineRun: ~Copyable {
       }
       codecs[index].isDecoding = true
       codecs[index].outputsOut += 1
-      queue.schedule(
-        .decoded(port(index), codecs[index].generation, unit: unit),
-        after: codecs[index].serviceTime(of: unit, settings))
+      let time = codecs[index].serviceTime(of: unit, settings)
+      codecs[index].decodingTime += time
+      queue.schedule(.decoded(port(index), codecs[index].generation, unit: unit), after: time)
       return
     }
     // A session that its viewer left has no end of its own.

@@ -60,6 +60,8 @@ package struct HTTPErrorPolicy: Sendable, Equatable {
   var exclusion: Exclusion?
   /// What follows the last retry when no other rendition is left.
   var lastResort = Action.fail
+  /// Whether the errors of video and of separate audio use up the same retries.
+  var sharesRetries = false
 
   /// Decides on an error for a rendition, and adds that to `excluded` if the player leaves it.
   ///
@@ -83,13 +85,37 @@ package struct HTTPErrorPolicy: Sendable, Equatable {
     }
   }
 
+  /// Decides on an attempt in which the video, its separate audio or both have failed.
+  ///
+  /// The audio has no other rendition to turn to, and a video rendition is never excluded for it.
+  ///
+  /// - Parameters:
+  ///   - videoErrors: consecutive errors of the video; 0 if it has arrived.
+  ///   - audioErrors: the same for the audio.
+  package func react(
+    videoErrors: Int, audioErrors: Int, rendition: Int, excluded: inout ExcludedRenditions, at now: SimTime
+  ) -> Reaction {
+    guard audioErrors > 0 else {
+      return react(toErrors: videoErrors, rendition: rendition, excluded: &excluded, at: now)
+    }
+    var single = ExcludedRenditions(renditions: 1)
+    let audio = react(
+      toErrors: audioErrors + (sharesRetries ? videoErrors : 0), rendition: 0, excluded: &single, at: now)
+    guard videoErrors > 0, audio.action != .fail else { return audio }
+    var both = react(toErrors: videoErrors, rendition: rendition, excluded: &excluded, at: now)
+    if both.action == .retry { (both.action, both.delay) = (audio.action, max(both.delay, audio.delay)) }
+    return both
+  }
+
   /// dash.js: `retryAttempts` and `retryIntervals` in core/Settings.js.
   static let dashJs = HTTPErrorPolicy(retries: 3)
   /// hls.js: `fragLoadPolicy.errorRetry` in config.ts.
   ///
-  /// The error controller adds up the errors of all levels, and the ABR controller never returns to a level that had one.
+  /// The error controller adds up the errors of all levels and of audio, and the ABR controller never returns to a level
+  /// that had one.
   static let hlsJs = HTTPErrorPolicy(
-    retries: 6, backoff: .exponential(limit: .seconds(8)), exclusion: Exclusion(resetsRetries: false))
+    retries: 6, backoff: .exponential(limit: .seconds(8)), exclusion: Exclusion(resetsRetries: false),
+    sharesRetries: true)
   /// hls.js: `playlistLoadPolicy.errorRetry` in config.ts.
   static let hlsJsPlaylists = HTTPErrorPolicy(
     retries: 2, backoff: .exponential(limit: .seconds(8)), exclusion: Exclusion())

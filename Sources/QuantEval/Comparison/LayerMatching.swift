@@ -14,7 +14,7 @@ extension ModelPair {
     return network.nodes.indices.filter { index in
       switch network.nodes[index].operation.own {
       case is InputPart: false
-      case is Reshaping, is Flattening, is Transposition, is Expansion, is Slicing:
+      case is Reshaping, is Flattening, is Transposition, is Expansion, is Slicing, is PixelShuffle:
         network.outputNames.contains(network.nodes[index].output)
       default: true
       }

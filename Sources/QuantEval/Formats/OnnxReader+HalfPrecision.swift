@@ -5,8 +5,8 @@ internal import TextFormats
 extension OnnxReader {
   /// Operators that only copy values, so that their results need no rounding.
   private static let copyingOperators: Set<String> = [
-    "Concat", "Dropout", "Expand", "Flatten", "Gather", "Identity", "MaxPool", "Relu", "Reshape", "Slice", "Split",
-    "Squeeze", "Transpose", "Unsqueeze", "Where",
+    "Concat", "DepthToSpace", "Dropout", "Expand", "Flatten", "Gather", "Identity", "MaxPool", "Relu", "Reshape",
+    "Slice", "SpaceToDepth", "Split", "Squeeze", "Transpose", "Unsqueeze", "Where",
   ]
 
   /// The 16-bit format of a node's floating-point outputs, if they have one.

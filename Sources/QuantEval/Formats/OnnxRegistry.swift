@@ -34,7 +34,7 @@ enum OnnxRegistry {
     DynamicQuantizationForm.self, ElementGathering.self, Expansion.self, Extremum.self, Flattening.self, Gathering.self,
     GlobalAveragePooling.self, GroupNormalization.self,
     IntegerLayerForm.self, LayerNormalization.self, MatrixMultiplication.self, Padding.self, Pairwise.self,
-    Pointwise.self, Pooling.self,
+    PixelShuffle.self, Pointwise.self, Pooling.self,
     Quantizing.self, Recurrence.self, Reduction.self, Reshaping.self, Resizing.self, Selection.self, Slicing.self,
     Softmax.self, Transposition.self, TransposedConvolution.self, BlockQuantizationForm.self, QOperatorForm.self,
   ]

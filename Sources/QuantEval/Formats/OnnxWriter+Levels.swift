@@ -41,7 +41,7 @@ extension OnnxWriter {
         case is Softmax: true
         case let own as Pairwise: (own == .add || own == .multiply) && node.inputs.allSatisfy(names.contains)
         case is Concatenation, is Pooling, is GlobalAveragePooling, is Flattening, is Reshaping, is Transposition,
-          is Slicing:
+          is Slicing, is PixelShuffle:
           node.inputs.allSatisfy(names.contains)
         default: false
         }

@@ -64,7 +64,8 @@ package struct StoredFormat: Sendable {
       hasLinearQuantizer = true
       if node.type == "DequantizeLinear" { narrowBits[output] = bits(0) }
     case "Cast" where bits(0) == 16: narrowBits[output] = 16
-    case "Transpose", "Reshape", "Flatten": narrowBits[output] = narrowBits[node.input(0)]
+    case "Transpose", "Reshape", "Flatten", "DepthToSpace", "SpaceToDepth":
+      narrowBits[output] = narrowBits[node.input(0)]
     case "Conv", "ConvTranspose", "Gemm", "MatMul":
       if reader.known(node.input(1)) != nil, bits(1) <= 8 { kinds.insert("QDQ") }
       addLayer(weight: 1)

@@ -215,6 +215,12 @@ extension Transposition: DifferentiableOperator {
   }
 }
 
+extension PixelShuffle: DifferentiableOperator {
+  func gradients(_ gradient: Tensor, _ inputs: [Tensor], output: Tensor) -> [Tensor] {
+    [PixelShuffle(block: block, mode: mode, isInverse: !isInverse).compute([gradient])]
+  }
+}
+
 extension Concatenation: DifferentiableOperator {
   func gradients(_ gradient: Tensor, _ inputs: [Tensor], output: Tensor) -> [Tensor] {
     let axis = axis < 0 ? axis + output.shape.count : axis

@@ -7,7 +7,8 @@ enum QuantEvalVerb {
   static let verb = Verb(
     "eval", "Score quantized configurations of a model against the float model.",
     discussion: """
-      Prints one row per configuration, the float model first. Weights and inputs of convolutions and dense layers \
+      A terminal gets the accuracy that is lost, the size that is saved and the layer that loses most. A pipe or \
+      --format gets one row per configuration, the float model first. Weights and inputs of convolutions and dense layers \
       are quantized; the rest stays in float. --export-qdq writes the best configuration as a file that runs in \
       integers: sums, pooled and joined tensors and the output are quantized too, as runtimes require. Its row comes \
       last ("exported"), with its size and, where python3 has onnxruntime, milliseconds per row. Divergence rules \
@@ -55,7 +56,8 @@ enum QuantEvalVerb {
     examples: [
       Example(
         "simrun quant eval cnn.onnx --data digits.csv --features p0:p63 --label label --scale 1/16 --rows test "
-          + "--calibration-rows calib --bits 8,4 --activations minmax,kl-ncnn", "A grid over a CSV.")
+          + "--calibration-rows calib --bits 8,4 --activations minmax,kl-ncnn",
+        "A grid over the files of simrun init quant.")
     ])
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
@@ -88,7 +90,11 @@ enum QuantEvalVerb {
     let outcomes = configurations.map { study.outcome($0) }
     let export = try QuantExport(study, outcomes, invocation)
     let grid = QuantTables.grid(study, outcomes, export: export)
-    try OutputFormat.show(grid, invocation)
+    if TerminalSummary.isWanted(invocation) {
+      TerminalSummary.show(QuantSummary(study, outcomes, export: export, to: invocation.text("export-qdq")).screen)
+    } else {
+      try OutputFormat.show(grid, invocation)
+    }
     var scored = outcomes.map { (name: name($0.configuration), score: $0.score) }
     if let export, let score = export.score { scored.append(("\(name(export.configuration)) (exported)", score)) }
     let losses = scored.compactMap { PartColumns.warning($0.score, of: $0.name) }
@@ -110,7 +116,7 @@ enum QuantEvalVerb {
     return failures.isEmpty ? .success : .thresholdNotMet
   }
 
-  private static func name(_ configuration: EvaluationConfiguration) -> String {
+  static func name(_ configuration: EvaluationConfiguration) -> String {
     "\(configuration.precision) \(configuration.granularity.rawValue) \(configuration.methodName)"
   }
 

@@ -75,7 +75,8 @@ enum CompareVerb {
   static let rankOption = Option.value(
     "rank-by", "M",
     "Ranking criterion: cost (per month), origin, quality, stalls or any metric; for a cluster-only scenario unavailability, "
-      + "failures, losses or writes. By default the first that applies.")
+      + "failures, losses or writes. By default the first that applies; settings of ingest or the services are ranked by "
+      + "their time to publish or their latency.")
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     try SummaryOption.begin(invocation)

@@ -14,6 +14,7 @@ enum InitVerb {
     examples: [
       Example("simrun init service", "Write service.json, a commented starter for your own service."),
       Example("simrun init", "List the examples."), Example("simrun init peak", "Write peak.json and media/."),
+      Example("simrun init quant", "Write models and data for simrun quant."),
     ])
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
@@ -37,10 +38,15 @@ enum InitVerb {
     }
     let count = try examples.copy(name, to: ".").count
     let isExport = name == ExampleScenarios.export.name
-    let file = isExport ? ExampleScenarios.export.file : "\(name).json"
+    let isModel = name == ExampleScenarios.models.name
+    let file = isExport ? ExampleScenarios.export.file : isModel ? ExampleScenarios.models.files[0] : "\(name).json"
     print("\(file): \(count) file\(count == 1 ? "" : "s") written")
     if isExport {
       print("  fit a scenario:     simrun fit \(file) -o mine/service.json")
+    } else if isModel {
+      print("  Quantize it to 8 and 4 bits:")
+      print("  simrun quant eval \(file) --data digits.csv --features p0:p63 --label label --scale 1/16 \\")
+      print("    --rows test --calibration-rows calib --bits 8,4")
     } else if name == StarterScenario.name {
       print("  Put your own numbers into it, and then ask:")
       print("  the cost?     simrun \(file)")

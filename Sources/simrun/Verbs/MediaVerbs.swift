@@ -1,3 +1,4 @@
+import Glibc
 import MediaFormats
 import Reporting
 import TextFormats
@@ -13,8 +14,13 @@ enum MediaVerbs {
     "media", "Read, check and write MP4 files and streaming manifests.",
     verbs: [
       Verb(
-        "inspect", "Print boxes, tracks, fragments, indexes and events of a file, as JSON.", operands: [file],
-        options: [initialization, .flag("strict", "Reject faults that tolerant players accept.")],
+        "inspect", "Show the tracks and boxes of an MP4 file.",
+        discussion: "The JSON has every box, track, fragment, index, event and finding.", operands: [file],
+        options: [
+          initialization, .flag("strict", "Reject faults that tolerant players accept."),
+          .choice(
+            "format", ["summary", "json"], short: "f", "By default a summary on a terminal, and JSON in a pipe."),
+        ],
         examples: [
           Example(
             "simrun media inspect scenarios/media/seg-0-001.m4s --init scenarios/media/init-0.mp4", "One segment.")
@@ -33,7 +39,10 @@ enum MediaVerbs {
         examples: [Example("simrun media rewrite in.mp4 out.mp4", "cmp in.mp4 out.mp4 then finds no difference.")]),
       Verb(
         "check", "Check a manifest against the fragments on disk.",
-        discussion: "Prints one row per finding; the exit status is 65 if any is an error.", operands: [manifest],
+        discussion: """
+          A terminal gets the verdict and the worst findings; a pipe or --format gets one row per finding. The exit \
+          status is 65 if any is an error.
+          """, operands: [manifest],
         options: [OutputFormat.option],
         examples: [Example("simrun media check scenarios/media/manifest.mpd", "Ranges, durations, bandwidths, gaps.")]),
       Verb(
@@ -62,7 +71,11 @@ enum MediaVerbs {
     let inspection = try MediaInspection(
       path: invocation.required("FILE"), initialization: invocation.text("init"),
       mode: invocation.flag("strict") ? .strict : .lenient)
-    printData(inspection.json, terminator: "")
+    if TerminalSummary.isWanted(invocation) || invocation.text("format") == "summary" {
+      TerminalSummary.show(InspectionSummary(file: inspection.file, path: invocation.required("FILE")).screen)
+    } else {
+      printData(inspection.json, terminator: "")
+    }
     return .success
   }
 
@@ -91,10 +104,30 @@ enum MediaVerbs {
   }
 
   @Sendable static func check(_ invocation: Invocation) throws -> ExitStatus {
-    let check = try MediaCheck(manifest: invocation.required("MANIFEST"))
-    try OutputFormat.show(
-      Table(MediaCheck.columns, texts: check.rows, named: ["representation", "place"]), invocation)
+    let path = invocation.required("MANIFEST")
+    if isMP4(path) {
+      throw InputError(
+        InputPlace(source: path), "this is an MP4 file, not a manifest",
+        suggestion: "'simrun media inspect' shows its tracks and faults")
+    }
+    let check = try MediaCheck(manifest: path)
+    if TerminalSummary.isWanted(invocation) {
+      TerminalSummary.show(CheckSummary(check: check, path: path).screen)
+    } else {
+      try OutputFormat.show(
+        Table(MediaCheck.columns, texts: check.rows, named: ["representation", "place"]), invocation)
+    }
     return check.hasErrors ? .badInput : .success
+  }
+
+  /// A pipe is not looked at, because it can be read only once.
+  private static func isMP4(_ path: String) -> Bool {
+    var status = stat()
+    guard stat(path, &status) == 0, status.st_mode & S_IFMT == S_IFREG, let bytes = try? MediaBytes(path: path) else {
+      return false
+    }
+    let container = ContainerSniffer.container(bytes)?.container
+    return container == .mp4 || container == .fragmentedMP4
   }
 
   @Sendable static func initialize(_ invocation: Invocation) throws -> ExitStatus {

@@ -227,7 +227,10 @@ enum QoEVerb {
 enum PipelineVerb {
   static let verb = Verb(
     "pipeline", "Play a file frame by frame through the stages of a media player.",
-    discussion: "Prints the frame counters of each track; --stages adds every stage with its time.",
+    discussion: """
+      On a terminal, prints the time to the first frame, the dropped frames and the slowest stage. A pipe or --format \
+      gets the frame counters of each track. --stages adds every stage with its time.
+      """,
     operands: [Operand("FILE", "A media file or manifest.", completion: .file)],
     options: [
       .value("init", "INIT", completion: .file, "Initialisation segment that the file needs."),
@@ -240,10 +243,13 @@ enum PipelineVerb {
     // A missing file is told apart from one that cannot be played.
     _ = try InputFile.bytes(path)
     let report = MediaPipeline.play(path: path, initialization: invocation.text("init"))
-    if invocation.flag("stages") || report.failure != nil {
+    let isSummary = TerminalSummary.isWanted(invocation)
+    if isSummary, report.failure == nil { TerminalSummary.show(PipelineSummary(report: report, path: path).screen) }
+    if invocation.flag("stages") || report.failure != nil && !isSummary {
+      if isSummary, report.failure == nil { print("") }
       try OutputFormat.show(Table(PipelineReport.stageColumns, texts: report.stageRows), invocation)
     }
-    try OutputFormat.show(Table(PipelineReport.counterColumns, texts: report.counterRows), invocation)
+    if !isSummary { try OutputFormat.show(Table(PipelineReport.counterColumns, texts: report.counterRows), invocation) }
     if let failure = report.failure {
       // Some failures name their place in the file themselves.
       complain(failure.hasPrefix(path) ? "simrun: \(failure)" : "simrun: \(path): \(failure)")

@@ -117,6 +117,22 @@ struct UpstreamErrorTests {
     #expect(topShare(220..<300) < topShare(120..<180) - 0.1 && topShare(380..<420) > topShare(120..<180) - 0.1)
   }
 
+  private static let audio = ["catalog.audio.rate=128kbit/s", "viewers.memberships=1000", "cdn.edge.disk=1GB"]
+
+  /// Two errors in a row among 30 segments stop 1 - 0.96^30 of the players, or 71 %; 7 of 10 real ones stopped.
+  @Test("Shaka stops on errors of its only audio track", arguments: [Fidelity.exact, .fast])
+  func audioErrors(fidelity: Fidelity) throws {
+    let results = try Self.run(
+      "shaka@5.2", outage: "2min", remaining: 0.8, Self.audio + ["fidelity=\(fidelity.rawValue)"])
+    let playing = Set((results.requests ?? []).filter { (170..<180).contains($0.at.seconds) }.map(\.session.identifier))
+    #expect((0.45...0.95).contains(results.value("fatal_errors") / Double(playing.count)))
+  }
+
+  @Test("hls.js and Media3 outlast scattered errors of audio", arguments: ["hls.js@1.6", "media3"])
+  func audioRetries(player: String) throws {
+    #expect(try Self.run(player, outage: "2min", remaining: 0.8, Self.audio).value("fatal_errors") < 4)
+  }
+
   @Test(
     "a failed fetch of a live segment fails one of its viewers, and nobody is left waiting",
     arguments: [

@@ -38,7 +38,7 @@ package struct FailureMeasure: Sendable {
     case count
     /// A share of the windows.
     case shareOfWindows
-    /// A figure of the accounts that is zero while nothing fails, and so has no noise.
+    /// A figure that is zero while nothing fails, and so has no noise.
     case exact
   }
 
@@ -63,8 +63,19 @@ package struct FailureMeasure: Sendable {
 
   package static let all = [
     traffic, fullLink, fullOriginLink, byteHits, originShare, rebuffering, bitrate, startup, backEndWait, exits,
-    abandonment, unservedShare, unservedTraffic,
+    abandonment, unservedShare, unservedTraffic, lateTitles, titleDelay, unpublishedTitles, missedDeadlines,
   ]
+
+  package static let lateTitles = ofIngest("late_titles", "late titles")
+  package static let titleDelay = ofIngest("title_delay_mean_s", unit: "s", "mean delay of the late titles")
+  package static let unpublishedTitles = ofIngest("extra_unpublished_titles", "more unpublished titles")
+  package static let missedDeadlines = ofIngest("extra_deadlines_missed", "more missed deadlines")
+
+  private static func ofIngest(_ name: String, unit: String = "", _ words: String) -> FailureMeasure {
+    FailureMeasure(
+      name: name, unit: unit, words: words, concernsViewers: false, better: .less, kind: .exact, least: (0, 0)
+    ) { _ in Sample() }
+  }
 
   package static let unservedShare = FailureMeasure(
     name: "unserved_share", unit: "", words: "unserved demand", concernsViewers: true, better: .less, kind: .exact,

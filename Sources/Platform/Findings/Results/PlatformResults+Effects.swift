@@ -19,7 +19,7 @@ extension PlatformResults {
       "is_significant", "viewers", "window_s",
     ]
     let rows = incidents.flatMap { effectRows(of: $0, among: incidents) + unservedRows(of: $0, among: incidents) }
-    return ComponentTable(name: Self.effectTableName, columns: columns, rows: rows)
+    return ComponentTable(name: Self.effectTableName, columns: columns, rows: rows + ingestEffects)
   }
 
   private func effectRows(of incident: Incident, among all: [Incident]) -> [[ComponentTable.Field]] {

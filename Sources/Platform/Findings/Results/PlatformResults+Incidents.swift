@@ -63,7 +63,7 @@ extension PlatformResults {
       }
       return rows
     }
-    guard !rows.isEmpty else { return [] }
+    guard !rows.isEmpty else { return ingestEffects.isEmpty ? [] : [effectTable([])] }
     let columns = [
       "failure", "what", "start_s", "end_s", "group", "sites", "names", "phase", "concurrency_mean", "edge_gbps",
       "edge_utilisation_peak", "byte_hit_ratio",

@@ -102,6 +102,8 @@ public final class PlatformResults: Sendable {
   let shield: RegionalTier?
   let media: BilledMedia
   let components: [ComponentResults]
+  /// The rows of effects.csv that ingest adds.
+  let ingestEffects: [[ComponentTable.Field]]
   /// How viewers ran ahead of the clock, if they did.
   let ahead: FastModeTotals?
 
@@ -172,6 +174,9 @@ public final class PlatformResults: Sendable {
     components =
       [regional, shield].compactMap { $0?.results(accounts, isCacheRun: run.cacheRun != nil) }
       + run.components.map { $0.results(of: scenario) }
+    ingestEffects = run.components.flatMap { component -> [[ComponentTable.Field]] in
+      if case .ingest(let record) = component { record.effectRows(of: scenario) } else { [] }
+    }
     media = BilledMedia(scenario, catalog: catalog)
     partitionDigests = run.cacheRun?.digests ?? run.logs.map(\.digest)
     tracedEvents = run.logs.flatMap(\.trace)

@@ -28,6 +28,7 @@ enum IngestCenterEvent: PartitionEvent {
 /// The pipeline, its queue, and what was seen of it.
 struct IngestCenterState: PartitionState, ~Copyable {
   private var queue: EventQueue<IngestCenterEvent>
+  private let plan: IngestPlan
   private var pipeline: IngestPipeline
   /// The services whose search lists new titles.
   private let search: (address: PartitionIndex, latency: SimDuration)?
@@ -48,6 +49,7 @@ struct IngestCenterState: PartitionState, ~Copyable {
     run: RunIdentity, earlyPlays: @escaping (_ end: SimTime) -> EarlyPlays? = { _ in nil }
   ) {
     queue = EventQueue(backing: run.queue)
+    self.plan = plan
     pipeline = plan.makePipeline()
     outbox = Outbox(of: address)
     self.search = search
@@ -112,7 +114,8 @@ struct IngestCenterState: PartitionState, ~Copyable {
     return IngestRecord(
       snapshots: snapshots, titles: pipeline.titles, cores: cores, weights: (weight, pipeline.tasksPerSimulated),
       names: names, premiere: premiere,
-      warmup: observation.warmup, end: end, violations: record.violations, earlyPlays: earlyPlays(end))
+      warmup: observation.warmup, end: end, violations: record.violations, earlyPlays: earlyPlays(end),
+      undisturbedTitles: plan.undisturbedTitles(until: end))
   }
 }
 
@@ -134,6 +137,8 @@ package struct IngestRecord: Sendable {
   package let violations: [String]
   /// `nil` unless viewers depend on ingest.
   package var earlyPlays: EarlyPlays?
+  /// The same titles in a run without the failures of workers; `nil` if there were none.
+  package var undisturbedTitles: [TitleRecord]?
 }
 
 /// What the pipeline had counted, and what was in it, at one moment.

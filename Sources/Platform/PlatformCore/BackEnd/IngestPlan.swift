@@ -13,7 +13,7 @@ struct IngestPlan: Equatable, Sendable {
   let weight: Int
   private let duration: SimDuration
   private let keyframes: KeyframeSource?
-  private let outages: [WorkerOutage]
+  private var outages: [WorkerOutage]
   private let seed: UInt64
   private let replication: UInt64
 
@@ -65,7 +65,7 @@ struct IngestPlan: Equatable, Sendable {
 
     var record: IngestRecord {
       known.withLock { known in
-        let record = known ?? plan.simulate()
+        let record = known ?? plan.simulate(until: .zero + plan.duration)
         known = record
         return record
       }
@@ -82,10 +82,18 @@ struct IngestPlan: Equatable, Sendable {
   /// The same object for equal plans, unless many others were used between them.
   var outcome: Outcome { Self.recent.value(for: self, size: expectedRows) { Outcome(self) } }
 
-  private func simulate() -> IngestRecord {
+  /// The same titles up to a time if no worker had failed; `nil` if none has.
+  func undisturbedTitles(until end: SimTime) -> [TitleRecord]? {
+    guard outages.contains(where: { $0.at < end }) else { return nil }
+    var plan = self
+    plan.outages = []
+    return (end == .zero + duration ? plan.outcome.record : plan.simulate(until: end)).titles
+  }
+
+  private func simulate(until end: SimTime) -> IngestRecord {
     var center = IngestCenterState(
       self, address: PartitionIndex(0), run: RunIdentity(seed: seed, replication: replication))
-    center.run(before: .zero + duration)
-    return center.results(at: .zero + duration)
+    center.run(before: end)
+    return center.results(at: end)
   }
 }

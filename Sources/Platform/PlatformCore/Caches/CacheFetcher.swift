@@ -23,6 +23,8 @@ final class CacheFetcher {
     var source: RequestRecord.Source
     /// When the first byte is there; `nil` if the waiter has to wait for the tier above.
     var readyAfter: SimDuration?
+    /// Whether the separate audio of a viewer's segment has to come from the tier above.
+    var fetchesAudio = false
 
     /// Whether the tier above has to answer first.
     var isFetched: Bool { source == .fetch || source == .coalesced || source == .confirmation }
@@ -86,15 +88,22 @@ final class CacheFetcher {
 
   /// Looks up a viewer's audio, and fetches it if necessary.
   ///
-  /// The viewer does not wait: the audio is sent behind the video, and its fetch is taken to end before then.
-  func askForAudio(_ key: SegmentKey, at now: SimTime, _ outbox: inout Outbox) {
+  /// The audio is sent behind the video, and its fetch is taken to end before then, unless `waitForAudio` follows.
+  func askForAudio(_ key: SegmentKey, at now: SimTime, _ outbox: inout Outbox) -> Finding {
     let finding = ask(SegmentRequest(key: key), waiter: Self.nobody, at: now, &outbox)
-    guard finding.readyAfter == nil else { return }
+    guard finding.readyAfter == nil else { return finding }
     leave(key, waiter: Self.nobody)
     guard cache.servers.count > 1, finding.server != CacheAnswer.noServer, finding.outcome?.isHit == false else {
-      return
+      return finding
     }
     if audioServers[key]?.contains(finding.server) != true { audioServers[key, default: []].append(finding.server) }
+    return finding
+  }
+
+  /// Adds a waiter to the fetch that a request for audio has just begun or joined.
+  func waitForAudio(_ key: SegmentKey, waiter: UInt32) {
+    let raw = Waiter(waiter, isConditional: false).raw
+    if fetches.isInFlight(key) { _ = fetches.join(key, waiter: raw) } else { separate.joinLast(key, waiter: raw) }
   }
 
   /// Looks a segment up for a waiter, and asks the tier above for what is missing.

@@ -13,6 +13,11 @@ struct SeparateFetches {
     count += 1
   }
 
+  /// Gives the newest fetch of a segment, which has no waiter, to one.
+  mutating func joinLast(_ key: SegmentKey, waiter: UInt32) {
+    if let last = waiters[key]?.indices.last { waiters[key]?[last] = waiter }
+  }
+
   func isInFlight(_ key: SegmentKey) -> Bool { count > 0 && waiters[key] != nil }
 
   /// Ends the oldest fetch of a segment, and returns who still waits for it.

@@ -41,7 +41,11 @@ extension SiteAudience {
 
 extension EdgeSiteState {
   /// The edge answers a waiting request with an error; schedules what the player does next.
-  mutating func requestFails(slot: UInt32, at now: SimTime) {
+  ///
+  /// - Parameters:
+  ///   - hasVideo: whether only the separate audio has failed.
+  ///   - audioErrors: its consecutive errors.
+  mutating func requestFails(slot: UInt32, hasVideo: Bool = false, audioErrors: Int = 0, at now: SimTime) {
     let viewer = audience.viewers.at(slot)
     giveUpRequest(slot: slot, at: now)
     viewer.pointee.download.awaitsRetry()
@@ -49,9 +53,10 @@ extension EdgeSiteState {
     var state = viewer.pointee.download.errors
     let renditions = audience.profile.title(of: viewer.pointee.choice).ladder.count
     var excluded = (state.hasExclusions ? audience.exclusions[slot] : nil) ?? ExcludedRenditions(renditions: renditions)
-    let errors = Int(state.count) + 1
+    let errors = hasVideo ? 0 : Int(state.count) + 1
     var reaction = errorPolicy(of: viewer, at: now).react(
-      toErrors: errors, rendition: Int(viewer.pointee.download.quality), excluded: &excluded, at: receivedAt)
+      videoErrors: errors, audioErrors: audioErrors, rendition: Int(viewer.pointee.download.quality),
+      excluded: &excluded, at: receivedAt)
     resolve(&reaction, for: viewer, at: receivedAt)
 
     state.count = reaction.resetsRetries ? 0 : UInt8(clamping: errors)

@@ -98,10 +98,14 @@ extension EdgeSiteState {
     let key = viewer.pointee.key(audience.profile.catalog)
     let bytes = viewer.pointee.choice.transferBytes(of: key, audience.profile.catalog)
     viewer.pointee.download.reachesEdge(bytes: bytes)
+    if !audience.tracks.isEmpty, repeatsAudio(slot: slot, at: now) { return }
     let finding = requests.request(key, bytes: bytes, of: viewer, slot: slot, at: now, &outbox)
     viewer.pointee.download.isMiss = finding.isFetched
     audience.observer.reachesCache(&viewer.pointee, slot: slot, finding, bytes: bytes, at: now)
-    if let wait = finding.readyAfter { return audience.answer(slot: slot, after: wait, at: now) }
+    let isHeld =
+      !originFaults.isEmpty
+      && awaitsAudio(slot: slot, isFetched: finding.fetchesAudio, hasVideo: finding.readyAfter != nil, at: now)
+    if let wait = finding.readyAfter, !isHeld { return audience.answer(slot: slot, after: wait, at: now) }
     scheduleTimeout(slot: slot, at: now)
     if finding.source == .coalesced, let timeout = node.cache.controls.lockTimeout {
       scheduleLockTimeout(slot: slot, at: now + timeout)
@@ -126,12 +130,12 @@ extension EdgeSiteState {
     switch node.answered(reply, at: now, &outbox) {
     case .serves:
       requests.fetchEnded(reply, at: now, &outbox)
-      while let slot = node.nextServed() { audience.answer(slot: slot, at: now) }
+      while let slot = node.nextServed() { fetchEnds(reply.request.key, .arrived, slot: slot, at: now) }
     case .asksAgain(let wait): audience.clock.queue.schedule(.askAgain(reply.request), at: now + wait)
     case .waits: break
     case .refuses(let fetchesAgain):
       if !fetchesAgain { requests.fetchFailed(reply.request, at: now) }
-      while let slot = node.nextServed() { requestFails(slot: slot, at: now) }
+      while let slot = node.nextServed() { fetchEnds(reply.request.key, .failed, slot: slot, at: now) }
     }
   }
 
@@ -141,7 +145,9 @@ extension EdgeSiteState {
     let key = audience.viewers.at(slot).pointee.key(audience.profile.catalog)
     switch audience.giveUp(slot: slot, at: now) {
     case .idle, .asked: return false
-    case .atCache: node.leave(key, waiter: slot)
+    case .atCache:
+      node.leave(key, waiter: slot)
+      leaveAudio(slot: slot)
     case .onLink: node.finish(waiter: slot)
     }
     return true

@@ -52,6 +52,8 @@ struct EdgeSiteState: PartitionState {
   let steering: Steering
   /// Whether the site does not respond.
   var isLost = false
+  /// When the origin fails some or all requests.
+  let originFaults: [ClosedRange<SimTime>]
   /// `nil` in exact mode.
   var windows: SiteWindows?
   private let observation: ObservationSchedule
@@ -70,6 +72,10 @@ struct EdgeSiteState: PartitionState {
     requests = EdgeRequests(node, scenario: scenario)
     self.sessionSetup = sessionSetup
     self.steering = steering
+    originFaults = scenario.failureSpans.filter { number, _ in
+      let kind = scenario.failures[number].kind
+      return kind is OriginFailure || kind is OriginLinkFailure && kind.loss.remaining == 0
+    }.map(\.during)
     arrivals = Arrivals(demand, earlier: earlier, run: run)
     jumps = SeekModel(scenario: scenario, site: index, run: run)
     audience = SiteAudience(

@@ -40,6 +40,8 @@ struct SiteAudience {
   ///
   /// Few viewers need one, so it is not part of `Viewer`. Errors arrive only in exact windows, which are not rolled back.
   var exclusions: [UInt32: ExcludedRenditions] = [:]
+  /// The unfinished segments of the viewers who have waited for audio, by slot.
+  var tracks: [UInt32: TrackAnswers] = [:]
 
   init(profile: PlayerProfile, clock: consuming LinkClock<SiteEvent>, observer: SiteObserver, mode: SiteMode) {
     (self.profile, current, self.observer, self.mode) = (profile, SiteClock(clock), observer, mode)
@@ -85,6 +87,7 @@ struct SiteAudience {
   /// A viewer is no longer at the site.
   mutating func remove(slot: UInt32, at now: SimTime) {
     observer.count(viewers: viewers.count, at: now)
+    if !tracks.isEmpty { tracks[slot] = nil }
     viewers.remove(slot)
   }
 

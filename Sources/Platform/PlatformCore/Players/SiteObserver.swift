@@ -255,6 +255,11 @@ struct SiteObserver {
     if viewer.choice.title < profile.catalog.firstLiveTitle {
       export?.add(viewer.key(profile.catalog), audioFile: viewer.choice.audioFile(profile.catalog), at: now)
     }
+    listsRequest(&viewer, slot: slot, finding, at: now)
+  }
+
+  /// Adds what a request has found to its row of cmcd.csv, if it has one.
+  mutating func listsRequest(_ viewer: inout Viewer, slot: UInt32, _ finding: CacheFetcher.Finding, at now: SimTime) {
     guard viewer.samples.contains(.requests), let outcome = finding.outcome else { return }
     viewer.toldStalls = requests.reaches(
       viewer, slot: slot, site: site, .cache(outcome),

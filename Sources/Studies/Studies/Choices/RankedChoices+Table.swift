@@ -63,6 +63,7 @@ extension RankedChoices {
 
   /// A narrow table drops the columns with the lowest value first.
   private func importance(of metric: Metric) -> Int {
+    if !hasOwnColumns, JudgedPart.heading(metric) != nil { return 4 }
     if hasOwnColumns || [Metrics.monthlyCost.total, Metrics.playback.pictureQuality].contains(metric) { return 3 }
     if [Metrics.regional.byteHitRatio, Metrics.upstream.bytes].contains(metric) { return 0 }
     return metric.shown.contains(.ranked(.origin)) ? 1 : 2
@@ -71,6 +72,10 @@ extension RankedChoices {
   /// Writes the values of a column with three digits and their unit.
   static func format(_ metric: Metric, _ values: [Double]) -> (Double) -> String {
     if metric.unit == "$" { return { $0.isFinite ? Money.text($0) : "" } }
+    if JudgedPart.heading(metric) != nil {
+      let text = MetricText(metric.name, unit: metric.unit)
+      return { $0.isFinite ? text.text($0) : "" }
+    }
     let scale = MetricColumn(metric.name, unit: metric.unit, values, digits: metric.unit == "bytes" ? 3 : 4)
     let isShare = scale.unit == "%" && values.contains { $0 >= 0.1 }
     return { value in

@@ -45,8 +45,8 @@ package struct RankedChoices {
   package init(_ results: ComparisonResults, metrics: [Metric] = [], rankedBy asked: Metric? = nil) {
     let columns = Self.columns(of: results, metrics: metrics, rankedBy: asked)
     // Viewers who get fewer bytes cost less, which must not pass for a saving.
-    let guardsViewers =
-      asked == nil && columns.first?.component == Metrics.cost.total.component && columns.first?.unit == "$"
+    let isByCost = columns.first?.component == Metrics.cost.total.component && columns.first?.unit == "$"
+    let guardsViewers = asked == nil && (isByCost || JudgedPart.all.contains { $0.time == columns.first })
     let decisions =
       columns.first.map { Decision.all(of: results, by: .init(metric: $0, guardsViewers: guardsViewers)) } ?? []
     var designs = results.configurations
@@ -72,7 +72,7 @@ package struct RankedChoices {
   }
 
   private static func columns(of results: ComparisonResults, metrics: [Metric], rankedBy asked: Metric?) -> [Metric] {
-    var columns = metrics.isEmpty ? results.rankedMetrics : metrics
+    var columns = metrics.isEmpty ? results.defaultColumns : metrics
     if metrics.isEmpty {
       if results.hasShadows { columns.removeAll { !results.isKnownForAll($0) } }
       let qualities = results.values(of: Metrics.playback.pictureQuality).map { Estimate(known: $0).mean }

@@ -48,6 +48,6 @@ extension Metric {
   /// What people call it above a column.
   var columnName: String {
     for case .ranked(let column) in shown { return column.rawValue }
-    return MetricText(name, unit: unit).name
+    return JudgedPart.heading(self) ?? MetricText(name, unit: unit).name
   }
 }

@@ -90,6 +90,6 @@ extension ComparisonResults {
     results.takeScope(
       scenario: folder.manifest?["scenario"], warnings: RunWarning.list(folder.manifest?["warnings"]) ?? [])
     let metric = Metrics.all.first { $0.fullName == ranking.first?["ranked_by"] }
-    return (results, metric == results.rankedMetrics.first ? nil : metric)
+    return (results, metric == results.defaultColumns.first ? nil : metric)
   }
 }

@@ -14,13 +14,13 @@ extension ComparisonResults {
     let leaders = [Metrics.playback.opinion, Metrics.playback.pictureQuality].compactMap {
       Ranking($0, of: self, excluding: oracles).subset?.ranked.first?.alternative
     }
-    guard let best = leaders.first else { return [:] }
+    guard let best = leaders.first else { return undoneWork }
     let qualities = values(of: Metrics.playback.pictureQuality)
     let stalls = values(of: Metrics.playback.rebufferRatio)
     // With `--shadow` only the baseline has an opinion score, which does not make it the best.
     let sharpest = own ?? (hasShadows ? leaders[leaders.count - 1] : best)
-    var reasons: [Int: String] = [:]
-    for index in configurations.indices where index != best || hasShadows {
+    var reasons = undoneWork
+    for index in configurations.indices where (index != best || hasShadows) && reasons[index] == nil {
       reasons[index] = ViewerHarm.reason(
         quality: (qualities[sharpest], qualities[index]), rebuffering: (stalls[best], stalls[index]),
         toleratedLoss: toleratedQualityLoss)
@@ -119,6 +119,12 @@ enum ViewerHarm {
     let change = Estimate(known: lostPlays.other).mean - Estimate(known: lostPlays.best).mean
     guard change > 0.001 * sessions else { return nil }
     return "\(DisplayNumber.significant(change, digits: 2)) more plays lost to late publication"
+  }
+
+  /// `nil` unless over 5 % fewer titles are published.
+  static func reason(published: Pair) -> String? {
+    guard let (best, change) = certainChange(published), -change > max(1, 0.05 * best) else { return nil }
+    return "\(DisplayNumber.count(-change)) fewer titles published"
   }
 
   /// The best configuration's mean and the paired difference; `nil` if its 95 % interval includes zero.

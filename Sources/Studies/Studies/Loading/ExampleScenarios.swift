@@ -10,8 +10,10 @@ package struct ExampleScenarios {
   /// Where an installation has them.
   package let expectedFolder: String
   private var folder: String { installedFolder ?? expectedFolder }
-  /// The one example that is no scenario, but input for `simrun fit`.
+  /// The example that is no scenario, but input for `simrun fit`.
   package static let export = (name: "views", file: "views.csv.gz")
+  /// The example for `simrun quant`; its files are in a folder of that name, and are copied without it.
+  package static let models = (name: "quant", files: ["cnn.onnx", "cnn_imbalanced.onnx", "digits.csv"])
 
   /// Finds the examples of an installation, a Python package or a checkout from the path of its executable.
   package init(near executable: String) {
@@ -28,7 +30,7 @@ package struct ExampleScenarios {
     let files = OutputDirectory.files(at: folder).filter { $0.hasSuffix(".json") }
     return [StarterScenario.name]
       + files.map { String($0.dropLast(".json".count)) }.filter { $0 != StarterScenario.name }
-      + [Self.export.name]
+      + [Self.export.name, Self.models.name]
   }
 
   /// What an example is about.
@@ -36,6 +38,7 @@ package struct ExampleScenarios {
     switch name {
     case StarterScenario.name: StarterScenario.description
     case Self.export.name: "A made-up export of player analytics for 'simrun fit': two weeks in two countries."
+    case Self.models.name: "Two small ONNX classifiers and synthetic digits for 'simrun quant', and the learned models."
     default: try read(name)["description"]?.plainText ?? ""
     }
   }
@@ -64,7 +67,9 @@ package struct ExampleScenarios {
   }
 
   private func content(of file: String) throws -> [UInt8] {
-    file == "\(StarterScenario.name).json" ? Array(StarterScenario.text.utf8) : try InputFile.bytes("\(folder)/\(file)")
+    if file == "\(StarterScenario.name).json" { return Array(StarterScenario.text.utf8) }
+    let subfolder = Self.models.files.contains(file) ? "\(Self.models.name)/" : ""
+    return try InputFile.bytes("\(folder)/\(subfolder)\(file)")
   }
 
   private func read(_ name: String) throws -> JSONValue {
@@ -74,6 +79,7 @@ package struct ExampleScenarios {
   /// The files that a scenario names, each with the rest of its subfolder, and then the scenario itself.
   private func files(of name: String) throws -> [String] {
     if name == Self.export.name { return [Self.export.file, "mux-\(Self.export.file)"] }
+    if name == Self.models.name { return Self.models.files + ["learned/abr.onnx", "learned/popularity.onnx"] }
     if name == StarterScenario.name { return ["\(name).json"] }
     let scenario = try read(name)
     let usesDefaultMedia = scenario["kind"] != "cluster" && scenario["catalog"]?["manifest"] == nil

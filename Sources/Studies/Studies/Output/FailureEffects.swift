@@ -23,7 +23,8 @@ struct FailureEffects {
   private var ranked: [FailureOutcome] {
     func size(_ failure: FailureOutcome) -> (Int, Double, Double, Double, Double) {
       let unserved = (failure.unserved?.traffic.observed ?? 0) * (failure.period.upperBound - failure.period.lowerBound)
-      return (failure.isNoticed ? 1 : 0, failure.lost, unserved, failure.affected ?? 0, -failure.period.lowerBound)
+      let kind = failure.isNoticed ? 2 : failure.lateTitles == nil ? 0 : 1
+      return (kind, failure.lost, unserved, failure.affected ?? 0, -failure.period.lowerBound)
     }
     return failures.filter(\.hasEffect).sorted { size($0) > size($1) }
   }
@@ -32,10 +33,11 @@ struct FailureEffects {
   var worst: FailureOutcome? { ranked.first }
   var isNoticed: Bool { failures.contains(where: \.isNoticed) }
 
-  /// When and what, and what it meant for viewers.
+  /// When and what, and what it meant for titles and viewers.
   func headline(of failure: FailureOutcome) -> String {
     let size = failure.size ?? (failure.isUnnoticed ? "viewers did not notice" : nil)
-    return "At \(failure.start), \(failure.event)" + (size.map { ": \($0)" } ?? "")
+    let clauses = [failure.lateTitles, size].compactMap(\.self).joined(separator: "; ")
+    return "At \(failure.start), \(failure.event)" + (clauses.isEmpty ? "" : ": \(clauses)")
   }
 
   /// Sentences on all failures but the worst.
@@ -48,7 +50,7 @@ struct FailureEffects {
       let changes = failure.changes.filter { limit == .max || $0.measure.concernsViewers == failure.isNoticed }
       let words = changes.prefix(limit == .max ? .max : 1).map(\.words).joined(separator: ", ")
       // Where nobody was lost, what got worse says more than how many it concerned.
-      if failure.isNoticed, failure.lost < 0.5, failure.unserved == nil, !words.isEmpty {
+      if failure.isNoticed, failure.lost < 0.5, failure.unserved == nil, failure.lateTitles == nil, !words.isEmpty {
         return "At \(failure.start), \(failure.event): \(words)"
       }
       return headline(of: failure) + (words.isEmpty || failure.isNoticed && limit < .max ? "" : " (\(words))")

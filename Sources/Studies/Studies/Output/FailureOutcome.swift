@@ -70,7 +70,10 @@ struct FailureOutcome {
     period = ends[0]...max(ends[0], ends[1])
     start = timeline.text(ends[0])
     effects = Self.significantEffects(in: rows)
-    obstacle = figures.mean(Metrics.cacheRuns.cachesOnly) != nil ? .noPlayers : Self.obstacle(in: rows, period)
+    // Workers reach the viewers only through their titles, which are compared in every mode.
+    let isOfIngestAlone = groups.isEmpty && rows.contains { $0["metric"] == FailureMeasure.lateTitles.name }
+    let isCacheRun = figures.mean(Metrics.cacheRuns.cachesOnly) != nil
+    obstacle = isOfIngestAlone ? nil : isCacheRun ? .noPlayers : Self.obstacle(in: rows, period)
     self.sites = sites("affected")
     receivers = sites("receiving")
     hasProviders = sites("third-party") != nil
@@ -107,9 +110,10 @@ struct FailureOutcome {
   /// Whether the run shows that viewers noticed nothing.
   var isUnnoticed: Bool { !isNoticed && obstacle == nil }
 
+  private func effect(_ measure: FailureMeasure) -> Effect? { effects.first { $0.measure.name == measure.name } }
+
   /// The demand that nobody delivered, as a share and as a rate; `nil` if there was none.
   var unserved: (share: Effect, traffic: Effect)? {
-    func effect(_ measure: FailureMeasure) -> Effect? { effects.first { $0.measure.name == measure.name } }
     guard let share = effect(.unservedShare), let traffic = effect(.unservedTraffic) else { return nil }
     return (share, traffic)
   }
@@ -146,12 +150,26 @@ struct FailureOutcome {
       let text = DisplayNumber.count(number.rounded(toDigits: 3))
       return text + (noun.isEmpty ? "" : " \(noun)\(text == "1" ? "" : "s")") + (text == "1" ? " was" : " were")
     }
-    if effects.isEmpty { return "\(count(lost, "play")) lost to late publication" }
+    if !effects.contains(where: \.measure.concernsViewers) { return "\(count(lost, "play")) lost to late publication" }
     if lost < 0.5, let unserved {
       return "\(unserved.share.values[1]) of the demand went unserved, or \(unserved.traffic.values[1])"
     }
     guard lost >= 0.5 else { return affected.map { "\(count($0, "viewer")) affected" } ?? "viewers noticed it" }
     return "\(count(lost, "viewer")) lost" + (affected.map { ", and \(count($0)) affected" } ?? "")
+  }
+
+  /// `96 titles were late by 41 min on average, 34 fewer were published`; `nil` unless workers delayed titles.
+  var lateTitles: String? {
+    func count(_ measure: FailureMeasure, _ one: String, _ many: String) -> String? {
+      effect(measure).map { DisplayNumber.count(max(1, $0.observed)) }.map { "\($0) \($0 == "1" ? one : many)" }
+    }
+    guard let late = count(.lateTitles, "title was late", "titles were late") else { return nil }
+    let delay = effect(.titleDelay).map { " by \(MetricSummary.duration($0.observed)) on average" } ?? ""
+    let clauses = [
+      late + delay, count(.unpublishedTitles, "fewer was published", "fewer were published"),
+      count(.missedDeadlines, "more missed its deadline", "more missed their deadlines"),
+    ]
+    return clauses.compactMap(\.self).joined(separator: ", ")
   }
 
   /// The effects that `size` does not give.

@@ -38,7 +38,8 @@ struct RunSummary {
     let vendors: [(String, String?)] = providers(atMost: mostProviders).enumerated().map {
       ($0 == 0 ? "Providers" : "", $1)
     }
-    return (topics + vendors + [("Cluster", cluster), ("Ingest", ingest), ("Cost", cost)]).compactMap { label, text in
+    let rest = [("Back end", backEnd), ("Cluster", cluster), ("Ingest", ingest), ("Cost", cost)]
+    return (topics + vendors + rest).compactMap { label, text in
       text.map { Fact(label, $0) }
     }
   }
@@ -154,13 +155,21 @@ struct RunSummary {
     return ([others].compactMap(\.self) + redirections + [lost]).joined(separator: ", ")
   }
 
+  private var backEnd: String? {
+    phrases([
+      ("{} of requests failed", Metrics.gatewayCalls.failedShare), ("latency {}", Metrics.gatewayLatency.median),
+      ("p95 {}", Metrics.gatewayLatency.late),
+    ])
+  }
+
   private var ingest: String? {
     let troubles = [
-      ("{} failed", Metrics.ingest.failed), ("{} late", Metrics.publication.missed),
+      ("{} failed", Metrics.ingest.failed), ("{} deadline{s} missed", Metrics.publication.missed),
       ("{} play{s} lost to late publication", Metrics.earlyPlays.lost),
     ]
     return phrases(
-      [("{} title{s} published", Metrics.ingest.published)] + troubles.filter { figures.mean($0.1) ?? 0 > 0 })
+      [("{} title{s} published", Metrics.ingest.published), ("p95 {} after upload", Metrics.publication.publishLate)]
+        + troubles.filter { figures.mean($0.1) ?? 0 > 0 })
   }
 
   private var cost: String? {

@@ -53,7 +53,7 @@ struct RunOpening {
       opening += [.facts(caveats)] + folder.warnings.pageItems()
       opening += whole.map { [.wide($0, menu: menu)] } ?? []
     }
-    let events = events(repeatsHeadline: incident == nil)
+    let events = events(repeatsHeadline: incident == nil && (measured != nil || effects.worst?.lateTitles == nil))
     return [.init("", opening)]
       + [("What happened", events), ("The whole platform", platform)].filter { !$0.1.isEmpty }.map { .init($0, $1) }
   }

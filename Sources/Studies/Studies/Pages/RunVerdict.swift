@@ -22,9 +22,11 @@ struct RunVerdict {
     (Metrics.publication.publishLate, "p95 time to publish"),
   ]
 
-  /// The worst failure that viewers noticed; without one, whether anything reached its limit.
+  /// The worst failure that viewers noticed or that delayed titles; without one, whether anything reached its limit.
   var sentence: String? {
-    if let worst = effects.worst, worst.isNoticed { return effects.headline(of: worst) + "." }
+    if let worst = effects.worst, worst.isNoticed || worst.lateTitles != nil {
+      return effects.headline(of: worst) + "."
+    }
     let clauses = [effects.harmlessClause, PlatformLimit(figures).clause].compactMap(\.self)
     return clauses.isEmpty ? nil : clauses.joined(separator: "; ").capitalisedFirst + "."
   }

@@ -9,9 +9,6 @@ struct ComparePage {
   let reference: ReferenceOutputs
   let warnings: [String]
 
-  /// Above this SQNR, a difference is only the rounding of 32-bit floats.
-  private static let exact_dB = 100.0
-
   func write(to folder: OutputDirectory) throws {
     try folder.write(CompareTables.summary(models), to: "compare.csv")
     try folder.write(CompareTables.layers(models), to: "layers.csv")
@@ -71,7 +68,7 @@ struct ComparePage {
       "Format: \(format.name), stored with \(format.weightBits)-bit weights and \(format.activationBits)-bit layer inputs. "
         + "Its size is \(percent(model.sizeRatio)) % of the original's \(size(original))."
     ]
-    if let worst = model.score.parts.worst, worst.signalToNoise_dB < Self.exact_dB {
+    if let worst = model.score.parts.worst, worst.signalToNoise_dB < ComparedModel.exact_dB {
       let verdict = model.score.parts.lost.isEmpty ? "" : " That part is lost, whatever the overall SQNR says."
       sentences.append("The worst part of the output is \(worst.name): \(decibels(worst.signalToNoise_dB)).\(verdict)")
     }
@@ -82,16 +79,10 @@ struct ComparePage {
           + "The paired 95 % interval of the loss is \(percent(interval.lowerBound)) to \(percent(interval.upperBound)) "
           + "points" + (interval.contains(0) ? ", which includes zero." : "."))
     }
-    if let worst = sources(model).first {
+    if let worst = model.errorSources.first {
       sentences.append("The largest error of a single node arises at \(worst.layer): \(decibels(worst.layerwise)).")
     }
     return sentences
-  }
-
-  /// The nodes that add an error of their own, the worst first.
-  private func sources(_ model: ComparedModel) -> [LayerError] {
-    model.layers.filter { $0.layerwise.signalToNoise_dB < Self.exact_dB }
-      .sorted { $0.layerwise.signalToNoise_dB < $1.layerwise.signalToNoise_dB }
   }
 
   private func layers(_ model: ComparedModel) -> [ReportPage.Item] {
@@ -100,11 +91,11 @@ struct ComparePage {
       "\(matched.count) of \(model.layers.count) nodes of the original were matched, and compared on \(model.layerRows) "
         + "rows."
         + (matched.count < model.layers.count ? " The error of the others counts at the next matched node." : ""))
-    let worst = sources(model).prefix(10)
+    let worst = model.errorSources.prefix(10)
     guard !worst.isEmpty else { return [.paragraph("No matched node differs from the original."), coverage] }
     let shown = matched.filter { layer in layer.hasWeights || worst.contains { $0.layer == layer.layer } }
     func bars(_ signal: (LayerError) -> SignalComparison) -> [BarChart.Value] {
-      shown.map { signal($0).signalToNoise_dB }.map { .init($0 < Self.exact_dB ? $0 : .nan) }
+      shown.map { signal($0).signalToNoise_dB }.map { .init($0 < ComparedModel.exact_dB ? $0 : .nan) }
     }
     let chart = BarChart(
       "Where the error arises", x: "layer, in execution order", y: ChartAxis("SQNR", unit: "dB"),

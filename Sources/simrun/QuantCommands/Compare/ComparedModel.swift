@@ -14,6 +14,15 @@ struct ComparedModel {
   /// The rows on which the layers were compared.
   var layerRows = 0
 
+  /// Above this SQNR, a difference is only the rounding of 32-bit floats.
+  static let exact_dB = 100.0
+
+  /// The nodes that add an error of their own, the worst first.
+  var errorSources: [LayerError] {
+    layers.filter { $0.layerwise.signalToNoise_dB < Self.exact_dB }
+      .sorted { $0.layerwise.signalToNoise_dB < $1.layerwise.signalToNoise_dB }
+  }
+
   init(_ path: String, _ network: Network, outputs: Tensor, _ reference: ReferenceOutputs, original: Network) {
     self.path = path
     format = network.storedFormat

@@ -13,6 +13,8 @@ enum QuantCompareVerb {
       labels, one for each row or token, the accuracy loss is given with a paired 95 % interval. The SQNR of \
       the output's worst channel is given too, and a warning names the channels whose loss the overall SQNR hides.
 
+      A terminal gets a summary with the layer that loses most; --format table prints all columns.
+
       QDQ, QOperator, dynamic, MatMulNBits and float16 files are read. They must have the inputs and outputs of the \
       original.
 
@@ -54,18 +56,25 @@ enum QuantCompareVerb {
     let baseline = ComparedModel(path, original, outputs: reference.outputs, reference, original: original)
     for condition in conditions { try condition.checkApplies(to: CompareTables.summary([baseline]), invocation) }
     settings.originalInputs = original.inputs.map(\.name)
+    let isSummary = TerminalSummary.isWanted(invocation)
     let models = try invocation.operands("OTHER").map { path in
       let other = try OnnxReader.network(file: path, settings: settings).foldingBatchNormalization()
       let pair = try ModelPair(original: original, other: other, rows: rows.count, source: path)
       var model = ComparedModel(path, other, outputs: pair.otherOutputs(rows.inputs), reference, original: original)
-      if invocation.isGiven("out") {
-        model.layerRows = min(rows.count, deepRows ?? pair.affordableRows)
+      if invocation.isGiven("out") || isSummary {
+        let affordable =
+          invocation.isGiven("out") ? pair.affordableRows : QuantSummary.affordableRows(original, runs: 8)
+        model.layerRows = min(rows.count, deepRows ?? affordable)
         model.layers = pair.layerErrors(rows.inputs.rows(0..<model.layerRows))
       }
       return model
     }
     let summary = CompareTables.summary(models)
-    try OutputFormat.show(summary, invocation)
+    if isSummary {
+      TerminalSummary.show(QuantSummary(original: baseline, models).screen)
+    } else {
+      try OutputFormat.show(summary, invocation)
+    }
     let warnings = warnings(baseline, models)
     for warning in warnings { complain("warning: \(warning)") }
     let failures = conditions.flatMap { $0.failures(in: summary, names: models.map(\.path)) }

@@ -1,8 +1,8 @@
 import CDNModel
 import SimEngine
 
-// Nobody waits for audio, so it needs no answer of its own. Its samples are logged, and the caches count them. Its load on
-// the upstream links is predicted to come with the fetches of the video.
+// Unless the origin fails, nobody waits for audio, so it needs no answer of its own. Its samples are logged, and the caches
+// count them. Its load on the upstream links is predicted to come with the fetches of the video.
 extension CachePredictor {
   /// Requests the audio beside a video segment.
   ///
@@ -29,5 +29,20 @@ extension CachePredictor {
     guard answer.source == .fetch || !cache.isUp(serverOf: key) else { return }
     let request = SegmentRequest(key: key, upstream: cache.upstreamAnswers(key, standIn: standIn, at: now))
     node.prefetch(request, at: now, &outbox)
+  }
+
+  /// Fetches audio whose last fetch has failed; once fetches are predicted again, it is taken to arrive.
+  mutating func requestAudioAgain(
+    _ key: SegmentKey, through node: CacheFetcher, at now: SimTime, _ outbox: inout Outbox
+  )
+    -> CacheFetcher.Finding
+  {
+    tally[.audioRequests] &+= 1
+    if fetchesAreExact {
+      let standIn = sample.standIn(for: key, segments: catalog.segments(ofTitle: key.title)).key
+      node.prefetch(
+        SegmentRequest(key: key, upstream: cache.upstreamAnswers(key, standIn: standIn, at: now)), at: now, &outbox)
+    }
+    return CacheFetcher.Finding(outcome: .compulsoryMiss, source: .fetch, readyAfter: fetchesAreExact ? nil : .zero)
   }
 }

@@ -31,11 +31,16 @@ struct EdgeRequests {
       return found
     }
     if viewer.pointee.download.number == 1 { node.cache.sessionStarts(with: key, at: now) }
-    let finding = node.ask(SegmentRequest(key: key), waiter: slot, at: now, &outbox)
+    var finding = node.ask(SegmentRequest(key: key), waiter: slot, at: now, &outbox)
     if let audio = viewer.pointee.choice.audioFile(node.cache.catalog).map(key.inFile) {
-      node.askForAudio(audio, at: now, &outbox)
+      finding.fetchesAudio = node.askForAudio(audio, at: now, &outbox).readyAfter == nil
     }
     return finding
+  }
+
+  /// What the retry of a viewer finds, whose audio alone has failed.
+  mutating func requestAudio(_ key: SegmentKey, at now: SimTime, _ outbox: inout Outbox) -> CacheFetcher.Finding {
+    predictor?.requestAudioAgain(key, through: node, at: now, &outbox) ?? node.askForAudio(key, at: now, &outbox)
   }
 
   /// Requests the pieces of placed files that are due; in fast mode they wait for the end of the window.
@@ -105,6 +110,7 @@ extension CachePredictor {
       (finding.source, finding.readyAfter) = (node.join(request, waiter: slot, at: now, &outbox), nil)
     }
     if startsFetch, let audioFile { fetchAudio(key.inFile(audioFile), through: node, at: now, &outbox) }
+    if fetchesAreExact, let audioFile { finding.fetchesAudio = node.isInFlight(key.inFile(audioFile)) }
     while let prefetch = exactPrefetches.popLast() {
       guard node.prefetch(prefetch, at: now, &outbox), let audioFile else { continue }
       fetchAudio(prefetch.key.inFile(audioFile), through: node, at: now, &outbox)

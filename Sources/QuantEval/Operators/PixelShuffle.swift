@@ -1,0 +1,69 @@
+internal import TextFormats
+
+/// DepthToSpace, which turns groups of channels into square blocks of pixels, and its inverse SpaceToDepth.
+struct PixelShuffle: Operator {
+  /// The order within the channel axis: D is the channel of the large image, R and C are the place in a block.
+  enum Mode: String, Sendable {
+    /// The channel varies fastest, as in TensorFlow.
+    case dcr = "DCR"
+    /// The place varies fastest, as in PyTorch.
+    case crd = "CRD"
+  }
+
+  /// The side of a block.
+  var block: Int
+  var mode = Mode.dcr
+  /// Whether it is SpaceToDepth.
+  var isInverse = false
+
+  var name: String { isInverse ? "SpaceToDepth" : "DepthToSpace" }
+  var quantization: QuantizationRule { .sharedRange }
+
+  func shape(of inputs: [[Int]]) throws(ShapeMismatch) -> [Int] {
+    let x = inputs[0]
+    guard x.count == 4 else { throw ShapeMismatch("the shape \(x) is not that of images: [N, C, H, W]") }
+    guard (1...1 << 15).contains(block) else { throw ShapeMismatch("a block size of \(block) is not supported") }
+    let area = block * block
+    if isInverse {
+      guard x[2].isMultiple(of: block), x[3].isMultiple(of: block) else {
+        throw ShapeMismatch("the height and width of \(x) are not multiples of the block size \(block)")
+      }
+      return try Shapes.limited([x[0], x[1] * area, x[2] / block, x[3] / block])
+    }
+    guard x[1].isMultiple(of: area) else {
+      throw ShapeMismatch("the channels of \(x) are not a multiple of \(area), the square of the block size")
+    }
+    return try Shapes.limited([x[0], x[1] / area, x[2] * block, x[3] * block])
+  }
+
+  func compute(_ inputs: [Tensor]) -> Tensor {
+    let x = inputs[0].shape
+    guard let shape = try? shape(of: [x]) else { preconditionFailure("the network was checked") }
+    let (large, small) = isInverse ? (x, shape) : (shape, x)
+    // The six axes of the large image, and their order in the small one.
+    let axes = [large[0], large[1], small[2], block, small[3], block]
+    let order = mode == .dcr ? [0, 3, 5, 1, 2, 4] : [0, 1, 3, 5, 2, 4]
+    let back = order.indices.sorted { order[$0] < order[$1] }
+    let split = Tensor(shape: isInverse ? axes : order.map { axes[$0] }, values: inputs[0].values)
+    return Tensor(shape: shape, values: Rearrangement.transpose(split, isInverse ? order : back).values)
+  }
+}
+
+extension PixelShuffle: OnnxOperator {
+  static let types = ["DepthToSpace", "SpaceToDepth"]
+
+  static func read(_ node: OnnxNode, _ reader: inout OnnxReader) throws(InputError) {
+    guard node.attribute("blocksize") != nil else { throw reader.error(node, "it has no blocksize") }
+    let name = node.text("mode", Mode.dcr.rawValue)
+    guard let mode = Mode(rawValue: name) else {
+      throw reader.error(node, "the mode '\(name)' is not supported", suggestion: "DCR or CRD")
+    }
+    let shuffle = PixelShuffle(block: node.integer("blocksize", 1), mode: mode, isInverse: node.type == "SpaceToDepth")
+    try reader.append(node, shuffle, inputs: [node.inputs.first ?? ""])
+  }
+
+  func write(_ draft: inout OnnxDraft) {
+    draft.attributes = [.integer("blocksize", block)]
+    if mode != .dcr { draft.attributes.append(.text("mode", mode.rawValue)) }
+  }
+}
