@@ -3,6 +3,7 @@
 // An attempt ends when both tracks are answered. If only the audio has failed, the retry asks for the audio alone.
 
 import CDNModel
+import PlayerModel
 import SimEngine
 
 /// The answers for the video and the audio of the segment that a viewer loads.

@@ -1,5 +1,6 @@
 import Findings
 import Reporting
+import Scenarios
 import SimEngine
 
 /// A part of the platform whose settings hardly change the bill, and which is therefore judged by its own results.
