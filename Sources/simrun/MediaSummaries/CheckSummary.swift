@@ -36,7 +36,9 @@ struct CheckSummary {
       list = Screen()
       list.facts(
         Self.severities.flatMap { severity in findings.filter { $0.severity == severity } }.map {
-          Fact($0.severity.rawValue, "\($0.place.isEmpty ? $0.representation : $0.place): \($0.message)")
+          let isOfRendition = $0.place.isEmpty || $0.place == $0.representation
+          return Fact(
+            $0.severity.rawValue, "\(isOfRendition ? "rendition \($0.representation)" : $0.place): \($0.message)")
         })
     } while shown > 1 && list.lineCount >= screen.room
     screen.append(list)

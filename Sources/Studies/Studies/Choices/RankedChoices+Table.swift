@@ -32,7 +32,9 @@ extension RankedChoices {
       let texts = values.map(text)
       let hasBounds = metric == Metrics.edge.byteHitRatio && !bounds.isEmpty
       // A column is left out if it is the same for all designs, or repeats another one.
-      guard index == 0 || hasOwnColumns || hasBounds || Set(texts).count > 1 && !shown.contains(texts) else { continue }
+      // A latency says little without the errors, even if there are none.
+      let isKept = index == 0 || hasOwnColumns || hasBounds || metric == Metrics.gatewayCalls.failedShare
+      guard isKept || Set(texts).count > 1 && !shown.contains(texts) else { continue }
       shown.append(texts)
       if index > 0, !hasBounds { optional.append((importance(of: metric), headings.count)) }
       add(
@@ -74,7 +76,8 @@ extension RankedChoices {
     if metric.unit == "$" { return { $0.isFinite ? Money.text($0) : "" } }
     if JudgedPart.heading(metric) != nil {
       let text = MetricText(metric.name, unit: metric.unit)
-      return { $0.isFinite ? text.text($0) : "" }
+      let unit = DisplayUnit(for: (values.filter(\.isFinite).min() ?? 0) * text.factor, in: text.unit)
+      return { $0.isFinite ? unit.number($0 * text.factor) + (unit.name.isEmpty ? "" : " \(unit.name)") : "" }
     }
     let scale = MetricColumn(metric.name, unit: metric.unit, values, digits: metric.unit == "bytes" ? 3 : 4)
     let isShare = scale.unit == "%" && values.contains { $0 >= 0.1 }
