@@ -65,6 +65,7 @@ struct PartVerdictTests {
     "the settings of ingest and the services are ranked by their own results",
     arguments: [
       ("ingest-backlog", "ingest.workers.count=300,900 --until 3h", "p95 time to publish", "900"),
+      ("ingest-backlog", "ingest.upload=synchronous,asynchronous", "p95 time to publish", "asynchronous"),
       ("search-meltdown", "services.gateway.service.mean=5ms,50ms --until 15min", "p95 latency", "5ms"),
     ])
   func slowTierRanking(name: String, varied: String, criterion: String, winner: String) throws {

@@ -71,18 +71,23 @@ extension ComparisonResults {
 
   /// The configurations whose varied part leaves more work undone than that of another one, each with the reason.
   ///
-  /// Only finished work has a time, so these would otherwise look fast.
+  /// Only finished work has a time, so these would otherwise look fast. Each metric compares those that the earlier ones
+  /// have left, so that one always remains.
   var undoneWork: [Int: String] {
-    let metrics = variedParts.flatMap(\.others)
+    let (missed, published) = (Metrics.publication.missed, Metrics.ingest.published)
+    let shown = variedParts.flatMap(\.others)
+    let guarded =
+      [missed, published].filter(shown.contains) + shown.filter { $0.name == Metrics.gatewayCalls.failedShare.name }
+    let titles = Ranking(published, of: self).means.filter(\.isFinite).max() ?? 0
     var reasons: [Int: String] = [:]
-    for metric in metrics
-    where metric == Metrics.ingest.published || metric.name == Metrics.gatewayCalls.failedShare.name {
-      let ranking = Ranking(metric, of: self)
+    for metric in guarded {
+      let ranking = Ranking(metric, of: self, excluding: Set(reasons.keys))
       guard let best = ranking.subset?.ranked.first?.alternative else { continue }
-      for index in configurations.indices {
+      for index in configurations.indices where reasons[index] == nil {
         let pair: ViewerHarm.Pair = (ranking.values[best], ranking.values[index])
-        if metric == Metrics.ingest.published {
-          reasons[index] = ViewerHarm.reason(published: pair) ?? reasons[index]
+        if metric == missed || metric == published {
+          let words = metric == missed ? "more deadlines missed" : "fewer titles published"
+          reasons[index] = ViewerHarm.gap(in: pair, ofTitles: titles).map { "\(DisplayNumber.count($0)) \(words)" }
         } else if ViewerHarm.isHigher(pair, byMoreThan: 0.001) {
           reasons[index] = "\(Recommendation.percent(ranking.means[index], digits: 2)) of requests failed"
         }

@@ -121,10 +121,10 @@ enum ViewerHarm {
     return "\(DisplayNumber.significant(change, digits: 2)) more plays lost to late publication"
   }
 
-  /// `nil` unless over 5 % fewer titles are published.
-  static func reason(published: Pair) -> String? {
-    guard let (best, change) = certainChange(published), -change > max(1, 0.05 * best) else { return nil }
-    return "\(DisplayNumber.count(-change)) fewer titles published"
+  /// The difference between two counts of titles; `nil` unless it is over 5 % of all titles.
+  static func gap(in counts: Pair, ofTitles titles: Double) -> Double? {
+    guard let (_, change) = certainChange(counts), abs(change) > max(1, 0.05 * titles) else { return nil }
+    return abs(change)
   }
 
   /// The best configuration's mean and the paired difference; `nil` if its 95 % interval includes zero.
