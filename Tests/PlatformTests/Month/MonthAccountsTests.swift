@@ -37,8 +37,8 @@ struct MonthAccountsTests {
 
   @Test("each occurrence meets its own weekday")
   func ownWeekday() throws {
-    let (weekly, daily) = (try run(Self.show(300, #""every": "7d""#)), try run(Self.show(300, #""every": "1d""#)))
-    let saturday = try run(Self.show(300, #""day": "saturday""#))
+    let (weekly, daily) = (try run(Self.show(150, #""every": "7d""#)), try run(Self.show(150, #""every": "1d""#)))
+    let saturday = try run(Self.show(150, #""day": "saturday""#))
     #expect(peak(daily) > 1.2 * peak(weekly) && abs(peak(daily) / peak(saturday) - 1) < 0.1)
   }
 

@@ -121,8 +121,8 @@ struct FailureTests {
       keys[name] = members.map(\.key)
     }
     #expect(keys.count == FailureSettings.kinds.count)
-    #expect(keys["edge-site"] == ["what", "at", "duration", "which", "keeps_content"])
-    #expect(keys["origin-link"] == ["what", "at", "duration", "remaining", "ramp"])
-    #expect(keys["workers"] == ["what", "at", "duration", "share", "ramp"])
+    #expect(keys["edge-site"] == ["what", "at", "day", "duration", "which", "keeps_content"])
+    #expect(keys["origin-link"] == ["what", "at", "day", "duration", "remaining", "ramp"])
+    #expect(keys["workers"] == ["what", "at", "day", "duration", "share", "ramp"])
   }
 }

@@ -63,10 +63,10 @@ struct OutageTests {
     let keeping =
       #"failures=[{ "at": "20:03", "what": "edge-site", "which": [1], "duration": "3min", "keeps_content": true }]"#
     func fetched(_ failure: String, seed: UInt64) throws -> Double {
-      let results = try run([failure, "duration=10min", "cdn.steering={}"], seed: seed)
+      let results = try run([failure, "duration=10min", "cdn.steering={}", "cdn.edge.disk=20GB"], seed: seed)
       return Double(try #require(results.cdn.first { $0.entity == "edge-1" }).fetchedBytes)
     }
-    // 1.07 to 1.17 in the seeds 1 to 6; a site that kept what it stored fetches exactly what it would have.
+    // A site that kept what it stored fetches exactly what it would have.
     let cold = try (1...3).map { try fetched(Self.lostSite, seed: $0) }
     let warm = try (1...3).map { try fetched(keeping, seed: $0) }
     let (coldBytes, warmBytes) = (cold.reduce(0, +), warm.reduce(0, +))

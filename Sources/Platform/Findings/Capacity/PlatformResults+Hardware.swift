@@ -102,7 +102,9 @@ extension PlatformResults {
       scenario.failures[$0.number].kind.cutsOffSites || scenario.failures[$0.number].kind is ProviderFailure
     }
     if !outages.isEmpty {
-      let during = month.events.filter { period in outages.contains { $0.during.overlaps(period) } }
+      let during = month.events.filter { period in
+        outages.contains { period.overlaps($0.during.lowerBound..<$0.during.upperBound) }
+      }
       demand.shareInOutages = share { flow in
         zip(during.rates(flow, of: places), during.periods).reduce(0) {
           $0 + $1.0 * ($1.1.upperBound - $1.1.lowerBound).seconds

@@ -39,7 +39,7 @@ package struct AgreementStudy: Sendable {
         }
       }
       hasFailed = !values.allSatisfy(\.passes)
-      let codes = Set(values.flatMap(\.neededExcuses).map(\.code)).sorted()
+      let codes = values.flatMap(\.neededExcuses).map(\.code).sorted().withoutRepeats
       verdict = hasFailed ? "FAILED" : codes.isEmpty ? "ok" : Self.excused + codes.joined(separator: ", ")
     } catch {
       verdict = "FAILED: \(error)"

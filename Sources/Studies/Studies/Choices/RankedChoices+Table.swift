@@ -32,7 +32,9 @@ extension RankedChoices {
       let texts = values.map(text)
       let hasBounds = metric == Metrics.edge.byteHitRatio && !bounds.isEmpty
       // A column is left out if it is the same for all designs, or repeats another one.
-      guard index == 0 || hasOwnColumns || hasBounds || Set(texts).count > 1 && !shown.contains(texts) else { continue }
+      // A latency says little without the errors, even if there are none.
+      let isKept = index == 0 || hasOwnColumns || hasBounds || metric == Metrics.gatewayCalls.failedShare
+      guard isKept || Set(texts).count > 1 && !shown.contains(texts) else { continue }
       shown.append(texts)
       if index > 0, !hasBounds { optional.append((importance(of: metric), headings.count)) }
       add(
@@ -64,6 +66,7 @@ extension RankedChoices {
   /// A narrow table drops the columns with the lowest value first.
   private func importance(of metric: Metric) -> Int {
     if let importance = clusterImportance(of: metric) { return importance }
+    if !hasOwnColumns, JudgedPart.heading(metric) != nil { return 4 }
     if hasOwnColumns || [Metrics.monthlyCost.total, Metrics.playback.pictureQuality].contains(metric) { return 3 }
     if [Metrics.regional.byteHitRatio, Metrics.upstream.bytes].contains(metric) { return 0 }
     return metric.shown.contains(.ranked(.origin)) ? 1 : 2
@@ -72,6 +75,11 @@ extension RankedChoices {
   /// Writes the values of a column with three digits and their unit.
   static func format(_ metric: Metric, _ values: [Double]) -> (Double) -> String {
     if metric.unit == "$" { return { $0.isFinite ? Money.text($0) : "" } }
+    if JudgedPart.heading(metric) != nil {
+      let text = MetricText(metric.name, unit: metric.unit)
+      let unit = DisplayUnit(for: (values.filter(\.isFinite).min() ?? 0) * text.factor, in: text.unit)
+      return { $0.isFinite ? unit.number($0 * text.factor) + (unit.name.isEmpty ? "" : " \(unit.name)") : "" }
+    }
     let scale = MetricColumn(metric.name, unit: metric.unit, values, digits: metric.unit == "bytes" ? 3 : 4)
     let isShare = scale.unit == "%" && values.contains { $0 >= 0.1 }
     return { value in

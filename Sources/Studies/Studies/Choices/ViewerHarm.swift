@@ -14,13 +14,13 @@ extension ComparisonResults {
     let leaders = [Metrics.playback.opinion, Metrics.playback.pictureQuality].compactMap {
       Ranking($0, of: self, excluding: oracles).subset?.ranked.first?.alternative
     }
-    guard let best = leaders.first else { return [:] }
+    guard let best = leaders.first else { return undoneWork }
     let qualities = values(of: Metrics.playback.pictureQuality)
     let stalls = values(of: Metrics.playback.rebufferRatio)
     // With `--shadow` only the baseline has an opinion score, which does not make it the best.
     let sharpest = own ?? (hasShadows ? leaders[leaders.count - 1] : best)
-    var reasons: [Int: String] = [:]
-    for index in configurations.indices where index != best || hasShadows {
+    var reasons = undoneWork
+    for index in configurations.indices where (index != best || hasShadows) && reasons[index] == nil {
       reasons[index] = ViewerHarm.reason(
         quality: (qualities[sharpest], qualities[index]), rebuffering: (stalls[best], stalls[index]),
         toleratedLoss: toleratedQualityLoss)
@@ -119,6 +119,12 @@ enum ViewerHarm {
     let change = Estimate(known: lostPlays.other).mean - Estimate(known: lostPlays.best).mean
     guard change > 0.001 * sessions else { return nil }
     return "\(DisplayNumber.significant(change, digits: 2)) more plays lost to late publication"
+  }
+
+  /// The difference between two counts of titles; `nil` unless it is over 5 % of all titles.
+  static func gap(in counts: Pair, ofTitles titles: Double) -> Double? {
+    guard let (_, change) = certainChange(counts), abs(change) > max(1, 0.05 * titles) else { return nil }
+    return abs(change)
   }
 
   /// The best configuration's mean and the paired difference; `nil` if its 95 % interval includes zero.
