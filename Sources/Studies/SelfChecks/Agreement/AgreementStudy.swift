@@ -39,7 +39,8 @@ package struct AgreementStudy: Sendable {
         }
       }
       hasFailed = !values.allSatisfy(\.passes)
-      let codes = values.flatMap(\.neededExcuses).map(\.code).sorted().withoutRepeats
+      let needed = values.flatMap(\.neededExcuses).map(\.code)
+      let codes = needed.enumerated().filter { needed.firstIndex(of: $1) == $0 }.map(\.element).sorted()
       verdict = hasFailed ? "FAILED" : codes.isEmpty ? "ok" : Self.excused + codes.joined(separator: ", ")
     } catch {
       verdict = "FAILED: \(error)"
