@@ -33,7 +33,7 @@ struct PinnedRunTests {
     let found = try [TestWeek.lru.get(), TestWeek.nightly.get(), TestPlatform.run(recorded)].map(Self.fingerprint)
     #expect(
       found == [
-        "1060e2ea3afc4761 29a443bb0a1013df", "b80a295f5b22500b c1c48fe70b6c51ce", "7401538e799aab31 4303b2a51f31dc94",
+        "bc2cbf3e8cdfeafc 62699fd0cdac01b1", "0b704bf7dfefdae1 b6347dee79e92a4f", "7401538e799aab31 4303b2a51f31dc94",
       ])
   }
 
@@ -41,35 +41,35 @@ struct PinnedRunTests {
   func plain() throws {
     let results = try run()
     #expect(results.value("exact_minutes") == 0)
-    #expect(Self.fingerprint(results) == "08210d621fa6c67b 28f58030b59bc501")
+    #expect(Self.fingerprint(results) == "23d6797b8aeb5055 c3b655c973dbe324")
   }
 
   @Test("sampled viewers, after a history")
   func sampledViewers() throws {
     let results = try run("viewers.sample_rate=5", "cdn.history=20min", "viewers.seeks={}")
     #expect(results.value("viewer_sampled_sites") == 2)
-    #expect(Self.fingerprint(results) == "59585e390327bd14 241ce5c14d888125")
+    #expect(Self.fingerprint(results) == "220dc3623542352d 81895ce19a51bfd")
   }
 
   @Test("a full edge link")
   func fullEdgeLink() throws {
     let results = try run("network.edge_link=1500Mbit/s")
     #expect(results.value("exact_minutes") > 0 && results.value("edge_full_s") > 0)
-    #expect(Self.fingerprint(results) == "4c12c2472b670961 83c3be68d5722259")
+    #expect(Self.fingerprint(results) == "1c5ed5fadfb2920f 1e995af53a710eed")
   }
 
   @Test("a regional outage")
   func regionalOutage() throws {
     let results = try run(#"failures=[{"at": "20:03", "what": "regional-cache", "which": [0], "duration": "1min"}]"#)
     #expect(results.value("bypassed_fetches") > 0)
-    #expect(Self.fingerprint(results) == "c103e169cb4b260d b3aa06c5dcf417f1")
+    #expect(Self.fingerprint(results) == "eef378f86bd79400 2acc5bfef133e639")
   }
 
   @Test("a live channel")
   func live() throws {
     let results = try run(#"live=[{"name": "news", "audience": {"viewers": 100}}]"#)
     #expect(results.observed.total.live.fetches > 0)
-    #expect(Self.fingerprint(results) == "19c2f2bc015a969e 1980fd6cbbe9b348")
+    #expect(Self.fingerprint(results) == "9aeac00439ade6d5 2951ac724d123a0f")
   }
 
   @Test("a cache run with placement and failed caches")
@@ -86,6 +86,6 @@ struct PinnedRunTests {
     ]
     let results = try TestPlatform.run(TestPlatform.scenario(base + placement + ["fidelity=caches"]))
     #expect(results.value("fill_bytes") > 0)
-    #expect(Self.fingerprint(results) == "119c0d4f9bed3600 955ec4e82952f368")
+    #expect(Self.fingerprint(results) == "b38d35208ef59e81 2d03e1dfdaf951d9")
   }
 }

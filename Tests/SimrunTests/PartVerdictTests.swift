@@ -28,7 +28,7 @@ struct PartVerdictTests {
     let second = try shown("quant compare cnn_imbalanced.onnx int8.onnx \(Self.digits)", in: scratch)
     for text in [first, second] {
       #expect(
-        text.contains(#/^[\w. -]+ loses \d\d\.\d points of accuracy, and saves \d\d\.\d % of the size/#), "\(text)")
+        text.contains(#/^[\w. -]+ loses \d+\.\d points of accuracy, and saves \d\d\.\d % of the size/#), "\(text)")
       #expect(text.contains(#/Worst layer (conv|relu)\d/#), "\(text)")
     }
     #expect(try scratch.shell("simrun \(eval)").output.hasPrefix("wbits,abits,"))

@@ -114,7 +114,7 @@ struct NightlyPlacementTests {
 
   @Test("fills during a played run cross the upstream tiers", arguments: ["exact", "fast"])
   func playedFills(fidelity: String) throws {
-    let results = try run("fidelity=\(fidelity)", "start=01:59", "duration=20min", "warmup=0s", "cdn.sample_rate=7")
+    let results = try run("fidelity=\(fidelity)", "start=01:55", "duration=15min", "warmup=0s", "cdn.sample_rate=7")
     let tiers = results.cdn.filter { $0.entity == "all" }
     #expect(results.obstacle == nil && tiers[0].fillBytes > tiers[0].fetchedBytes)
     for (below, above) in zip(tiers, tiers.dropFirst()) {

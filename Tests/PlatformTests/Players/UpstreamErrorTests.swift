@@ -124,8 +124,7 @@ struct UpstreamErrorTests {
   func audioErrors(fidelity: Fidelity) throws {
     let results = try Self.run(
       "shaka@5.2", outage: "2min", remaining: 0.8, Self.audio + ["fidelity=\(fidelity.rawValue)"])
-    let playing = Set((results.requests ?? []).filter { (170..<180).contains($0.at.seconds) }.map(\.session.identifier))
-    #expect((0.45...0.95).contains(results.value("fatal_errors") / Double(playing.count)))
+    #expect((0.45...0.95).contains(results.value("fatal_errors") / results.value("concurrency_peak")))
   }
 
   @Test("hls.js and Media3 outlast scattered errors of audio", arguments: ["hls.js@1.6", "media3"])

@@ -68,7 +68,7 @@ struct LawPlatform {
   var hasServices = false
   /// Dollars per million requests, in the contracts of the vendors and for peering.
   var requestPrice: Double?
-  /// Whether the first vendor, or without one the origin, serves all but the hot titles.
+  /// Whether the first vendor that is not idle, or without one the origin, serves all but the hot titles.
   var routesByTitle = false
   /// Whether the slow laws are checked too.
   let checksGrowth: Bool
@@ -318,7 +318,7 @@ struct LawPlatform {
     let prices: JSONValue = [
       "egress_per_gb": dollars(0.001), "midgress_per_gb": 0, "fill_per_gb": 0, "disk_write_per_gb": 0, "owned": owned,
     ]
-    let hotTitles: JSONValue = ["share": 0.3, "rest": .text(vendors.first?.name ?? "origin")]
+    let hotTitles: JSONValue = ["share": 0.3, "rest": .text(vendors.first { $0.share != 0 }?.name ?? "origin")]
     return Self.object([
       "sample_rate": 97, "hot_titles": routesByTitle && !sites.isEmpty ? hotTitles : nil,
       "history": "1d", "edge": edge, "regional": regionalCaches > 0 ? regional : nil, "steering": steering,
