@@ -32,15 +32,17 @@ struct AheadTests {
   }
 
   /// The same where a link above the sites is full for a while: the run ahead is begun again until it has come past that.
-  private func bothPastFullLinks(_ overrides: [String]) throws -> (exact: PlatformResults, fast: PlatformResults) {
+  private func bothPastFullLinks(_ overrides: [String], seed: UInt64 = 1) throws -> (
+    exact: PlatformResults, fast: PlatformResults
+  ) {
     let scenario = try TestPlatform.scenario(Self.ample + overrides + ["fidelity=fast"])
     let world = try World(
-      scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1))
+      scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: seed))
     var options = RunOptions.cutShort(jobs: 2)
     (options.mostExactTime, options.tolerance) = (scenario.duration, 1)
     let fast = try PlatformResults(world.run(options))
     #expect(fast.isComplete && fast.value("turns_from_s") >= 0 && fast.beganAgain == nil)
-    return (try TestPlatform.run(Self.ample + overrides), fast)
+    return (try TestPlatform.run(Self.ample + overrides, identity: RunIdentity(seed: seed)), fast)
   }
 
   /// Who was held up together goes on in step; where that makes too many hits, the audit has to have seen it.
@@ -269,8 +271,9 @@ struct AheadTests {
     ])
   func slowTierTakesTurns(overrides: [String]) throws {
     // For three of ten minutes the origin sends a tenth of what it is asked for.
-    let (exact, fast) = try bothPastFullLinks(
-      ["viewers.memberships=6000", "network.origin_link=2Gbit/s", "failures=[\(Self.originFails)]"] + overrides)
+    let settings =
+      ["viewers.memberships=6000", "network.origin_link=2Gbit/s", "failures=[\(Self.originFails)]"] + overrides
+    let (exact, fast) = try bothPastFullLinks(settings)
     #expect(fast.value("repeated_share") > 0.1 && fast.value("repeated_share") < 0.9)
     #expect(fast.value("sessions") == exact.value("sessions"))
     func agree(_ metric: String, within share: Double, or least: Double = 0) {
@@ -281,7 +284,11 @@ struct AheadTests {
     // Who was held up together goes on in step: ahead of the clock, waiting for another's fetch is a hit.
     agree("hit_ratio", within: 0, or: 0.02)
     expectHitsRightOrTold(exact, fast)
-    agree("origin_bytes", within: 0.03)
+    // A shield leaves the origin so few bytes that one run has too much noise.
+    let further: [UInt64] = overrides.contains { $0.hasPrefix("cdn.shield") } ? [2, 3] : []
+    let pairs = try [(exact: exact, fast: fast)] + further.map { try bothPastFullLinks(settings, seed: $0) }
+    let ratios = pairs.map { $0.fast.value("origin_bytes") / $0.exact.value("origin_bytes") }
+    #expect(abs(ratios.reduce(0, +) / Double(ratios.count) - 1) <= 0.03, "\(ratios)")
     agree("hours_played", within: 0.01)
     agree("startup_mean_s", within: 0.05)
     agree("rebuffer_ratio", within: 0.1, or: 0.0005)

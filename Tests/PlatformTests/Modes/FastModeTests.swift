@@ -51,14 +51,20 @@ struct FastModeTests {
   @Test(
     "every cache setting runs in fast mode, and agrees with exact mode with and without sampling", arguments: settings)
   func slowTierAgrees(overrides: [String]) throws {
-    let exact = try run(overrides)
+    // A shield leaves the origin so few sampled segments that one run has too much noise.
+    let seeds: [UInt64] = overrides.contains { $0.hasPrefix("cdn.shield") } ? [1, 2, 3] : [1]
+    func runs(_ mode: [String]) throws -> [PlatformResults] {
+      try seeds.map { try TestPlatform.run(Self.platform + overrides + mode, identity: RunIdentity(seed: $0)) }
+    }
+    let references = try runs([])
     for rate in [1, 3] {
-      let fast = try run(overrides + ["fidelity=fast", "cdn.sample_rate=\(rate)"])
+      let sampled = try runs(["fidelity=fast", "cdn.sample_rate=\(rate)"])
+      let (exact, fast) = (references[0], sampled[0])
       #expect(fast.isComplete && fast.value("repeated_share") == 0 && fast.value("sample_rate") == Double(rate))
       #expect(abs(fast.value("byte_hit_ratio") - exact.value("byte_hit_ratio")) < 0.003, "rate \(rate)")
       for (metric, bound) in Self.bounds where exact.value(metric) > 0 {
-        let ratio = fast.value(metric) / exact.value(metric)
-        #expect(abs(ratio - 1) < bound, "\(metric) at rate \(rate): \(ratio)")
+        let ratios = zip(sampled, references).map { $0.value(metric) / $1.value(metric) }
+        #expect(abs(ratios.reduce(0, +) / Double(ratios.count) - 1) < bound, "\(metric) at rate \(rate): \(ratios)")
       }
     }
   }

@@ -377,14 +377,16 @@ struct LiveTests {
       (#""latency": "8s""#, "player.abr=hls.js@1.6", "100Gbit/s", false),
     ])
   func slowTierAhead(channel: String, setting: String, link: String, takesTurns: Bool) throws {
-    func run(_ fidelity: Fidelity) throws -> PlatformResults {
-      try Self.run(
+    // On a full link one segment a moment later changes all that comes after it.
+    let (chance, seeds): (Double, [UInt64]) = takesTurns ? (10, [1, 2, 3]) : (1, [1])
+    func runs(_ fidelity: Fidelity) throws -> [PlatformResults] {
+      let scenario = try Self.scenario(
         channel, viewers: 300, setting, "network.edge_link=\(link)", "fidelity=\(fidelity.rawValue)",
         "network.origin_link=1Tbit/s", #"cdn.regional={ "disk": "1TB", "link": "1Tbit/s", "count": 1 }"#)
+      return try seeds.map { try TestPlatform.run(scenario, identity: RunIdentity(seed: $0)) }
     }
-    // On a full link one segment a moment later changes all that comes after it.
-    let chance = takesTurns ? 10.0 : 1
-    let (exact, fast) = (try run(.exact), try run(.fast))
+    let (references, predicted) = (try runs(.exact), try runs(.fast))
+    let (exact, fast) = (references[0], predicted[0])
     #expect((fast.value("repeated_share") > 0.5) == takesTurns, "\(fast.value("repeated_share"))")
     #expect(abs(exact.value("hit_ratio") - fast.value("hit_ratio")) < 0.001 * chance)
     for (metric, most) in [
@@ -392,8 +394,8 @@ struct LiveTests {
       ("latency_p50_s", 0.01), ("latency_p95_s", 0.02), ("newest_late_p50_s", 0.05),
       ("origin_requests_per_segment", 0.02), ("manifest_requests", 0.01), ("manifest_fetches", 0.05),
     ] {
-      let (one, other) = (exact.value(metric), fast.value(metric))
-      #expect(abs(other / one - 1) < most * chance, "\(metric): \(one) in turns, \(other) ahead")
+      let ratios = zip(predicted, references).map { $0.value(metric) / $1.value(metric) }
+      #expect(abs(ratios.reduce(0, +) / Double(ratios.count) - 1) < most * chance, "\(metric): \(ratios)")
     }
   }
 
