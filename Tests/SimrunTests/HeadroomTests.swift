@@ -48,7 +48,8 @@ struct HeadroomTests {
   func slowTierIncident() throws {
     let scratch = try Scratch()
     let failure = #"failures=[{"at": "20:05", "what": "edge-site", "which": [0, 2], "duration": "5min"}]"#
-    let result = try Tool.call(["headroom"] + platform(in: scratch) + ["--set", failure, "-o", "h"], in: scratch.path)
+    let result = try Tool.call(
+      ["headroom"] + platform(in: scratch) + ["--set", failure, "--port-sizes", "1Gbit/s", "-o", "h"], in: scratch.path)
     let text = result.output.split(whereSeparator: \.isWhitespace).joined(separator: " ")
     let line = try #require(
       text.firstMatch(of: /failure of 2 sites at 20:05 would load b to (\d+) %.* needs (\S+) Gbit/))
