@@ -49,7 +49,7 @@ struct HeadroomTests {
     let scratch = try Scratch()
     let failure = #"failures=[{"at": "20:05", "what": "edge-site", "which": [0, 2], "duration": "5min"}]"#
     let result = try Tool.call(
-      ["headroom"] + platform(in: scratch) + ["--set", failure, "--port-sizes", "1Gbit/s", "-o", "h"], in: scratch.path)
+      ["headroom"] + platform(in: scratch) + ["--set", failure, "--port-sizes", "1", "-o", "h"], in: scratch.path)
     let text = result.output.split(whereSeparator: \.isWhitespace).joined(separator: " ")
     let line = try #require(
       text.firstMatch(of: /failure of 2 sites at 20:05 would load b to (\d+) %.* needs (\S+) Gbit/))
