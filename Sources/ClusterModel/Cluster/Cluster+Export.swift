@@ -33,7 +33,7 @@ extension Cluster {
       end: WriteIdentity(stream: Int32(state.stream), number: state.applied), entries: entries)
   }
 
-  /// The target takes the slots with a new epoch, without a vote, and tells all nodes.
+  /// The target takes the slots with a new epoch, without a vote, and notifies all nodes.
   mutating func takeExportedSlots() {
     guard let export = slotExport else { return }
     slotExport?.isTaken = true
