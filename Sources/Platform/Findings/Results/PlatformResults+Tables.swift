@@ -123,7 +123,7 @@ extension PlatformResults {
       [
         totals, priceRows(bill), hotTitleRows(bill), providerRows(bill), hardwareRows, normalPeakRows, overloadRows,
         diversionRows,
-        objectionRows,
+        objectionRows, Metrics.usage.rows(of: monthUsage, in: .summary),
       ]
       .joined())
   }

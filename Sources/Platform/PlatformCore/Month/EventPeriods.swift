@@ -91,7 +91,10 @@ struct EventPeriods {
       let places = row[topology.places]
       billed.rows[index] = topology.traffic(
         like: billed.rows[index], serving: places.map(\.sent), live: places.map(\.live))
-      for place in topology.places { billed.rows[index][place].requests = row[place].requests }
+      for place in topology.places {
+        billed.rows[index][place].requests = row[place].requests
+        billed.rows[index][place].watched = row[place].watched
+      }
     }
     played += indices
   }

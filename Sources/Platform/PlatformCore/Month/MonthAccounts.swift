@@ -122,7 +122,8 @@ package struct MonthAccounts: Sendable {
     return [ordinary.cycle, events, repeats].flatMap { $0.violations(in: scenario) }
   }
 
-  private func weighted(days: Int) -> [(accounts: TrafficAccounts, weights: [Double])] {
+  /// The periods of the month, and how often each occurs.
+  package func weighted(days: Int) -> [(accounts: TrafficAccounts, weights: [Double])] {
     guard ordinary.count > 0 else { return [] }
     var weights = ordinaryWeights
     // The days with events are among those that have traffic.

@@ -15,6 +15,8 @@ package struct MeasuredComparison: Sendable {
     package var measured: Double
     /// What the run found, with an interval where it has replications.
     package var simulated: Estimate
+    /// For a stated figure: its name, and the difference that still counts as a match.
+    package var stated: (name: String, tolerance: Double)?
     /// Simulated minus measured.
     package var difference: Double { simulated.mean - measured }
     /// The difference as a share of what was measured.

@@ -15,6 +15,17 @@ package struct MeasuredVerdict: Sendable {
     self.replications = replications
   }
 
+  /// Compares stated figures with a run; those that the run lacks are left out.
+  package init(stated figures: [StatedFigure], simulated: (StatedFigure.Kind) -> Double?) {
+    let rows = figures.compactMap { figure -> Row? in
+      guard let value = simulated(figure.kind), value.isFinite else { return nil }
+      return Row(
+        key: ResultFolder.Key(figure.kind.metric), unit: figure.kind.metric.unit, measured: figure.value,
+        simulated: Estimate(replications: [value]), stated: (figure.kind.name, figure.tolerance))
+    }
+    self.init(rows, replications: 1)
+  }
+
   /// `nil` for a folder that was not compared with a measurement.
   init?(storedIn folder: ResultFolder, runs: [Int]) throws {
     guard folder.contains(MeasuredComparison.tableName) else { return nil }
@@ -31,6 +42,7 @@ package struct MeasuredVerdict: Sendable {
   ///
   /// The intervals allow for the number of metrics (Bonferroni). Without replications, 10 % count as a difference.
   private func differs(_ row: Row) -> Bool {
+    if let stated = row.stated { return abs(row.difference) > stated.tolerance }
     let half = row.simulated.halfWidth(confidence: 1 - 0.05 / Double(rows.count))
     let limit = half.map { $0 * Double(row.simulated.count + 1).squareRoot() } ?? 0.1 * abs(row.measured)
     return abs(row.difference) > max(limit, 0.01 * abs(row.measured))
@@ -39,8 +51,19 @@ package struct MeasuredVerdict: Sendable {
   /// Whether any metric differs beyond its interval, so that advice is due.
   package var hasDifferences: Bool { rows.contains(where: differs) }
 
+  /// The comparison of a stated figure; `nil` if there is none.
+  package func row(_ kind: StatedFigure.Kind) -> MeasuredComparison.Row? {
+    rows.first { $0.key == ResultFolder.Key(kind.metric) }
+  }
+
+  package func differs(_ kind: StatedFigure.Kind) -> Bool { row(kind).map(differs) ?? false }
+
+  /// What differs: `traffic -75 %, peak viewers +12 %`.
+  package var differences: String { Self.list(rows.filter(differs)) }
+
   private static func name(_ row: Row) -> String {
-    Metrics.metric(row.key.component, row.key.metric)?.phrase ?? MetricText(row.key.metric, unit: row.unit).name
+    row.stated?.name ?? Metrics.metric(row.key.component, row.key.metric)?.phrase
+      ?? MetricText(row.key.metric, unit: row.unit).name
   }
 
   private static func difference(_ row: Row) -> String {
@@ -72,8 +95,11 @@ package struct MeasuredVerdict: Sendable {
   }
 
   /// The metrics that differ are marked.
-  var table: MarkedTable {
-    var table = MarkedTable([.init("", .text), .init("measured"), .init("simulated"), .init("difference")])
+  var table: MarkedTable { table(calling: "measured") }
+
+  /// The same with another heading for the measured values.
+  package func table(calling measured: String) -> MarkedTable {
+    var table = MarkedTable([.init("", .text), .init(measured), .init("simulated"), .init("difference")])
     table.isNarrow = true
     for row in rows {
       let text = MetricText(row.key.metric, unit: row.unit)

@@ -29,7 +29,7 @@ struct RunSummary {
 
   private func topics(mostProviders: Int) -> [Fact] {
     let topics: [(String, String?)] = [
-      ("Demand", figures.line(.demand)), ("Viewers", playback), ("", losses),
+      ("Demand", figures.line(.demand)), ("Month", month), ("Viewers", playback), ("", losses),
       ("Live", figures.line(.live).map { "latency \($0)" }), ("Missing", missingViewers), ("CDN", delivery),
       (RecordBackTest.label, backTest?.fact.text),
       ("Placement", figures.line(.placement)),
@@ -66,6 +66,19 @@ struct RunSummary {
   private func phrases(_ phrases: [(String, Metric)], separator: String = ", ") -> String? {
     let texts = phrases.compactMap { words, metric in figures.phrase(words, metric, hasSamplingError: false) }
     return texts.isEmpty ? nil : texts.joined(separator: separator)
+  }
+
+  /// A played run has the figures of its viewers instead.
+  private var month: String? {
+    guard figures.mean(Metrics.cacheRuns.cachesOnly) != nil else { return nil }
+    let usage = Metrics.usage
+    let parts = [
+      ("{} of traffic", usage.traffic), (" in {} viewing hours", usage.hours), ("; peak {}", usage.peakTraffic),
+      (" and {} viewers", usage.peakViewers),
+    ].compactMap { words, metric in
+      figures.mean(metric).map { words.replacing("{}", with: DisplayNumber.amount($0, metric.unit)) }
+    }
+    return parts.isEmpty ? nil : parts.joined()
   }
 
   private var playback: String? {

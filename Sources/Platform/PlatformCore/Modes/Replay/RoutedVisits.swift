@@ -154,6 +154,7 @@ final class RoutedVisits: @unchecked Sendable {
       || plan.routing.followsProviderLoad
     empty.live = isHistory ? nil : plan.model.live
     empty.measured = SimTime.zero + plan.scenario.warmup..<SimTime.zero + plan.scenario.duration
+    if isHistory { empty.measured = windows.start..<SimTime.zero }
     if plan.scenario.cdn.shieldsProviders { empty.entriesOffEdge = TitleSide.allCases.map { _ in [] } }
     if !isHistory {
       empty.titles = RankedPlays(plan.ranks)

@@ -6,6 +6,14 @@ package struct RequestCounts: Sendable {
   package var total: Double { onDemand + live }
 }
 
+/// The seconds that viewers watch of titles on demand and of live channels.
+package struct WatchTime: Sendable {
+  package var onDemand = 0.0
+  package var live = 0.0
+
+  package var total: Double { onDemand + live }
+}
+
 /// The bytes and requests of one link, and of the cache behind it, in one period.
 package struct LinkTraffic: Sendable {
   /// What the viewers who belong here request, wherever they are served.
@@ -31,6 +39,8 @@ package struct LinkTraffic: Sendable {
   /// The requests of viewers that a place answers, and those that a cache makes for its misses and fills.
   package var requests = RequestCounts()
   package var upstreamRequests = RequestCounts()
+  /// What viewers watch of the bytes that a place sends.
+  package var watched = WatchTime()
 
   /// Of the titles on demand.
   package var missRatio: Double { sent > live ? (fetched - liveFetched) / (sent - live) : 0 }
@@ -53,6 +63,8 @@ package struct LinkTraffic: Sendable {
     requests.live += other.requests.live * factor
     upstreamRequests.onDemand += other.upstreamRequests.onDemand * factor
     upstreamRequests.live += other.upstreamRequests.live * factor
+    watched.onDemand += other.watched.onDemand * factor
+    watched.live += other.watched.live * factor
   }
 
   /// Changes the fills, and their requests in proportion.

@@ -137,6 +137,24 @@ final class PlatformTraffic {
     return windows.possibleBytes(of: CapacitySchedule(.constant(rate), faults: faults))
   }
 
+  /// What the time watched on demand is proportional to: the delivered media time, or in a history the bytes.
+  private func deliveredOnDemand(_ served: VisitTotals) -> Double {
+    windows.start < .zero ? Double(served.deliveredBytes) : max(0, served.mediaS - served.liveS)
+  }
+
+  /// The seconds watched for each unit of that; viewers do not watch what is in their buffer when they leave.
+  private var watchedPerDelivered: Double {
+    let isHistory = windows.start < .zero
+    let measured = windows.ends.indices.filter { isHistory || windows.ends[$0] > .zero + scenario.warmup }
+    var (watched, delivered) = (0.0, 0.0)
+    for site in topology.places.compactMap({ sites[$0] }) {
+      watched += measured.reduce(Double(site.measuredNs) / 1e9) { $0 - site.served[$1].liveS }
+      delivered += measured.reduce(0) { $0 + deliveredOnDemand(site.served[$1]) }
+    }
+    // Visits go on watching when their requests fail upstream, and nobody watches more than is delivered.
+    return delivered > 0 ? min(1, max(0, watched / delivered)) : 1
+  }
+
   /// The accounts of what is measured or billed, and of a record's warm-up.
   var accounts: TrafficAccounts {
     let detailed = windows.ends.indices.filter { windows.ends[$0] > windows.accountsFrom }
@@ -151,6 +169,7 @@ final class PlatformTraffic {
       for totals in sites[place]?.served ?? [] { all.add(totals) }
     }
     let playlists = all.manifests / Double(1 + all.live.segments)
+    let watchedPerDelivered = watchedPerDelivered
     return TrafficAccounts(topology, of: scenario, periods: detailed.map { windows[$0] }) { link in
       let site = sites[link]
       let flow = caches[link]
@@ -172,6 +191,8 @@ final class PlatformTraffic {
           entry.requests = RequestCounts(
             onDemand: requests(served.all) + (served.arrivals - served.liveArrivals) * factor,
             live: requests(served.live) + (served.manifests + served.liveArrivals) * factor)
+          entry.watched = WatchTime(
+            onDemand: deliveredOnDemand(served) * watchedPerDelivered * factor, live: served.liveS * factor)
         }
         entry.upstreamRequests = RequestCounts(
           onDemand: requests(traffic.fetched - traffic.live.fetched) + requests(traffic.filled),

@@ -100,6 +100,8 @@ extension RunRecord {
         onDemand: Double(totals.requests - totals.live.requests) + Double(cache[.audioRequests]) * perAudio,
         live: Double(totals.live.requests) + Double(totals.live.manifests))
       entry.upstreamRequests.onDemand = Double(totals.fills.segments)
+      entry.watched = WatchTime(
+        onDemand: Double(totals.playNs) / 1e9 - totals.live.watchedS, live: totals.live.watchedS)
     } else {
       let results = number < regionals.count ? regionals[number] : number == regionals.count ? shield : nil
       let tier = results?.snapshots

@@ -71,6 +71,9 @@ extension Topology {
         onDemand: requests(
           old.requests.onDemand, for: new.sent - new.live, were: old.sent - old.live, else: perByte.onDemand),
         live: requests(old.requests.live, for: new.live, were: old.live, else: perByte.live))
+      result[place].watched = WatchTime(
+        onDemand: (new.sent - new.live) * all.watched.onDemand / max(1, all.sent - all.live),
+        live: new.live * all.watched.live / max(1, all.live))
     }
     for link in 0..<origin {
       let parent = links[link].parent ?? origin
