@@ -47,7 +47,7 @@ struct SafetyTests {
     let hidden = try FileManager.default.contentsOfDirectory(atPath: "\(scratch.path)/killed").filter {
       $0.hasPrefix(".")
     }
-    #expect(hidden == [".simrun-checksums"])
+    #expect(hidden.sorted() == [".simrun-checksums", ".traffic"])
     let (whole, again) = (try scratch.files("whole"), try scratch.files("killed"))
     #expect(whole.keys.sorted() == again.keys.sorted())
     for name in whole.keys.sorted() where name != "run.json" { #expect(whole[name] == again[name], "\(name)") }

@@ -8,11 +8,20 @@ package struct CacheLoad: Sendable {
   package var objectCount: Int
   package var audio = AudioSampling()
   package var titles: (any TitleLengths)?
+  package var sampleNumbers: SampleNumbers?
   /// Where a plug-in reports its failure.
   package var pluginFailure: PluginFailure?
 
   package init(sampleRate: Int = 1, objectBytes: Double = 1e6, objectCount: Int = 1 << 24) {
     (self.sampleRate, self.objectBytes, self.objectCount) = (sampleRate, objectBytes, objectCount)
+  }
+
+  /// The samples that a cache keeps a bitmap of: all, unless that takes more memory than the records of its content.
+  func bitmapNumbers(for capacity: Int64) -> SampleNumbers {
+    guard let sampleNumbers, capacity > 0, sampleNumbers.count / 4 <= 32 * objects(in: capacity) else {
+      return SampleNumbers()
+    }
+    return sampleNumbers
   }
 
   /// The objects that a policy sizes its tables and sketches for.

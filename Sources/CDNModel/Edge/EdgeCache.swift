@@ -160,7 +160,7 @@ public struct EdgeCache: ~Copyable, Sendable {
     video = (store as? any VideoStore).flatMap { $0.readsVideo ? $0 : nil }
     admission = rule
     placed = PlacedTitles()
-    seen = SeenSegments()
+    seen = SeenSegments(numbers: load.bitmapNumbers(for: reactiveBytes))
     reactive = LRUCache(capacityBytes: store == nil ? reactiveBytes : 0)
   }
 
@@ -283,7 +283,7 @@ public struct EdgeCache: ~Copyable, Sendable {
     } else {
       Self.keepMisses(of: &keys, slots: reactive.preloadLookups(names))
     }
-    seen.runs.preload(keys.map { SeenSegments.run(of: dense($0)) })
+    seen.preload(keys.map { dense($0) })
   }
 
   private func names(of keys: [SegmentKey]) -> [SegmentKey] {
@@ -331,7 +331,7 @@ public struct EdgeCache: ~Copyable, Sendable {
   /// Takes over the content of a cache with the same settings.
   mutating func copyState(of original: borrowing EdgeCache) {
     reactive.copyState(of: original.reactive)
-    seen.runs = original.seen.runs.copy()
+    seen.copyState(of: original.seen)
     if let store = original.other { (other as? any CopyableStore)?.copyState(of: store) }
     (placed, prefixes, counters, written) = (original.placed, original.prefixes, original.counters, original.written)
   }

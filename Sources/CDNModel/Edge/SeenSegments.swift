@@ -1,10 +1,12 @@
+internal import CPrefetch
+
 /// Which objects a site was ever offered, and which of them it last refused to store.
 ///
 /// An object that is still on its way has not been offered: who asks for it meanwhile waits for the same first copy. It
 /// tells a compulsory miss from a capacity miss and from a miss that admission caused. Exact.
-/// Viewers walk through files, so one record covers 64 neighbouring segments: about half a byte a segment.
 ///
-/// - Complexity: O(1) expected an operation; memory 32 bytes for each touched run of 64 segments.
+/// Numbered samples take two bits each. All other keys, such as those of a huge catalog, go into a hash table, in which
+/// one record of 32 bytes covers 64 neighbouring segments.
 @usableFromInline
 struct SeenSegments: ~Copyable, Sendable {
   /// A run of 64 segments of one file.
@@ -34,8 +36,27 @@ struct SeenSegments: ~Copyable, Sendable {
 
   @usableFromInline var runs = KeyedSlab<Run>()
 
-  @usableFromInline
-  init() {}
+  private let numbers: SampleNumbers
+  /// For each number: whether it was offered, and in the next bit whether it was refused.
+  private var bitmap: [UInt8]
+
+  init(numbers: SampleNumbers = SampleNumbers()) {
+    self.numbers = numbers
+    bitmap = Array(repeating: 0, count: (numbers.count + 3) / 4)
+  }
+
+  mutating func copyState(of original: borrowing SeenSegments) {
+    runs = original.runs.copy()
+    bitmap = original.bitmap
+  }
+
+  /// Loads what `state` will read for each key.
+  func preload(_ keys: [SegmentKey]) {
+    guard !bitmap.isEmpty else { return _ = runs.preload(keys.map(Self.run)) }
+    bitmap.withUnsafeBufferPointer { bytes in
+      for key in keys { load_line(bytes.baseAddress?.advanced(by: (numbers.number(of: key) ?? 0) >> 2)) }
+    }
+  }
 
   /// The key of a run, which keeps the bits of the file for the hash table to spread.
   @usableFromInline
@@ -49,6 +70,10 @@ struct SeenSegments: ~Copyable, Sendable {
   /// What is known of an object.
   @usableFromInline
   func state(of key: SegmentKey) -> Before {
+    if let number = numbers.number(of: key) {
+      let bits = bitmap[number >> 2] &>> UInt8(2 * (number & 3)) & 3
+      return bits == 0 ? .unknown : bits == 1 ? .seen : .refused
+    }
     let slot = runs.find(SeenSegments.run(of: key))
     let bit = SeenSegments.bit(of: key)
     if slot < 0 || runs[slot].seen & bit == 0 { return .unknown }
@@ -58,6 +83,11 @@ struct SeenSegments: ~Copyable, Sendable {
   /// Notes that the object was offered, and whether it was refused.
   @usableFromInline
   mutating func note(_ key: SegmentKey, refused: Bool) {
+    if let number = numbers.number(of: key) {
+      let (shift, bits) = (UInt8(2 * (number & 3)), UInt8(refused ? 3 : 1))
+      bitmap[number >> 2] = bitmap[number >> 2] & ~(3 &<< shift) | bits &<< shift
+      return
+    }
     let run = SeenSegments.run(of: key)
     let bit = SeenSegments.bit(of: key)
     var slot = runs.find(run)

@@ -49,7 +49,11 @@ package struct PaybackPlan {
     ranking: [RankedFile], placed: PlacedTitles, capacityBytes: Int64, window: FillWindow?, payback: Double,
     worth: (SegmentKey) -> Double, bytes: (SegmentKey) -> Int64
   ) {
-    var victims = placed.files.map { RankedFile($0, worth: worth($0)) }
+    // A night replaces few files, so the more valuable ones are ranked only if the others do not make enough room.
+    let held = placed.files.map { RankedFile($0, worth: worth($0)) }
+    let sample = stride(from: 0, to: held.count, by: 61).map { held[$0].worth }.sorted()
+    var cutoff = sample.isEmpty ? .infinity : sample[sample.count / 8]
+    var victims = held.filter { $0.worth <= cutoff }
     victims.rank()
     func paysOff(_ gain: Float) -> Bool { window == nil ? gain > 0 : Double(gain) * payback > 1 }
     var (room, sent, misfits) = (capacityBytes - placed.storedBytes, Int64(0), 0)
@@ -57,7 +61,13 @@ package struct PaybackPlan {
       guard paysOff(entry.worth), misfits < Self.mostMisfits else { break }
       let size = bytes(entry.file)
       var (kept, free) = (victims.count, room)
-      while free < size, kept > 0, paysOff(entry.worth - victims[kept - 1].worth) {
+      while free < size {
+        if kept == 0, cutoff < .infinity {
+          var rest = held.filter { $0.worth > cutoff }
+          rest.rank()
+          (victims, kept, cutoff) = (rest + victims, rest.count, .infinity)
+        }
+        guard kept > 0, paysOff(entry.worth - victims[kept - 1].worth) else { break }
         kept -= 1
         free += bytes(victims[kept].file)
       }

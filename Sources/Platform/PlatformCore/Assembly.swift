@@ -83,7 +83,9 @@ final class Assembly {
   }
 
   /// Runs to the end, to an obstacle, or until `keepsGoing` says no.
-  func run(_ options: RunOptions, playing sample: ViewerSample, keepsGoing: (RunProgress) -> Bool) -> RunRecord {
+  func run(_ options: RunOptions, playing sample: ViewerSample, keepsGoing: (RunProgress) -> Bool) -> (
+    record: RunRecord, continuation: RunContinuation?
+  ) {
     var end = SimTime.zero + scenario.duration
     func goesOn(at time: SimTime) -> Bool {
       keepsGoing(
@@ -108,6 +110,16 @@ final class Assembly {
     let (reached, obstacle) =
       scheduler?.run(until: end, keepsGoing: goesOn) ?? (runExactly(until: end, jobs: options.jobs, goesOn), nil)
     options.phases.begin(.output)
+    let record = record(at: (reached, obstacle), of: scheduler, playing: sample, options)
+    return (record, RunContinuation(record, of: self, scheduler: scheduler, options: options))
+  }
+
+  /// Ends the observation where the run has stopped.
+  func record(
+    at stop: (reached: SimTime, obstacle: AheadObstacle?), of scheduler: WindowScheduler?, playing sample: ViewerSample,
+    _ options: RunOptions
+  ) -> RunRecord {
+    let (reached, obstacle) = stop
     let regionals = caches.regionalNumbers.count
     nonisolated(unsafe) let edges = sites
     let finished = ReplicationPool.map(count: sites.count, jobs: options.jobs) { edges[$0].finish(at: reached) }
@@ -123,7 +135,7 @@ final class Assembly {
         sampling: SamplingRecord(caches, scenario: scenario), exactFrom: options.fullLinks.min(),
         waitingShare: audit.waitingShare, evictedShare: audit.evictedShare)
     }
-    record.ranks = ranks
+    record.ranks = sites.isEmpty ? nil : plan.ranks
     record.hotSetChanges = plan.titleRouting?.changes ?? []
     record.settleCaches()
     return record

@@ -131,12 +131,14 @@ public final class World {
       assembly.take()
       ?? (try? Assembly(scenario, catalog: catalog, pattern: pattern, edgeTrace: edgeTrace, identity: identity))
     guard let platform else { return nil }
-    var records = [platform.run(options, playing: sample, keepsGoing: keepsGoing)]
+    let (record, continuation) = platform.run(options, playing: sample, keepsGoing: keepsGoing)
+    var records = [record]
     records[0].purpose = options.purpose
     let (end, events) = (SimTime.zero + scenario.duration, records[0].logs.reduce(0) { $0 + $1.digest.eventCount })
     if records[0].obstacle == nil, records[0].reached == end {
       options.phases.begin(.history)
-      MonthRunner(world: platform.plan, jobs: options.jobs).complete(&records, histories: [platform.historyTraffic]) {
+      let month = MonthRunner(world: platform.plan, jobs: options.jobs, continuation: continuation)
+      month.complete(&records, histories: [platform.historyTraffic]) {
         keepsGoing(RunProgress(time: end, end: end, events: { events }))
       }
       options.phases.begin(.output)

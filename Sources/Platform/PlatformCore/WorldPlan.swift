@@ -45,6 +45,7 @@ final class WorldPlan {
   /// Where viewers go whose site is lost or too full.
   let steering: Steering
   let titleRouting: TitleRouting?
+  let forecasts = SharedForecasts()
   private(set) lazy var ranks = PopularityRanks(self)
 
   init(

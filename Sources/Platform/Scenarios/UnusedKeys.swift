@@ -10,6 +10,9 @@ package struct UnusedKeys {
   /// Those among them that a table of sessions contradicts; they are reported even if no option sets them.
   package private(set) var contradicted: [String] = []
   private let scenario: Scenario
+  /// The keys so far, and the groups that contain them; many channels give thousands of keys.
+  private var added: Set<String> = []
+  private var addedGroups: Set<String> = []
 
   package init(_ scenario: Scenario) {
     self.scenario = scenario
@@ -38,9 +41,10 @@ package struct UnusedKeys {
   private mutating func add(_ keys: [String], in group: String = "", _ reason: String, if isUnused: Bool = true) {
     guard isUnused else { return }
     for key in keys.map({ group.isEmpty ? $0 : "\(group).\($0)" }) {
-      let isHidden = all.contains { [$0.key + ".", $0.key + "["].contains(where: (key + ".").hasPrefix) }
-      guard !isHidden else { continue }
-      all.removeAll { $0.key.hasPrefix(key + ".") || $0.key.hasPrefix(key + "[") }
+      let groups = key.indices.filter { key[$0] == "." || key[$0] == "[" }.map { String(key[..<$0]) }
+      guard added.isDisjoint(with: groups), added.insert(key).inserted else { continue }
+      if addedGroups.contains(key) { all.removeAll { $0.key.hasPrefix(key + ".") || $0.key.hasPrefix(key + "[") } }
+      addedGroups.formUnion(groups)
       all.append((key, reason))
     }
   }

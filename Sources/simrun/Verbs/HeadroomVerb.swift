@@ -47,6 +47,7 @@ enum HeadroomVerb {
     let jobs = try ScenarioOptions.jobs(invocation)
     let output = try OutputDirectory(invocation.text("out") ?? "reports/\(file.scenario.name)-headroom")
     try HeadroomStudy.checkReplaceable(output, hasPage: !invocation.flag("no-html"))
+    if !isQuiet { try HeadroomStudy.announceCost(of: file, growth: growth) }
     Interruption.startPolling()
     let progress = SharedProgress(title: file.scenario.name, total: 1, isQuiet: isQuiet)
     defer { progress.end() }

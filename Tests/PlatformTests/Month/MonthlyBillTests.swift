@@ -61,7 +61,8 @@ struct MonthlyBillTests {
     contract.perMbps = 2
     func bill(peakHours: Double) -> Double {
       let traffic = MonthAccounts.Traffic(samples: [(900, 12 * peakHours), (100, 12 * (720 - peakHours))])
-      return ContractBill(contract, circuits: [traffic], keptShare: 1).charges.reduce(0) { $0 + $1.price * $1.quantity }
+      return ContractBill(contract, use: .init([traffic], percentile: contract.percentile), keptShare: 1).charges
+        .reduce(0) { $0 + $1.price * $1.quantity }
     }
     #expect(bill(peakHours: 36) == 200 && bill(peakHours: 37) == 1_800)
   }

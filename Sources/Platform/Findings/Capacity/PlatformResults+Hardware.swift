@@ -12,7 +12,7 @@ extension PlatformResults {
     let all = month.allLoads
     let shedsLoad = scenario.cdn.steering?.above != nil || scenario.cdn.overflow != nil
     return topology.links.enumerated().compactMap { number, link in
-      guard link.capacity.isFinite, link.kind != .edge || scenario.cdn.edge.ownsSites else { return nil }
+      guard link.hasLoad(ownsSites: scenario.cdn.edge.ownsSites) else { return nil }
       func peak(_ value: (TrafficAccounts) -> Double) -> Double { all.reduce(0) { max($0, value($1)) } }
       let sent = peak { $0.peak(.sent, of: [number]) } / link.keptShare
       var load = PeakLoad(
@@ -53,7 +53,7 @@ extension PlatformResults {
 
   /// Rows of summary.csv: the load on servers and disks, and the capacity that would bring all loads within the target.
   var hardwareRows: [MetricRow] {
-    let peaks = peakLoads
+    let peaks = billing.traffic.peakLoads(ownsSites: scenario.cdn.edge.ownsSites)
     let loads = peaks.filter { $0.link.cache != nil }.map { load in
       let uses = HardwareLoad(
         serverUse: load.use(of: .server), writeUse: load.use(of: .disk), driveWritesPerDay: load.driveWritesPerDay)
@@ -63,8 +63,7 @@ extension PlatformResults {
     let all = HardwareLoad(
       serverUse: highest(\.serverUse), writeUse: highest(\.writeUse), driveWritesPerDay: highest(\.driveWritesPerDay))
     return Metrics.hardware.rows(of: all, in: .summary)
-      + loads.flatMap { Metrics.hardware.rows(of: $0.load, entity: $0.name, in: .eachSummary) }
-      + Metrics.capacity.rows(of: CapacityPlan(peaks, of: scenario), in: .summary)
+      + loads.flatMap { Metrics.hardware.rows(of: $0.load, entity: $0.name, in: .eachSummary) } + billing.capacityRows
   }
 
   /// Rows of summary.csv: the links whose demand exceeds their capacity.
@@ -137,4 +136,9 @@ extension PlatformResults {
       edgeUse: ownSites.isEmpty ? .nan : known.peakUtilisation(of: Array(topology.sites)))
     return Metrics.normalPeaks.rows(of: peaks, in: .summary)
   }
+}
+
+extension PlatformLink {
+  /// Whether it has a capacity that the platform has to provide.
+  func hasLoad(ownsSites: Bool) -> Bool { capacity.isFinite && (kind != .edge || ownsSites) }
 }

@@ -1,5 +1,5 @@
 /// One line of the bill: a price, and the quantity that a month of the whole platform needs of it.
-struct BillLine: Sendable {
+package struct BillLine: Sendable {
   /// Dollars of the measured period that one link of the topology causes.
   typealias Share = (link: Int, dollars: Double)
 

@@ -12,7 +12,7 @@ struct BilledMedia: Sendable {
   /// It is 0 if storage has no price.
   let originGB: Double
 
-  init(_ scenario: Scenario, catalog: Catalog) {
+  init(_ scenario: Scenario, catalog: @autoclosure () -> Catalog) {
     let settings = scenario.catalog
     let prices = scenario.cdn.prices.owned ?? OwnedCDNSettings()
     let meanHours = Self.meanHours(of: settings)
@@ -25,7 +25,12 @@ struct BilledMedia: Sendable {
     let inUse = codecs.filter { ($0.titles * Double(settings.titles)).rounded() > 0 }
     let releases = 30 * (settings.releases?.perDay ?? 0)
     releasedHoursPerMonth = meanHours * releases * inUse.reduce(0) { $0 + factor($1) }
-    let stored = prices.originStoragePerGBMonth > 0 ? min(settings.titles, catalog.regularCount) : 0
+    guard prices.originStoragePerGBMonth > 0 else {
+      originGB = 0
+      return
+    }
+    let catalog = catalog()
+    let stored = min(settings.titles, catalog.regularCount)
     originGB = (0..<stored).reduce(0) { $0 + Double(catalog.originBytes(ofTitle: $1)) } / 1e9
   }
 

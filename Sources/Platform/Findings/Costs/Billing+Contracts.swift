@@ -18,8 +18,8 @@ extension Billing {
   }
 
   var ownedContractLines: [BillLine] {
-    guard let owned = scenario.cdn.prices.owned else { return [] }
-    let (edge, kept) = (Array(topology.sites), run.scale.keptShare)
+    let owned = scenario.cdn.prices.owned ?? OwnedCDNSettings()
+    let (edge, kept) = (Array(topology.sites), keptShare)
     var all: [BillLine] = []
     for (entry, sites) in siteGroups(by: \.peering) where !sites.isEmpty {
       let simulated = sites.filter(topology.sites.contains)
@@ -37,11 +37,11 @@ extension Billing {
     let backbone = Usage(
       flow: .upstream, links: belowTiers, keptShare: kept, payers: weights(.upstream, of: belowTiers),
       isPerCircuit: owned.perCircuit.contains("backbone"))
-    let fills = topology.middle.isEmpty ? run.earlierFillBytes.reduce(0, +) : 0
-    let toViewers = topology.pricedOriginDelivery.reduce(0) { $0 + run.counters(of: $1).cache[.fetchedBytes] }
+    let fills = topology.middle.isEmpty ? traffic.earlierFillBytes : 0
+    let toViewers = weights(.fetched, of: topology.pricedOriginDelivery).reduce(0) { $0 + $1.bytes }
     let transit = Usage(
       flow: .transit, links: [topology.origin], keptShare: kept, payers: topTier,
-      bytes: Double(max(0, run.observed.origin.link.sentBytes + fills - toViewers)))
+      bytes: max(0, Double(traffic.volume.originBytes) + fills - toViewers))
     return all + lines(.backbone, ownedName("backbone"), owned.backbone, backbone)
       + lines(.originTransit, ownedName("transit"), owned.transit, transit)
   }
@@ -67,7 +67,7 @@ extension Billing {
         ? PriceName("cdn.origin.contract")
         : PriceName("cdn.providers.\(point.number).contracts.\(contract)", of: point.name)
       let usage = Usage(
-        links: [link], keptShare: run.scale.keptShare, payers: [(link, 1)], bytes: weights(.sent, of: [link])[0].bytes)
+        links: [link], keptShare: keptShare, payers: [(link, 1)], bytes: weights(.sent, of: [link])[0].bytes)
       var own = lines(point.isOrigin ? .originDelivery : .overflow, name, point.contract, usage, contractLink: link)
       if point.isOrigin, scenario.cdn.origin.contract == nil {
         own[0].name = PriceName("cdn.prices.egress_per_gb")
@@ -87,11 +87,11 @@ extension Billing {
   private func lines(
     _ part: CostPart, _ name: PriceName, _ contract: ContractSettings?, _ usage: Usage, contractLink: Int? = nil
   ) -> [BillLine] {
+    // Links without a contract are metered too, so that stored traffic suffices for a new one.
+    let (use, requests) = traffic.metered(
+      by: contract ?? ContractSettings(), usage.flow, of: usage.links, isPerCircuit: usage.isPerCircuit)
     guard let contract else { return [] }
-    let circuits = (usage.isPerCircuit ? usage.links.map { [$0] } : [usage.links]).map {
-      run.month.traffic(usage.flow, of: $0, days: contract.days)
-    }
-    let bill = ContractBill(contract, circuits: circuits, keptShare: usage.keptShare / audience)
+    let bill = ContractBill(contract, use: use, keptShare: usage.keptShare / audience)
     let measuredGB = (usage.bytes ?? usage.payers.reduce(0) { $0 + $1.bytes }) / 1e9
     let isMeasured = !usage.payers.isEmpty
     func line(_ key: String, _ price: Double, month: Double, period: Double) -> BillLine {
@@ -107,8 +107,7 @@ extension Billing {
       own.tier = charge.tier
       return own
     }
-    let monthly = run.month.requests(usage.flow, of: usage.links, days: contract.days) * audience / usage.keptShare
-    let measured = run.accounts.requests(usage.flow, of: usage.links).reduce(0, +)
+    let (monthly, measured) = (requests.month * audience / usage.keptShare, requests.measured)
     let fees = line("per_million_requests", contract.perMillionRequests, month: monthly / 1e6, period: measured / 1e6)
     return charges + [fees]
   }
@@ -121,7 +120,7 @@ extension Billing {
         && prices.owned?.backbone?.hasPrice == true
         || links[link].parent == topology.origin && prices.owned?.transit?.hasPrice == true
     }
-    let shared = run.sharedLinks.filter { $0.settings.contract?.hasPrice == true }.flatMap(\.members)
+    let shared = scenario.simulatedLinks.filter { $0.settings.contract?.hasPrice == true }.flatMap(\.members)
     var traffic: [(words: String, flow: TrafficAccounts.Flow, links: [Int])] = []
     for (entry, sites) in siteGroups(by: \.peering)
     where prices.egressPerGB == 0 && peering(of: entry)?.hasPrice != true {

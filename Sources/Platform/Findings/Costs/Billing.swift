@@ -3,46 +3,33 @@ import PlatformCore
 import Scenarios
 import SimEngine
 
-/// Makes the lines of the bill from a run's accounts and its scenario's prices.
+/// Makes the lines of the bill from a run's traffic and a scenario's prices.
 struct Billing {
   /// The bytes of each of some links in the measured period, by which a cost is divided among them.
   typealias Weights = [(link: Int, bytes: Double)]
 
-  let run: PlatformResults
+  let scenario: Scenario
+  let traffic: BilledTraffic
+  let media: BilledMedia
+  /// The share of the viewers that was simulated.
+  let keptShare: Double
   /// A factor on the traffic of the month.
   var audience = 1.0
 
-  var scenario: Scenario { run.scenario }
-  var topology: Topology { run.topology }
+  var topology: Topology { traffic.topology }
   /// The measured period.
-  var months: Double { run.observed.seconds / MonthAccounts.seconds }
+  var months: Double { traffic.seconds / MonthAccounts.seconds }
 
   var lines: [BillLine] { volumeLines + equipmentLines + overheadLines + ownedContractLines + otherContractLines }
 
   /// A month of the whole platform on some links.
   func gigabytes(_ flow: TrafficAccounts.Flow, of links: [Int]) -> Double {
-    run.month.traffic(flow, of: links).gigabytes / run.scale.keptShare * audience
+    traffic.gigabytes(flow, of: links) / keptShare * audience
   }
 
   func weights(_ flow: TrafficAccounts.Flow, of links: some Sequence<Int>) -> Weights {
-    let earlierFills = run.earlierFillBytes
-    return links.map { link in
-      let isPlace = topology.places.contains(link)
-      let cache = isPlace ? run.counters(of: link).cache : run.middleCounters(of: link).cache
-      let earlier = topology.sites.contains(link) ? earlierFills[link] : 0
-      let fills = isPlace ? run.counters(of: link).fills.bytes + earlier : 0
-      let bytes: Int64 =
-        switch flow {
-        case .sent: run.counters(of: link).carriedBytes
-        case .fetched: cache[.fetchedBytes]
-        case .filled: fills
-        case .upstream: cache[.fetchedBytes] + fills
-        case .written: isPlace ? run.counters(of: link).diskWrittenBytes + earlier : cache[.writtenBytes]
-        case .live: Int64(run.accounts.rows.reduce(0) { $0 + $1[link].live })
-        case .demand, .unserved, .transit: preconditionFailure("no cost is divided by this flow")
-        }
-      return (link, Double(bytes))
-    }
+    let bytes = traffic.measuredBytes(flow)
+    return links.map { ($0, bytes[$0]) }
   }
 
   /// Divides a cost of the measured period; what no link causes goes to the origin.
@@ -78,7 +65,7 @@ struct Billing {
   /// What belongs to no cache or link.
   private var overheadLines: [BillLine] {
     guard let owned = scenario.cdn.prices.owned else { return [] }
-    let (media, lifetime) = (run.media, Double(owned.lifetimeMonths))
+    let lifetime = Double(owned.lifetimeMonths)
     let built = scenario.cdn.edge.ownsSites ? 1.0 : 0
     let items: [(CostPart, String, price: Double, quantity: Double, lifetime: Double?)] = [
       (.fixed, "fixed_month", owned.fixedMonth, 1, nil), (.fixed, "sites_month", owned.sitesMonth, built, nil),
@@ -91,7 +78,7 @@ struct Billing {
       var line = BillLine(
         part: part, name: PriceName("cdn.prices.owned.\(key)"), price: price, quantity: quantity,
         lifetimeMonths: lifetime)
-      line.shares = shares(of: line.month * months * run.scale.keptShare, by: weights(.sent, of: topology.sites))
+      line.shares = shares(of: line.month * months * keptShare, by: weights(.sent, of: topology.sites))
       return line
     }
   }

@@ -14,16 +14,20 @@ struct ContractBill: Sendable {
     var tier: (number: Int, aboveGB: Double)?
   }
 
+  /// The volume and the billed rate of the simulated traffic.
+  struct Use {
+    let gigabytes: Double
+    let mbps: Double
+  }
+
   let gigabytes: Double
   /// Each volume tier, and then the billed rate.
   private(set) var charges: [Charge] = []
 
-  /// - Parameters:
-  ///   - circuits: the simulated traffic, in the parts of which each has its own percentile.
-  ///   - keptShare: the share of all traffic that this is.
-  init(_ settings: ContractSettings, circuits: [MonthAccounts.Traffic], keptShare: Double) {
-    var contract = settings.contract
-    gigabytes = circuits.reduce(0) { $0 + $1.gigabytes } / keptShare
+  /// - Parameter keptShare: the share of all traffic that is simulated.
+  init(_ settings: ContractSettings, use: Use, keptShare: Double) {
+    let contract = settings.contract
+    gigabytes = use.gigabytes / keptShare
     let steps = contract.steps
     for (number, step) in steps.enumerated() {
       let end = number + 1 < steps.count ? steps[number + 1].aboveGB : .infinity
@@ -35,10 +39,17 @@ struct ContractBill: Sendable {
           tier: steps.count == 1 ? nil : (number, step.aboveGB)))
     }
     // The committed rate is for all circuits together.
-    let committed = contract.committedMbps
-    contract.committedMbps = 0
-    let used = circuits.reduce(0) { $0 + contract.billedRate(of: $1.samples) } / keptShare
-    let rate = max(committed, used)
+    let rate = max(contract.committedMbps, use.mbps / keptShare)
     charges.append(Charge(key: "per_mbps", price: contract.perMbps, quantity: rate, standing: rate))
+  }
+}
+
+extension ContractBill.Use {
+  /// - Parameter circuits: the parts of the traffic, each of which has its own percentile.
+  init(_ circuits: [MonthAccounts.Traffic], percentile: Double) {
+    var contract = DeliveryContract()
+    contract.percentile = percentile
+    gigabytes = circuits.reduce(0) { $0 + $1.gigabytes }
+    mbps = circuits.reduce(0) { $0 + contract.billedRate(of: $1.samples) }
   }
 }

@@ -42,6 +42,16 @@ struct Costs: Sendable {
   var total: Double { sum(of: CostPart.allCases) }
 }
 
+/// How the month was arrived at.
+struct MonthBasis: Sendable {
+  let isExtrapolated: Bool
+  let simulatedDays: Double
+  let usesOtherDays: Bool
+  let repeatsEvents: Bool
+  /// In bit/s; NaN if no event was played for the bill.
+  let playedProviderPeak: Double
+}
+
 /// What the delivery costs; every figure of money is a sum over its lines.
 package struct DeliveryBill: Sendable {
   let lines: [BillLine]
@@ -56,8 +66,7 @@ package struct DeliveryBill: Sendable {
   /// The part of the volume's fills that was made before the run.
   let earlierFillBytes: Int64
 
-  /// How the month was arrived at.
-  let accounts: MonthAccounts
+  let basis: MonthBasis
   let keptShare: Double
 
   var period: Costs { Costs(lines, \.period) }

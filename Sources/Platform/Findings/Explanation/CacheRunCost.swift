@@ -16,7 +16,7 @@ struct CacheRunCost {
     let segments =
       (Audience(scenario: scenario).sessionS + scenario.player.bufferTarget.seconds) / catalog.meanSegmentSeconds
     let work = CacheRunWork(scenario: scenario, catalog: catalog, segmentsPerSession: segments.isFinite ? segments : 0)
-    cacheSeconds = work.requests * 0.25e-6 + work.siteWindows * 100e-6 + work.rankedFiles * 20e-9
+    cacheSeconds = work.requests * 0.12e-6 + work.siteWindows * 30e-6 + work.rankedFiles * 8e-9
     seconds =
       (work.sessions + ViewerSample.expectedLive(scenario, asVisits: true).sessions) * RunTime.Cost.drawnVisit
       + cacheSeconds

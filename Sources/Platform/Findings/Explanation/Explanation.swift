@@ -35,15 +35,16 @@ public struct Explanation: Sendable {
       rows += ServiceLoad(scenario: scenario, services: services, audience: audience).rows
     }
     if let ingest = scenario.ingest { rows += IngestLoad(scenario: scenario, ingest: ingest).rows }
+    let time = RunTime(scenario: scenario, pattern: pattern, sample: sample, purpose: RunPurpose())
     if scenario.runsCachesOnly {
       let cost = CacheRunCost(scenario: scenario, pattern: pattern)
       let memory = RunMemory(cost, of: scenario)
-      (self.rows, runMemory) = (rows + [memory.row, RunTime(cost).row], memory.gigabytes)
+      (self.rows, runMemory) = (rows + [memory.row, time.row], memory.gigabytes)
       return
     }
     let memory = RunMemory(scenario: scenario, demand: demand, sample: sample)
     rows.append(RunLoad(scenario: scenario, demand: demand, tiers: delivery.tiers, sample: sample).row)
-    self.rows = rows + [memory.row, RunTime(scenario: scenario, demand: demand, sample: sample).row]
+    self.rows = rows + [memory.row, time.row]
     runMemory = memory.gigabytes
   }
 }

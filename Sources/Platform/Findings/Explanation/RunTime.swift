@@ -22,11 +22,13 @@ package struct RunTime {
     static let playedSegment = 0.45e-6
     /// At a site that plays everyone, with its checkpoints and some exact windows.
     static let validatedSegment = 0.9e-6
-    static let liveSegment = 2e-6
+    static let liveSegment = 4e-6
     static let livePiece = 0.5e-6
     static let liveVisitSegment = 3e-9
+    /// The templates of one live channel.
+    static let channel = 0.3
     static let encodingTask = 1.6e-6
-    static let drawnVisit = 1.6e-6
+    static let drawnVisit = 1e-6
     static let visitSegment = 8e-9
     static let historyRequest = 0.16e-6
     /// With its fetches in flight, and their load on the upstream links.
@@ -35,23 +37,40 @@ package struct RunTime {
     static let siteSnapshot = 280e-6
   }
 
-  package init(scenario: Scenario, pattern: SegmentPattern, sample: ViewerSample) {
-    if scenario.runsCachesOnly {
-      self.init(CacheRunCost(scenario: scenario, pattern: pattern))
-    } else {
-      self.init(scenario: scenario, demand: MediaDemand(scenario: scenario, pattern: pattern), sample: sample)
+  package init(scenario: Scenario, pattern: SegmentPattern, sample: ViewerSample, purpose: RunPurpose) {
+    let run =
+      scenario.runsCachesOnly
+      ? Self.cacheRun(scenario, pattern: pattern)
+      : Self.playedRun(scenario, demand: MediaDemand(scenario: scenario, pattern: pattern), sample: sample)
+    let identity = RunIdentity(seed: UInt64(scenario.seed))
+    let month = MonthWork(
+      scenario: scenario, catalog: Catalog.shared(scenario: scenario, pattern: pattern, identity: identity),
+      purpose: purpose)
+    let visits = month.cacheRuns.reduce(0) { sum, run in
+      sum + ViewerSample.expectedSessions(run) + HistoryWork(scenario: run).drawnSessions
+        + ViewerSample.expectedLive(run, asVisits: true).sessions
     }
-  }
-
-  init(_ cost: CacheRunCost) {
-    (seconds, cacheSeconds) = (cost.seconds, cost.cacheSeconds)
+    let events = month.played.segments * Cost.liveSegment + month.played.pieces * Cost.livePiece
+    // Each world plays its own templates, and channels with equal settings share theirs.
+    let channels = Double(Set(scenario.firstEqualChannels).count * (1 + month.cacheRuns.count)) * Cost.channel
+    seconds = run.seconds + visits * Cost.drawnVisit + events + channels
+    cacheSeconds = run.cacheSeconds
     row = ExplanationRow(
       "run_time", "CPU s", seconds,
-      "visits, sampled requests, windows and nightly plans, each at its cost on one server core",
-      caution: "machines differ; forecasters that refill by the hour take far longer on a large catalog")
+      "segments, visits, cache requests, channels, the back end and the runs for the bill, each at its cost on one server core",
+      caution: scenario.runsCachesOnly
+        ? "machines differ; forecasters that refill by the hour take far longer on a large catalog"
+        : "machines differ; failures, and full links with everyone played, run exactly and take several times as long")
   }
 
-  init(scenario: Scenario, demand: MediaDemand, sample: ViewerSample) {
+  private typealias Parts = (seconds: Double, cacheSeconds: Double)
+
+  private static func cacheRun(_ scenario: Scenario, pattern: SegmentPattern) -> Parts {
+    let cost = CacheRunCost(scenario: scenario, pattern: pattern)
+    return (cost.seconds, cost.cacheSeconds)
+  }
+
+  private static func playedRun(_ scenario: Scenario, demand: MediaDemand, sample: ViewerSample) -> Parts {
     var whole = scenario
     whole.warmup = .zero
     let (audience, scale) = (Audience(scenario: whole), PlatformScale(scenario: scenario))
@@ -69,27 +88,15 @@ package struct RunTime {
     let isPlain = cache.servers == 1 && cache.memoryBytes == 0 && cache.timeToLive == .zero
     let factor = (cache.policy == "lru" ? 1 : 1.15) * (isPlain ? 1 : 4.0)
     let lookups = requests * Cost.runRequest + historyRequests * Cost.historyRequest
-    cacheSeconds = lookups * factor + history.drawnSessions * Cost.drawnVisit + snapshots
+    let cacheSeconds = lookups * factor + history.drawnSessions * Cost.drawnVisit + snapshots
     let backEnd = scenario.services == nil ? 0 : sessions * scale.toldShare / scale.keptShare * Cost.backEndSession
     let sampledSegment = sample.busyShare * Cost.exactSegment + (1 - sample.busyShare) * Cost.playedSegment
     let playedSegment = sample.sampledSites > 0 ? sampledSegment : Cost.validatedSegment
     let segment =
       scenario.runsFast
       ? played * playedSegment + (1 - played) * Cost.visitSegment : Cost.exactSegment * (isPlain ? 1 : 3)
-    // Without days of history, the bill needs a day of visits.
-    let billedDay = scenario.cdn.history < .day * 2 ? scenario.sessionsPerDay * scale.keptShare * Cost.drawnVisit : 0
-    var wholeEvents = scenario
-    wholeEvents.duration = scenario.endOfEvents.sinceStart
-    // A live event that outlasts the run on full links is played again, whole, for the bill.
-    let isReplayed = scenario.hasLiveEvent && wholeEvents.duration > scenario.duration && sample.busyShare > 0
-    let replay = isReplayed ? Self.live(in: wholeEvents, playedShare: played) : 0
-    let others = Self.live(in: scenario, playedShare: played) + replay + Self.ingest(in: scenario) + Cost.run
-    seconds = segments * segment + cacheSeconds + backEnd + billedDay + others
-    row = ExplanationRow(
-      "run_time", "CPU s", seconds,
-      "segments, visits, cache requests, history, back-end sessions and encoding tasks, each at its cost on one server core",
-      caution:
-        "machines differ; failures, and full links with everyone played, run exactly and take several times as long")
+    let others = live(in: scenario, playedShare: played) + ingest(in: scenario) + Cost.run
+    return (segments * segment + cacheSeconds + backEnd + others, cacheSeconds)
   }
 
   /// The time for the live viewers.

@@ -17,24 +17,21 @@ package struct MonthlyCostMetrics: MetricGroup {
   package let isExtrapolated = Measure<DeliveryBill>(
     "cost_month_extrapolated",
     "whether the monthly cost is a rough estimate: a run that was cut short, extended by the daily curve"
-  ) { $0.accounts.ordinary.basis == .dailyCurve ? 1 : 0 }
+  ) { $0.basis.isExtrapolated ? 1 : 0 }
   package let simulatedDays = Measure<DeliveryBill>(
     "cost_simulated_days", "whole simulated days that the monthly cost rests on"
-  ) { Double($0.accounts.ordinary.simulatedDays) }
+  ) { $0.basis.simulatedDays }
   package let usesOtherDays = Measure<DeliveryBill>(
     "cost_days_outside_run", "whether those days are of the history, or simulated beside the run"
-  ) { [.history, .separateDay].contains($0.accounts.ordinary.basis) ? 1 : 0 }
+  ) { $0.basis.usesOtherDays ? 1 : 0 }
   package let repeatsEvents = Measure<DeliveryBill>(
     "cost_month_repeats_events", "whether one-off events cover the whole run, and so count on every day",
-    when: { $0.accounts.ordinary.repeatsEvents }
+    when: { $0.basis.repeatsEvents }
   ) { _ in 1 }
   package let playedProviderPeak = Measure<DeliveryBill>(
     "cost_played_provider_peak_gbps", "peak traffic of the providers in a live event that was played for the bill",
-    unit: "Gbit/s", when: { !$0.accounts.played.periods.isEmpty }
-  ) { bill in
-    let played = bill.accounts.played
-    return played.peak(.sent, of: Array(played.topology.providers)) / 1e9
-  }
+    unit: "Gbit/s", when: { !$0.basis.playedProviderPeak.isNaN }
+  ) { $0.basis.playedProviderPeak / 1e9 }
   package let simulatedShare = Measure<DeliveryBill>(
     "cost_simulated_share", "share of the viewers from which the monthly cost is estimated"
   ) { $0.keptShare }

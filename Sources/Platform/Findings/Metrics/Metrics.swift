@@ -48,6 +48,7 @@ package enum Metrics {
   package static let providers = MetricList("cdn", ProviderMetrics())
   package static let hotTitles = MetricList("hot_titles", HotTitleMetrics())
   package static let titleSides = MetricList("hot_titles", TitleSideMetrics())
+  package static let providerBills = MetricList("cdn", ProviderBillMetrics())
   package static let providerCost = MetricList("cost", ProviderCostMetrics())
 
   package static let gatewayCalls = MetricList("gateway", StationMetrics())
@@ -86,7 +87,8 @@ package enum Metrics {
     shield.all, shieldDays.all, origin.all, objectStore.all, edgeLinks.all,
     sharedLinks.all, diversion.all,
     originLink.all, hardware.all, normalPeaks.all, unserved.all, monthlyCost.all, cost.all, investment.all, prices.all,
-    unpriced.all, capacity.all, providers.all, providerCost.all, hotTitles.all, titleSides.all, gatewayCalls.all,
+    unpriced.all, capacity.all, providers.all, providerBills.all, providerCost.all, hotTitles.all, titleSides.all,
+    gatewayCalls.all,
     gatewayLatency.all, gateway.all,
     relationalCalls.all,
     relationalLatency.all, relational.all, historyCalls.all, historyLatency.all, hints.all, history.all,

@@ -1,14 +1,13 @@
 import CDNModel
 import PlatformCore
 
-/// What another provider carried in a stretch of time, and what it is paid for that.
+/// What another provider carried in a stretch of time.
 package struct ProviderSpan: Sendable {
   /// What was counted, of one provider or of all together.
   let totals: SiteCounters
   let seconds: Double
   /// Mean rates of five minutes each, in Mbit/s.
   var samples: [Double] = []
-  var bill: [BillLine] = []
   /// The most viewers at once; `nil` for one of several contracts.
   var viewers: Double?
   /// What a provider with a capacity could carry, and its peak; of all together, that of the fullest.
@@ -70,13 +69,19 @@ package struct ProviderMetrics: MetricGroup {
   package let hitRatio = Measure<ProviderSpan>(
     "provider_byte_hit_ratio", "provider byte hit ratio", in: [.summary, .eachSummary]
   ) { Double($0.totals.cache.hitBytes) / Double($0.totals.cache.requestedBytes) }
-  package let billedRate = Measure<ProviderSpan>(
+}
+
+/// What providers are paid in a month.
+package struct ProviderBillMetrics: MetricGroup {
+  package typealias Subject = [BillLine]
+
+  package let billedRate = Measure<[BillLine]>(
     "provider_billed_mbps", "rate billed by providers", unit: "Mbit/s", in: [.summary, .eachSummary]
-  ) { $0.bill.reduce(0) { $0 + ($1.name.key.hasSuffix(".per_mbps") ? $1.quantity : 0) } }
-  package let monthlyBill = Measure<ProviderSpan>(
+  ) { $0.reduce(0) { $0 + ($1.name.key.hasSuffix(".per_mbps") ? $1.quantity : 0) } }
+  package let monthlyBill = Measure<[BillLine]>(
     "provider_month", "monthly bill of providers", unit: "$", in: [.summary, .eachSummary],
     .line(.overflow, "{} per month")
-  ) { $0.bill.month }
+  ) { $0.month }
 }
 
 /// What the delivery cost at one provider, the platform's own sites among them.

@@ -94,7 +94,8 @@ package struct VisitLimitMetrics: MetricGroup {
     .line(
       .warning,
       "the monthly bill assumes overflow exactly at cdn.overflow.above, but real load swings by about {} before steering "
-        + "reacts, so the provider may get more (check with --set fidelity=fast --set duration=1d --set warmup=0s)"),
+        + "reacts, so the provider may get more or less (check with --set fidelity=fast --set duration=1d --set warmup=0s)"
+    ),
     .quiet(upTo: 0.03),
     when: { $0.scenario.cdn.overflow != nil }
   ) { $0.overflowSwing }

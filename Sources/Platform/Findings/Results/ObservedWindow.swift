@@ -1,5 +1,6 @@
 import PlatformCore
 import SimEngine
+import Synchronization
 
 /// What each site did in a window.
 ///
@@ -17,16 +18,25 @@ struct SiteWindows: RandomAccessCollection, Sendable {
 }
 
 /// Sites and origin between two moments.
-struct ObservedWindow: Sendable {
+///
+/// The sums over the places are computed when they are first read; a summary needs them of few windows.
+final class ObservedWindow: Sendable {
+  private typealias Sums = (total: SiteCounters, providers: [SiteCounters], everyone: SiteCounters)
+
   let from: SimTime
   let to: SimTime
   let sites: SiteWindows
+  private let span: ObservationGrid.Span
+  private let counters: any RunCounters
+  private let places: SiteWindows
+  private let sums = Mutex<Sums?>(nil)
+
   /// What all sites did in the window.
-  let total: SiteCounters
+  var total: SiteCounters { read { $0.total } }
   /// What each provider did in the window, and what sites and providers did together.
-  let providers: [SiteCounters]
-  let everyone: SiteCounters
-  let origin: OriginCounters
+  var providers: [SiteCounters] { read { $0.providers } }
+  var everyone: SiteCounters { read { $0.everyone } }
+  var origin: OriginCounters { counters.origin(in: span) }
 
   /// - Parameters:
   ///   - links: the sites; the links from there up to `places` are providers.
@@ -36,11 +46,25 @@ struct ObservedWindow: Sendable {
     _ place: @escaping @Sendable (Int) -> SiteCounters
   ) {
     (from, to) = (span.start.map { counters.moments[$0] } ?? .zero, counters.moments[span.end])
-    origin = counters.origin(in: span)
+    (self.span, self.counters) = (span, counters)
     sites = SiteWindows(count: links.count, place)
-    total = sites.reduce(into: SiteCounters()) { $0.add($1) }
-    providers = (links.upperBound..<places).map(place)
-    everyone = providers.reduce(total, +)
+    self.places = SiteWindows(count: places, place)
+  }
+
+  private func read<Value: Sendable>(_ part: (Sums) -> Value) -> Value {
+    sums.withLock { sums in
+      if let sums { return part(sums) }
+      let total = sites.reduce(into: SiteCounters()) { $0.add($1) }
+      let providers = Array(places.dropFirst(sites.count))
+      let found = (total: total, providers: providers, everyone: providers.reduce(total, +))
+      sums = found
+      return part(found)
+    }
+  }
+
+  func linkUse(ofSite site: Int) -> Double {
+    let bytes = counters.bytes(ofPlace: site, in: span)
+    return bytes.possible > 0 ? Double(bytes.carried) / bytes.possible : 0
   }
 
   var seconds: Double { (to - from).seconds }

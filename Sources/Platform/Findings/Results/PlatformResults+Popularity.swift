@@ -59,24 +59,15 @@ extension PlatformResults {
     let nights = hotSetChanges.filter { $0.at >= min(observed.from, reached - .day) }
     var rows = Metrics.hotTitles.rows(
       of: HotTitleSpan(playShare: Double(hotPlays) / Double(plays), changes: nights), in: .summary)
-    let spans = Array(zip(scenario.providerPoints.map(\.provider.name), providerSpans(bill)))
     for side in TitleSide.allCases where settings.hot != settings.rest {
       let isEdge = settings[side] == HotTitleSettings.edge
-      // The overflow of the edge belongs to its side.
-      let own = spans.filter { name, _ in
-        isEdge ? name != settings.hot && name != settings.rest : name == settings[side]
-      }.map(\.1)
+      let own = billing.providers(of: side, settings)
       let span = TitleSideSpan(
         plays: side == .hot ? hotPlays : plays - hotPlays,
-        totals: own.reduce(isEdge ? observed.total : SiteCounters()) { $0 + $1.totals },
-        monthlyCost: own.reduce(isEdge ? bill.month.sum(of: Self.edgeParts) : 0) { $0 + $1.bill.month })
+        totals: own.reduce(isEdge ? observed.total : SiteCounters()) { $0 + counters(of: $1) },
+        monthlyCost: hasBill ? billing.monthlyCost(of: side, settings, bill) : .nan)
       rows += Metrics.titleSides.rows(of: span, entity: side.name, in: .eachSummary, isCacheRun: isCachesOnly)
     }
     return rows
   }
-
-  /// The parts of the bill that the platform's own CDN causes.
-  private static let edgeParts: [CostPart] = [
-    .egress, .midgress, .fill, .storage, .diskWrites, .servers, .ports, .peering, .backbone, .sharedLinks,
-  ]
 }

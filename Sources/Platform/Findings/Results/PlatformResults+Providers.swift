@@ -4,13 +4,18 @@ import SimEngine
 
 // What viewers at other providers got is among the figures of all viewers; this is what these providers carried and cost.
 
-extension PlatformResults {
+extension Topology {
   /// The links that have rows: each contract, and each provider with several.
-  private var providerLinks: [Int] { topology.providers + topology.vendors.filter { !topology.providers.contains($0) } }
+  var providerLinks: [Int] { providers + vendors.filter { !providers.contains($0) } }
 
-  private func places(of link: Int) -> [Int] {
-    topology.providers.contains(link) ? [link] : topology.links[link].members
-  }
+  /// The places of one of these.
+  func contracts(at link: Int) -> [Int] { providers.contains(link) ? [link] : links[link].members }
+}
+
+extension PlatformResults {
+  private var providerLinks: [Int] { topology.providerLinks }
+
+  private func places(of link: Int) -> [Int] { topology.contracts(at: link) }
 
   /// Some places together in a window, with the capacity of a link.
   private func span(of places: [Int], at link: Int? = nil, in window: ObservedWindow) -> ProviderSpan {
@@ -22,11 +27,10 @@ extension PlatformResults {
     return span
   }
 
-  /// Some places together over the observed time, with their bills.
-  private func span(of places: [Int], at link: Int? = nil, _ bill: DeliveryBill) -> ProviderSpan {
+  /// Some places together over the observed time.
+  private func span(of places: [Int], at link: Int? = nil) -> ProviderSpan {
     var span = span(of: places, at: link, in: observed)
     span.samples = accounts.rates(.sent, of: places).map { $0 / 1e6 }
-    span.bill = places.flatMap(bill.lines(ofContract:))
     if link.map({ topology.links[$0].kind == .provider || topology.originDelivery.contains($0) }) ?? true {
       span.viewers = cacheRun?.peakViewers(at: places) ?? Double(peakViewers(at: places))
     }
@@ -43,12 +47,9 @@ extension PlatformResults {
     grid.steps.reduce(0) { peak, step in max(peak, places.reduce(0) { $0 + played[$1].snapshots[step.end].active }) }
   }
 
-  /// Each contract over the observed time.
-  func providerSpans(_ bill: DeliveryBill) -> [ProviderSpan] { topology.providers.map { span(of: [$0], at: $0, bill) } }
-
   /// All providers together.
-  private func together(_ each: [ProviderSpan], _ bill: DeliveryBill) -> ProviderSpan {
-    var all = span(of: Array(topology.providers), bill)
+  private func together(_ each: [ProviderSpan]) -> ProviderSpan {
+    var all = span(of: Array(topology.providers))
     let limited = each.filter { $0.possibleBytes != nil }
     if let fullest = limited.max(by: { ($0.link.fullSeconds, $0.link.peak) < ($1.link.fullSeconds, $1.link.peak) }) {
       (all.possibleBytes, all.link) = (fullest.possibleBytes, fullest.link)
@@ -65,22 +66,13 @@ extension PlatformResults {
   /// Rows of summary.csv.
   @_optimize(none)
   func providerRows(_ bill: DeliveryBill) -> [MetricRow] {
-    let spans = providerLinks.map { span(of: places(of: $0), at: $0, bill) }
-    let links = topology.shared.map { (name: topology.links[$0].name, bill: bill.lines(ofContract: $0)) }
-      .filter { !$0.bill.isEmpty }
-    if spans.isEmpty && links.isEmpty { return [] }
-    var rows = spans.isEmpty ? [] : Metrics.providers.rows(of: together(spans, bill), in: .summary)
+    let spans = providerLinks.map { span(of: places(of: $0), at: $0) }
+    func billed(at link: Int?) -> [MetricRow] { hasBill ? billing.providerRows(bill, at: link) : [] }
+    var rows = spans.isEmpty ? [] : Metrics.providers.rows(of: together(spans), in: .summary) + billed(at: nil)
     for (link, span) in zip(providerLinks, spans) {
-      rows += Metrics.providers.rows(of: span, entity: topology.links[link].name, in: .eachSummary)
+      rows += Metrics.providers.rows(of: span, entity: topology.links[link].name, in: .eachSummary) + billed(at: link)
     }
-    let own = bill.period.sum(
-      of: CostPart.allCases.filter { ![.sharedLinks, .overflow, .originDelivery].contains($0) })
-    rows += Metrics.providerCost.rows(of: own, entity: "own sites", in: .eachSummary)
-    for link in links { rows += Metrics.providerCost.rows(of: link.bill.period, entity: link.name, in: .eachSummary) }
-    for (name, span) in zip(providerNames, spans) {
-      rows += Metrics.providerCost.rows(of: span.bill.period, entity: name, in: .eachSummary)
-    }
-    return rows
+    return rows + (hasBill ? billing.contractRows(bill) : [])
   }
 
   /// Rows of timeseries.csv for one window.

@@ -39,17 +39,22 @@ extension PlatformResults {
     let subsamples = viewerSubsamples(of: played)
     let metrics =
       (subsamples.isEmpty ? [] : viewerMetrics(of: subsamples)) + cacheMetrics(viewers: subsamples)
+      + (hasBill ? billing.subsampleCosts(bill) : [])
     let rows = metrics.filter { $1.allSatisfy(\.isFinite) }.flatMap { metric, values in
-      let mean = values.reduce(0, +) / Double(values.count)
-      return values.enumerated().map { number, value -> [ComponentTable.Field] in
+      Self.deviations(of: values).enumerated().map { number, value -> [ComponentTable.Field] in
         [
           .text(metric.component), .text(metric.name), .text(metric.unit), .integer(Int64(number)),
-          .number(value - mean),
+          .number(value),
         ]
       }
     }
     let columns = ["component", "metric", "unit", "subsample", "deviation"]
     return [ComponentTable(name: Self.subsampleTableName, columns: columns, rows: rows)]
+  }
+
+  static func deviations(of values: [Double]) -> [Double] {
+    let mean = values.reduce(0, +) / Double(values.count)
+    return values.map { $0 - mean }
   }
 
   /// The standard error of the mean of some subsamples' values; `nil` for fewer than two.
@@ -86,18 +91,20 @@ extension PlatformResults {
     }
   }
 
-  /// The metrics of the caches for each subsample of the segments, to first order.
+  /// The factors on the traffic of each subsample of the segments, to first order.
   ///
   /// A subsample scales each tier's traffic by its share of that tier's fetched bytes. It is paired with some subsamples of
   /// the viewers, whose bit rate scales all traffic.
-  private func cacheMetrics(viewers: [ViewerSubsample]) -> [(metric: Metric, values: [Double])] {
+  func subsampleFactors(viewers: [ViewerSubsample]) -> (
+    played: [Double], misses: [Double], fetched: [Double], fromOrigin: [Double]
+  ) {
     func factors(_ parts: [Double]) -> [Double] {
       let sum = parts.reduce(0, +)
       return parts.map { sum > 0 ? $0 * Double(parts.count) / sum : 1 }
     }
     func factors(_ cache: CacheTally) -> [Double] { factors(cache.fetchedBytesBySubsample.map(Double.init)) }
     let groups = Array(0..<SegmentSample.groups)
-    let (cache, bill) = (observed.total.cache, bill)
+    let cache = observed.total.cache
     let played = factors(
       groups.map { group in
         guard !viewers.isEmpty else { return 1 }
@@ -107,16 +114,13 @@ extension PlatformResults {
     let misses = factors(cache)
     let fetched = zip(misses, played).map(*)
     let fromOrigin = zip(factors((shield ?? regional)?.observed.cache ?? cache), played).map(*)
-    let edgeShare = Double(cache[.fetchedBytes]) / Double(max(1, bill.volume.midgressBytes))
-    func spread(_ costs: Costs) -> [Double] {
-      let midgress = costs[.midgress] ?? 0
-      return groups.map { group in
-        costs.sum(of: [.egress, .peering, .sharedLinks, .overflow]) * played[group]
-          + (midgress * edgeShare + costs.sum(of: [.diskWrites, .backbone])) * fetched[group]
-          + (midgress * (1 - edgeShare) + costs.sum(of: [.originTransit])) * fromOrigin[group]
-      }
-    }
-    let costs = spread(bill.period)
+    return (played, misses, fetched, fromOrigin)
+  }
+
+  /// The metrics of the caches for each subsample of the segments.
+  private func cacheMetrics(viewers: [ViewerSubsample]) -> [(metric: Metric, values: [Double])] {
+    let (_, misses, fetched, fromOrigin) = subsampleFactors(viewers: viewers)
+    let cache = observed.total.cache
     func hitRatios(_ hits: Int64, of all: Int64) -> [Double] {
       misses.map { 1 - $0 * Double(all - hits) / Double(all) }
     }
@@ -127,8 +131,6 @@ extension PlatformResults {
       (Metrics.edge.byteHitRatio, hitRatios(cache.hitBytes, of: cache.requestedBytes)),
       (Metrics.origin.bytes, fromOrigin.map { $0 * Double(observed.origin.link.sentBytes) }),
       (Metrics.origin.traffic, fromOrigin.map { $0 * origin.gbps }),
-      (Metrics.monthlyCost.total, spread(bill.month)), (Metrics.cost.total, costs),
-      (Metrics.cost.perViewerHour, costs.map { $0 / bill.volume.deliveredHours }),
     ]
   }
 }

@@ -118,10 +118,10 @@ extension PlatformResults {
   /// Costs and capacity.
   var billRows: [MetricRow] {
     let bill = bill
-    let totals = Metrics.monthlyCost.rows(of: bill, in: .summary) + Metrics.cost.rows(of: bill, in: .summary)
+    let totals = hasBill ? billing.totalRows(bill) : []
     return Array(
       [
-        totals, priceRows(bill), hotTitleRows(bill), providerRows(bill), hardwareRows, normalPeakRows, overloadRows,
+        totals, hotTitleRows(bill), providerRows(bill), hardwareRows, normalPeakRows, overloadRows,
         diversionRows,
         objectionRows, Metrics.usage.rows(of: monthUsage, in: .summary),
       ]
@@ -198,7 +198,7 @@ extension PlatformResults {
   var edgeSpan: SiteSpan {
     var span = siteSpan(observed.total, seconds: observed.seconds)
     for window in observedWindows {
-      span.link.add(window.sites.reduce(0) { max($0, $1.linkUse) }, seconds: window.seconds)
+      span.link.add(sites.reduce(0) { max($0, window.linkUse(ofSite: $1)) }, seconds: window.seconds)
     }
     span.link.peak = accounts.peakUtilisation(of: Array(topology.sites))
     span.core.add(observed.sites.reduce(0) { max($0, coreUse($1)) }, seconds: observed.seconds)
@@ -238,7 +238,7 @@ extension PlatformResults {
   /// One site over the observed time.
   func span(of site: Int) -> SiteSpan {
     var span = siteSpan(observed.sites[site], seconds: observed.seconds)
-    for window in observedWindows { span.link.add(window.sites[site].linkUse, seconds: window.seconds) }
+    for window in observedWindows { span.link.add(window.linkUse(ofSite: site), seconds: window.seconds) }
     span.link.peak = accounts.peakUtilisation(of: [site])
     span.core.add(coreUse(observed.sites[site]), seconds: observed.seconds)
     return span

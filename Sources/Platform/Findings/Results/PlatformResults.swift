@@ -101,6 +101,7 @@ public final class PlatformResults: Sendable {
   let regional: RegionalTier?
   let shield: RegionalTier?
   let media: BilledMedia
+  let knownTraffic = BilledTraffic.Known()
   let components: [ComponentResults]
   /// The rows of effects.csv that ingest adds.
   let ingestEffects: [[ComponentTable.Field]]
@@ -153,13 +154,13 @@ public final class PlatformResults: Sendable {
     sharedLinks = scenario.simulatedLinks
     siteTables = scenario.siteTables(simulated: sites.count)
     siteNames = topology.links[..<placeCount].map { $0.kind == .edge && !scenario.cdn.edge.ownsSites ? "" : $0.name }
-    let live = places.compactMap(\.live)
+    let live = places.compactMap { place in place.live.map { (found: $0, weight: place.sampling.rate) } }
     isLikeTheRest =
       scenario.scale.fraction == 1
       || scenario.regions.allSatisfy { $0.timeZone == 0 && $0.diurnal.isEmpty && $0.premiere == nil }
     isKeptExact = scenario.settingThatNeedsExactMode != nil
     channelNames = scenario.live.map(\.name)
-    liveFindings = live.isEmpty ? nil : live.reduce(into: LiveFindings()) { $0.merge($1) }
+    liveFindings = live.isEmpty ? nil : live.reduce(into: LiveFindings()) { $0.merge($1.found, weight: $1.weight) }
     let measuredFrom = grid.measured.start.map { moments[$0] } ?? .zero
     let accounts = wholeRun.filter { $0.lowerBound >= measuredFrom }
     self.accounts = accounts

@@ -89,6 +89,13 @@ final class CacheContent: @unchecked Sendable {
     startSchedule()
   }
 
+  /// Takes over the content and the placement of an equal cache, and counts from now on.
+  func copyContent(of original: CacheContent) {
+    servers.copyState(of: original.servers)
+    (turnover, history, fills, planner) = (original.turnover, original.history, original.fills, original.planner)
+    restartCounters()
+  }
+
   // MARK: - Requests
 
   /// The size of a sample or a probe.

@@ -55,10 +55,7 @@ final class CacheHierarchy: @unchecked Sendable {
   /// Takes over the content of a hierarchy of equal sites, before the run.
   func copyContent(of other: CacheHierarchy) {
     for (cache, original) in zip(edges.prefix(sites.count) + middle, other.edges.prefix(sites.count) + other.middle) {
-      cache.servers.copyState(of: original.servers)
-      (cache.turnover, cache.history, cache.fills) = (original.turnover, original.history, original.fills)
-      cache.planner = original.planner
-      cache.restartCounters()
+      cache.copyContent(of: original)
     }
   }
 

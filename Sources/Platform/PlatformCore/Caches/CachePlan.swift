@@ -20,9 +20,13 @@ final class CachePlan: @unchecked Sendable {
   private lazy var placement = FileRanking(
     scenario: scenario, catalog: catalog, demand: ArrivalRates(scenario: scenario))
   private var regionalPlacements: [Int: FileRanking] = [:]
-  private var uses: [Int: FileUses] = [:]
-  /// By the name of their counts.
-  private var forecasts: [[Double]: DailyForecast] = [:]
+  /// Only sampled caches need them: whole files fill the records of `SeenSegments` well.
+  private lazy var sampleNumbers =
+    sample.rate == 1
+    ? nil
+    : SampleNumbers(
+      segments: (0..<catalog.firstLiveTitle).map(catalog.segments(ofTitle:)), filesPerTitle: catalog.fileCount,
+      sampleRate: sample.rate)
 
   /// - Parameter scenario: it differs from that of the world in cache settings at most.
   init(_ scenario: Scenario, in world: WorldPlan) throws(PolicyFailure) {
@@ -71,7 +75,8 @@ final class CachePlan: @unchecked Sendable {
       settings.needsPlacement(placesFiles: !placesDaily)
       ? onEdge(edgePlacement(site), at: site) : FileRanking(emptyFor: catalog)
     let servers = try placement.makeServers(
-      settings, sample: sample, placesFiles: !placesDaily, seed: seed("edge-\(site)"), pluginFailure: pluginFailure)
+      settings, sample: sample, placesFiles: !placesDaily, numbers: sampleNumbers, seed: seed("edge-\(site)"),
+      pluginFailure: pluginFailure)
     let cache = cache(
       servers, settings, parent: parent, latency: scenario.backhaulLatency(ofSite: site),
       faults: CacheFaults(scenario: scenario, site: site))
@@ -79,7 +84,7 @@ final class CachePlan: @unchecked Sendable {
     cache.hitsByRank = RankedHits(world.ranks)
     cache.planner = filling.map(PeriodicPlacement.init)
     if placesDaily {
-      let forecast = forecast(ofSite: site)
+      let forecast = world.forecasts.forecast(ofSite: site, for: scenario, in: world)
       cache.planner = DailyPlacement(forecast, scenario: scenario, site: site)
       cache.fill(before: forecast.firstNight + .nanoseconds(1))
     }
@@ -110,21 +115,7 @@ final class CachePlan: @unchecked Sendable {
     return placement.keeping { hotSets.isOnEdge($0, at: .zero) }
   }
 
-  private func fileUses(inRegion region: Int) -> FileUses {
-    let known =
-      uses[region]
-      ?? FileUses(model: world.visits, demand: world.demand, region: region)
-    uses[region] = known
-    return known
-  }
-
-  private func forecast(ofSite site: Int) -> DailyForecast {
-    let counts = world.demand.playCounts(forSite: site)
-    let uses = fileUses(inRegion: scenario.regionNumber(ofSite: site))
-    let known = forecasts[counts.name] ?? DailyForecast(scenario, in: world, site: site, counts: counts, uses: uses)
-    forecasts[counts.name] = known
-    return known
-  }
+  private func fileUses(inRegion region: Int) -> FileUses { world.forecasts.fileUses(inRegion: region, of: world) }
 
   /// The content of one of `providerPoints`; `nil` for a provider without hits.
   private func content(ofPoint point: Int, history: SimDuration = .zero) -> ProviderContent? {
@@ -176,7 +167,8 @@ final class CachePlan: @unchecked Sendable {
       ? FileRanking(emptyFor: catalog) : servesProviders ? placementBehindProviders : onEdge(placement, at: 0)
     // What own caches hold, providers may still miss.
     let servers = try placement.makeServers(
-      tier.cache, below: servesProviders ? 0 : below, sample: sample, seed: seed(streams), pluginFailure: pluginFailure)
+      tier.cache, below: servesProviders ? 0 : below, sample: sample, numbers: sampleNumbers, seed: seed(streams),
+      pluginFailure: pluginFailure)
     return cache(servers, tier.cache, parent: parent, latency: tier.originLatency, isBypassable: true, faults: faults)
   }
 

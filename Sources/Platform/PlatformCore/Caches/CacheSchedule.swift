@@ -19,22 +19,25 @@ enum CacheChange: BitwiseCopyable {
 struct CacheSchedule {
   typealias Entry = (change: CacheChange, at: SimTime)
 
-  /// In time order; simultaneous ones in the order in which they were added.
-  private var entries: ArraySlice<Entry> = []
+  /// The next one is the last; simultaneous ones are taken in the order in which they were added.
+  private var entries: [Entry] = []
   /// When the last `fill` that was added is due.
   fileprivate var fillTime = SimTime.distantFuture
 
+  var nextTime: SimTime { entries.last?.at ?? .distantFuture }
+
   mutating func add(_ change: CacheChange, at time: SimTime) {
-    entries.insert((change, time), at: entries.lastIndex { $0.at <= time }.map { $0 + 1 } ?? entries.startIndex)
+    guard time >= nextTime else { return entries.append((change, time)) }
+    entries.insert((change, time), at: entries.firstIndex { $0.at <= time } ?? entries.count)
   }
 
-  mutating func takeAll() -> ArraySlice<Entry> {
+  mutating func takeAll() -> [Entry] {
     defer { entries = [] }
-    return entries
+    return entries.reversed()
   }
 
   mutating func takeNext(before end: SimTime) -> Entry? {
-    (entries.first?.at ?? end) < end ? entries.removeFirst() : nil
+    nextTime < end ? entries.removeLast() : nil
   }
 }
 

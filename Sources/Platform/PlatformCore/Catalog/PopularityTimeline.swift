@@ -153,6 +153,39 @@ final class PopularityTimeline: Sendable {
   /// The title of a session that begins at a time.
   func title(at time: SimTime, ranks: AliasTable, _ stream: inout RandomStream) -> Int {
     let hour = knownHour(at: time)
+    return boostedRelease(in: hour, &stream) ?? title(ofRank: ranks.sample(&stream), in: hour)
+  }
+
+  /// A session whose title is drawn together with those of others.
+  struct Draw {
+    let at: SimTime
+    var stream: RandomStream
+    fileprivate(set) var title: Int?
+    fileprivate var rank = 0
+
+    init(at time: SimTime, _ stream: RandomStream) { (at, self.stream) = (time, stream) }
+  }
+
+  /// The same for a batch of sessions, in passes whose loads from memory overlap.
+  func drawTitles(_ draws: inout [Draw], ranks: AliasTable) {
+    draws.withUnsafeMutableBufferPointer { draws in
+      var byRank: [Int] = []
+      byRank.reserveCapacity(draws.count)
+      for index in draws.indices {
+        draws[index].title = boostedRelease(in: knownHour(at: draws[index].at), &draws[index].stream)
+        if draws[index].title == nil { byRank.append(index) }
+      }
+      for index in byRank { draws[index].rank = ranks.sample(&draws[index].stream) }
+      for index in byRank { lastChanges.preload(draws[index].rank) }
+      for index in byRank {
+        draws[index].title = title(ofRank: draws[index].rank, in: knownHour(at: draws[index].at))
+      }
+    }
+  }
+
+  /// The release that a session watches, if it is part of the extra demand for releases.
+  @inline(__always)
+  private func boostedRelease(in hour: Int, _ stream: inout RandomStream) -> Int? {
     let sums = boostSums[hour - hours.lowerBound]
     if let total = sums.last, total > 0, stream.uniform() * (1 + total) < total {
       let draw = stream.uniform()
@@ -171,7 +204,7 @@ final class PopularityTimeline: Sendable {
         return releases[low].title
       }
     }
-    return title(ofRank: ranks.sample(&stream), in: hour)
+    return nil
   }
 
   /// Whether a title is a release, and not one from which the model began.

@@ -37,10 +37,16 @@ struct RateCalibration {
     func mean(_ shares: [Double]) -> Double { zip(shares, factors).reduce(0) { $0 + $1.0 * $1.1 } }
     let byDay = days.map { viewing(popularity.weights(at: $0)) }
     for shares in repeatElement(byDay, count: Self.sweeps).joined() {
-      let slope = zip(shares, factors).reduce(0) { $0 + $1.0 * $1.0 * $1.1 }
+      var (sum, slope) = (0.0, 0.0)
+      for (share, factor) in zip(shares, factors) {
+        sum += share * factor
+        slope += share * share * factor
+      }
       guard slope > 0 else { continue }
-      let step = (1 - mean(shares)) / slope
-      for title in shares.indices { factors[title] *= 1 + max(-0.5, min(1, step * shares[title])) }
+      let step = (1 - sum) / slope
+      factors.withUnsafeMutableBufferPointer { factors in
+        for title in shares.indices { factors[title] *= 1 + max(-0.5, min(1, step * shares[title])) }
+      }
     }
     let scale = mean(viewing(popularity.weights(at: .zero)))
     for title in 0..<popularity.titleCount where scale > 0 && popularity.isAvailable(title, at: days.last ?? .zero) {

@@ -29,7 +29,7 @@ final class GeneratedDemand: DemandSource, @unchecked Sendable {
   func share(ofSite site: Int) -> Double { shares[site] }
 
   func sessions(ofSite site: Int, share: Double) -> [SiteDemand] {
-    var processes = ArrivalRates(scenario: scenario, ofSite: site, share: share).processes(
+    var processes = ArrivalRates(scenario: scenario.continued ?? scenario, ofSite: site, share: share).processes(
       site: site, catalog: catalog, audience: audiences[scenario.regionNumber(ofSite: site)],
       sessionSample: scenario.output.sessionSample, frameSample: scenario.player.frameSample,
       cmcdSample: scenario.player.cmcdSample, players: players, identity: identity)

@@ -119,22 +119,29 @@ struct SessionPlanner {
   }
 
   /// The plan of the session with the given arrival number.
-  func plan(arrival: UInt64, at time: SimTime, recorded: RecordedSession? = nil) -> SessionPlan {
-    var plan = wishes(arrival: arrival, at: time, recorded: recorded)
+  ///
+  /// - Parameter drawn: the title of its `titleDraw`, if the caller has it already.
+  func plan(arrival: UInt64, at time: SimTime, recorded: RecordedSession? = nil, drawn: Int? = nil) -> SessionPlan {
+    var plan = wishes(arrival: arrival, at: time, recorded: recorded, drawn: drawn)
     live?.complete(&plan, key: key, arrival: arrival, at: time)
     return plan
   }
 
+  /// The first draw of a session's title, where popularity changes.
   @inline(__always)
-  private func wishes(arrival: UInt64, at time: SimTime, recorded: RecordedSession?) -> SessionPlan {
+  func titleDraw(arrival: UInt64, at time: SimTime) -> PopularityTimeline.Draw {
+    PopularityTimeline.Draw(at: time, RandomStream(ViewerStreams(key: key.child(arrival)).key(.title)))
+  }
+
+  @inline(__always)
+  private func wishes(arrival: UInt64, at time: SimTime, recorded: RecordedSession?, drawn: Int?) -> SessionPlan {
     var visit = ViewerStreams(key: key.child(arrival))
     var stream = RandomStream(key.child(arrival))
     // Every session takes the same draws in the same order, whichever of them it ends up using.
     var titleDraw = stream
     _ = stream.next()
-    let title =
-      recorded.map { Int($0.title) } ?? fixedTitle ?? currentTitle(of: visit, at: time)
-      ?? audience.titles.sample(&titleDraw)
+    let known: Int? = recorded.map { Int($0.title) } ?? fixedTitle ?? drawn.flatMap { audience.watches($0) ? $0 : nil }
+    let title = known ?? currentTitle(of: visit, at: time) ?? audience.titles.sample(&titleDraw)
     catalog.prefetch(title: title)
     publications?.prefetch(title: title)
     let accessClass = accessSampler.sample(&stream)
@@ -146,7 +153,9 @@ struct SessionPlanner {
     let startupDraw = stream.uniform()
     let stallPatienceS = stream.exponential(mean: audience.viewers.patience.stallMean.seconds)
     let isSampled = stream.uniform() < sessionSample
-    let partial = recorded == nil ? watchedShare(isUsed: !completes, &stream) : 1
+    // A visit can skip unused draws that no other draw follows.
+    let skipsShare = completes && !needsRoundTrip && deviceSampler == nil && frameSample == 0 && players == nil
+    let partial = recorded == nil && !skipsShare ? watchedShare(isUsed: !completes, &stream) : 1
     // Last, so that a platform of one device has the same viewers.
     let drawnDevice = deviceSampler?.sample(&stream) ?? 0
     let device = recorded.flatMap { listed?.device(of: $0) } ?? drawnDevice

@@ -16,6 +16,7 @@ struct EventAudience: Sendable {
 struct EventRunner {
   let world: WorldPlan
   let jobs: Int
+  let continuation: RunContinuation?
 
   private struct Inputs: Equatable {
     let scenario: Scenario
@@ -43,6 +44,9 @@ struct EventRunner {
     -> TrafficAccounts?
   {
     guard let played = scenario.playedRun(of: period, with: occurrences) else { return nil }
+    let continued = continuation?.accounts(
+      through: period, with: occurrences, rate: sampleRate(of: played.scenario), keepsGoing: keepsGoing)
+    if continued != nil || !keepsGoing() { return continued }
     return shared(played) { run in
       var sampled = run
       sampled.viewers.chosenSampleRate = .number(sampleRate(of: run))
@@ -72,7 +76,11 @@ struct EventRunner {
 
   private func sampleRate(of scenario: Scenario) -> Int {
     let forecast = TrafficForecast.shared(scenario: scenario, pattern: world.pattern, seed: world.identity.seed)
-    let viewers = forecast.rates.map { ($0.max() ?? 0) / forecast.ratePerViewer }
+    return Self.sampleRate(for: forecast.rates.map { ($0.max() ?? 0) / forecast.ratePerViewer }, in: scenario)
+  }
+
+  /// - Parameter viewers: the peak at each site.
+  static func sampleRate(for viewers: [Double], in scenario: Scenario) -> Int {
     let (all, least) = (viewers.reduce(0, +), Double(ViewerSample.leastPlayers))
     let everyPlace = least * Double(Topology(scenario).places.count)
     let rate = max(min((viewers.min() ?? 0) / least, all / everyPlace), all / max(Self.mostPlayers, everyPlace))

@@ -7,6 +7,7 @@ import SimEngine
 struct MonthRunner {
   let world: WorldPlan
   let jobs: Int
+  var continuation: RunContinuation?
 
   /// A separate day samples about this many requests, unless the smallest disk then holds fewer samples than this.
   private static let sampledRequests = 500_000.0
@@ -26,7 +27,7 @@ struct MonthRunner {
     let separate = plans.map { plan -> Scenario? in if case .separate(let run, _) = plan.days { run } else { nil } }
     let days = simulate(separate, beside: &records, keepsGoing: goesOn)
     let events = simulate(plans.map(\.eventRun), beside: &records, keepsGoing: goesOn)
-    let runner = EventRunner(world: world, jobs: jobs)
+    let runner = EventRunner(world: world, jobs: jobs, continuation: continuation)
     for (index, plan) in plans.enumerated() where !isStopped {
       let record = records[index]
       var ordinary = days[index]

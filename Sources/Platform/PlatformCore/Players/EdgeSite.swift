@@ -111,7 +111,7 @@ struct EdgeSiteState: PartitionState {
         VisitStream(arrivals.demand, playedOneIn: rate, isPrefetched: node.prefetches, isWeighted: true, model: model),
         profile: model.profile, steering: steering, startups: sessionSetup.board,
         sample: node.prefetches ? nil : node.cache.sample, ranks: ranks, replication: arrivals.replication)
-      visits = SiteVisits(sessions, playedOneIn: rate, model: model)
+      visits = SiteVisits(sessions, playedOneIn: rate, siteRates: sample.mixedRates, model: model)
       callers = sessionSetup.delegateCalls(of: arrivals.demand, model: model)
       arrivals.play(oneIn: rate)
     }
@@ -295,7 +295,7 @@ struct EdgeSiteState: PartitionState {
     if audience.isPredicting { audience.checkPlayers(&record, at: end) }
     let snapshots = visits?.merged(into: observer.snapshots) ?? observer.snapshots
     let sampling = SiteSampling(
-      rate: visits?.rate ?? 1, playedSessions: observer.totals.arrivals, subsamples: observer.subsamples,
+      rate: visits?.weights.mean ?? 1, playedSessions: observer.totals.arrivals, subsamples: observer.subsamples,
       exceededLink: visits?.link.peakLoad ?? 0 >= 0.95,
       wasSteered: visits != nil && snapshots.last.map { $0.totals.steeredAway + $0.totals.steeredHere > 0 } == true,
       hasFewPlayers: visits?.link.playersWhenFull ?? .infinity < Double(ViewerSample.leastPlayers))

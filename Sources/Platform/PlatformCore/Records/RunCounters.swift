@@ -13,6 +13,8 @@ package protocol RunCounters: Sendable {
   func place(_ link: Int, in span: ObservationGrid.Span) -> SiteCounters
   func tier(_ link: Int, in span: ObservationGrid.Span) -> RegionalCounters
   func origin(in span: ObservationGrid.Span) -> OriginCounters
+  /// Two of the counts of a site or a provider, which are read for every window.
+  func bytes(ofPlace link: Int, in span: ObservationGrid.Span) -> (carried: Int64, possible: Double)
 
   /// The counts of the measured period. A cache run has details for it, such as causes of misses, that its windows lack.
   func measured(place link: Int) -> SiteCounters
@@ -49,6 +51,14 @@ private struct SnapshotCounters: RunCounters {
   func place(_ link: Int, in span: ObservationGrid.Span) -> SiteCounters {
     let snapshots = places[link].snapshots
     return snapshots[span.end].totals - (span.start.map { snapshots[$0].totals } ?? SiteCounters())
+  }
+
+  func bytes(ofPlace link: Int, in span: ObservationGrid.Span) -> (carried: Int64, possible: Double) {
+    let snapshots = places[link].snapshots
+    return (
+      snapshots[span.end].totals.carriedBytes - (span.start.map { snapshots[$0].totals.carriedBytes } ?? 0),
+      snapshots[span.end].totals.possibleBytes - (span.start.map { snapshots[$0].totals.possibleBytes } ?? 0)
+    )
   }
 
   func tier(_ link: Int, in span: ObservationGrid.Span) -> RegionalCounters {

@@ -16,6 +16,10 @@ struct BitRateCeiling {
   private static let titleFactors = quantiles(sigma: 0.05)
   /// The ceilings that are tried: 128 to the octave, from 1 kbit/s on.
   private static let levels = 24 * 128
+  /// How much higher the ceiling is on demand than live, if nearly all traffic is live; fitted with everyone played.
+  ///
+  /// Live players all download at the same moment, and have little buffer. The others also use the time in between.
+  private static let largestAdvantage = 2.3
   /// So many runs fit the ceiling within half a percent.
   private static let fittedRuns = 20_000
 
@@ -61,7 +65,10 @@ struct BitRateCeiling {
     _ runs: inout [VisitRun], from wanted: Double, to target: Double, abandonedShare: Double = 0,
     live played: SampledLink.Downloads = .init()
   ) {
-    let (ceiling, keptShare, abandonChance) = fit(runs, to: target / wanted, abandonedShare: abandonedShare)
+    let liveBytes = runs.reduce(0) { $0 + (isLive($1) && !$1.isAbandoned ? $1.bytes : 0) }
+    let advantage = DeterministicMath.pow(Self.largestAdvantage, min(1, Double(liveBytes) / max(1, wanted)))
+    let (ceiling, keptShare, abandonChance) = fit(
+      runs, to: target / wanted, abandonedShare: abandonedShare, advantage: advantage)
     var live = (segments: 0.0, abandoned: 0.0)
     for run in played.abandoned > 0 ? runs : [] where isLive(run) {
       if run.isAbandoned { live.abandoned += Double(run.count) } else { live.segments += Double(run.count) }
@@ -75,7 +82,7 @@ struct BitRateCeiling {
         continue
       }
       var above: SegmentKey?
-      while let level = level(of: runs[index], draw: draw), level >= ceiling {
+      while let level = level(of: runs[index], draw: draw, advantage: advantage), level >= ceiling {
         above = runs[index].next
         stepDown(&runs[index])
       }
@@ -101,7 +108,7 @@ struct BitRateCeiling {
   ///
   /// - Returns: also the share of the runs that stays, and the chance that a lowered segment follows an abandoned one.
   private func fit(
-    _ runs: [VisitRun], to share: Double, abandonedShare: Double
+    _ runs: [VisitRun], to share: Double, abandonedShare: Double, advantage: Double
   ) -> (ceiling: Int, keptShare: Double, abandonChance: Double) {
     /// By ceiling: the bytes that it saves beyond the next higher one, and the segments that it is the first to lower.
     var steps = [Transfers](repeating: Transfers(), count: Self.levels)
@@ -112,7 +119,7 @@ struct BitRateCeiling {
       guard !run.isAbandoned else { continue }
       left += Double(run.bytes)
       var segments = isLive(run) ? 0 : Int64(run.count)
-      while let level = level(of: run, draw: draw(for: run)) {
+      while let level = level(of: run, draw: draw(for: run), advantage: advantage) {
         let before = run.bytes
         stepDown(&run)
         steps[level].add(Transfers(segments: segments, bytes: before - run.bytes))
@@ -135,12 +142,13 @@ struct BitRateCeiling {
 
   /// The highest ceiling at which a run leaves its rendition; `nil` for the lowest rendition.
   @inline(__always)
-  private func level(of run: VisitRun, draw: UInt64) -> Int? {
+  private func level(of run: VisitRun, draw: UInt64, advantage: Double) -> Int? {
     let rendition = run.next.representation - catalog.representation(rendition: 0, codec: Int(run.codec))
     guard rendition > 0 else { return nil }
     let ladder = catalog.view(title: run.next.title, codec: Int(run.codec), qualities: rendition + 1).ladder
     let ofTitle = Self.titleFactors[Int(StreamKey.mixed(UInt64(run.next.title)) & 63)]
-    let kbps = Float(max(1, ladder.bitrateKbps(rendition) / (factors[Int(draw & 63)] * ofTitle)))
+    let rate = ladder.bitrateKbps(rendition) * (isLive(run) ? advantage : 1)
+    let kbps = Float(max(1, rate / (factors[Int(draw & 63)] * ofTitle)))
     return min(Self.levels - 1, Int((kbps.bitPattern - Float(1).bitPattern) >> 16))
   }
 

@@ -60,7 +60,7 @@ final class LiveVisits: Sendable {
 
 /// The live objects that the visits at a cache have requested, so that each is fetched once.
 struct FetchedLiveObjects: Sendable {
-  /// For each file its requested objects, ascending and without touching.
+  /// For each file, in the order of their keys, its requested objects, ascending and without touching.
   private var files: [(file: SegmentKey, ranges: [Range<Int>])] = []
 
   /// Older gaps are forgotten.
@@ -69,8 +69,8 @@ struct FetchedLiveObjects: Sendable {
   /// Notes a request for successive objects, and calls `body` with each stretch of them that is new.
   mutating func request(_ count: Int, from key: SegmentKey, _ body: (_ first: SegmentKey, _ count: Int) -> Void) {
     guard count > 0 else { return }
-    let file = files.firstIndex { $0.file == key.file } ?? files.count
-    if file == files.count { files.append((key.file, [])) }
+    let file = files.partitioningIndex { $0.file.rawValue >= key.file.rawValue }
+    if file == files.count || files[file].file != key.file { files.insert((key.file, []), at: file) }
     let wanted = key.segment..<key.segment + count
     if let last = files[file].ranges.last, last.contains(wanted) { return }
     let first = files[file].ranges.partitioningIndex { $0.upperBound >= wanted.lowerBound }

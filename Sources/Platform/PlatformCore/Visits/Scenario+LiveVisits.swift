@@ -43,7 +43,7 @@ extension Scenario {
   }
 
   /// For each channel, the first one that a single viewer would play in the same way.
-  var firstEqualChannels: [Int] {
+  package var firstEqualChannels: [Int] {
     let plain = live.enumerated().map { number, channel -> LiveChannelSettings? in
       guard channel.advertising == nil, failures(of: EncoderFailure.self, at: number).isEmpty else { return nil }
       var stream = channel

@@ -23,6 +23,8 @@ struct SiteRisks {
   private static let margin = 1.1
   /// The utilisation from which on a link may be full for moments.
   private static let busyFrom = 0.75
+  /// The demand of the live viewers that a full link keeps at lower bit rates, over its capacity.
+  private static let crowdedLoad = 1.3
 
   init(scenario: Scenario, forecast: TrafficForecast, edgeTrace: CapacityTrace?, steering: Steering) {
     let movesViewers = steering.movesViewers || scenario.titleRouting != nil
@@ -38,11 +40,14 @@ struct SiteRisks {
     let capacity = demand.indices.map {
       leastCapacities(CapacitySchedule(worstCaseOf: scenario, site: $0, trace: edgeTrace))
     }
+    let isMostlyLive = (forecast.liveViewers[0].max() ?? 0) * forecast.ratePerViewer > (demand[0].max() ?? 0) / 2
     let lineRate = scenario.viewers.meanLineRate
     func peak(_ rate: Double) -> Double { SampledLink.peak(of: rate, inFlowsOf: lineRate) }
     /// A link whose viewers can go elsewhere keeps only as many as fill it.
+    ///
+    /// A live crowd arrives before steering reacts, and so overfills the link.
     func viewers(_ rate: Double, on capacity: [Double]) -> Double {
-      let most = movesViewers ? Self.busyFrom * (capacity.max() ?? 0) : .infinity
+      let most = movesViewers ? (isMostlyLive ? Self.crowdedLoad : Self.busyFrom) * (capacity.max() ?? 0) : .infinity
       return min(rate / Self.margin, most) / Self.margin / forecast.ratePerViewer
     }
     func excess(at site: Int, _ minute: Int) -> Double {

@@ -4,7 +4,8 @@ import SimEngine
 
 /// Who is played in a run: one viewer in so many at each site.
 ///
-/// It is decided before the run, and is the same in all replications. Sites that may exchange viewers have one rate.
+/// It is decided before the run, and is the same in all replications. Sites that may exchange viewers have one rate,
+/// unless there are live viewers, who take long to play.
 package struct ViewerSample: Sendable, Equatable {
   package typealias Reason = FullPlayReason
 
@@ -17,6 +18,7 @@ package struct ViewerSample: Sendable, Equatable {
   /// The share of the played segments that is expected on links which may be full.
   package private(set) var busyShare = 0.0
   private var movesViewers = false
+  private let hasLiveViewers: Bool
   private var groups: ExchangeGroups
 
   /// The simultaneous players that a link needs to behave like the whole one.
@@ -33,6 +35,7 @@ package struct ViewerSample: Sendable, Equatable {
 
   /// Decides from the scenario's demand and failures.
   package init(scenario: Scenario, pattern: SegmentPattern, edgeTrace: CapacityTrace?, seed: UInt64) {
+    hasLiveViewers = scenario.hasLiveViewers
     nominalRate = Self.rate(of: scenario)
     rates = Array(repeating: nominalRate, count: scenario.kind == .platform ? scenario.simulatedEdgeSites : 0)
     reasons = rates.map { _ in nil }
@@ -51,11 +54,13 @@ package struct ViewerSample: Sendable, Equatable {
     if scenario.viewers.sampleRate == nil {
       let affected = zip(shares, risks.sites).filter { movesViewers || $1.viewers.isFinite }.reduce(0) { $0 + $1.0 }
       let cheap = Self.workInSessions(scenario) * affected / shares.reduce(0, +) / Self.cheapSessions
-      for (site, risk) in risks.sites.enumerated() {
+      let highest = risks.sites.map { risk in
         let viewers = min(risk.viewers, risks.viewersElsewhere)
-        let highest = min(viewers / Double(Self.leastPlayers), max(viewers / Self.amplePlayers, cheap))
-        lower(site, to: Int(max(1, min(highest, Double(nominalRate)))), because: .edgeLink)
+        return min(Double(nominalRate), viewers / Double(Self.leastPlayers), max(viewers / Self.amplePlayers, cheap))
       }
+      // One tiny site must not make a large live audience play everyone.
+      let lowest = hasLiveViewers && movesViewers && cheap >= 2 && highest.contains { $0 >= 2 } ? 2.0 : 1
+      for (site, rate) in highest.enumerated() { lower(site, to: Int(max(lowest, rate)), because: .edgeLink) }
       if scenario.services != nil || scenario.cluster != nil {
         let scale = PlatformScale(scenario: scenario)
         let rate = Int(max(2, Self.workInSessions(scenario) / scale.keptShare / Self.automaticSessions))
@@ -74,7 +79,7 @@ package struct ViewerSample: Sendable, Equatable {
   }
 
   private mutating func equalise() {
-    guard movesViewers else { return }
+    guard movesViewers, !hasLiveViewers || rates.contains(1) else { return }
     // A site that plays everyone has no visits, and could take none from another group.
     let leaders = rates.contains(1) ? rates.map { _ in 0 } : groups.leaders
     let lowest = Dictionary(zip(leaders, rates), uniquingKeysWith: min)
@@ -133,6 +138,9 @@ package struct ViewerSample: Sendable, Equatable {
 
   /// One viewer in so many is played at a site or a provider.
   package func rate(ofSite site: Int) -> Int { site < rates.count ? rates[site] : rates.first ?? 1 }
+
+  /// The rate of each site, if players move between sites with different rates; otherwise empty.
+  var mixedRates: [Int] { movesViewers && hasLiveViewers && rates.contains { $0 != rates[0] } ? rates : [] }
 
   /// The number of sites at which viewers are sampled.
   package var sampledSites: Int { rates.count { $0 > 1 } }

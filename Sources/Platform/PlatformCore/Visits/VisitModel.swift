@@ -35,6 +35,7 @@ final class VisitModel: Sendable {
   let live: LiveVisits?
   private let catalog: Catalog
   private let templates: PlaybackTemplates
+  private let hasEpisodes: Bool
   private let seeks: SeekSettings?
   /// Has the pauses and seeks of the sessions, in place of `seeks`.
   private let recording: SessionRecording?
@@ -45,6 +46,7 @@ final class VisitModel: Sendable {
 
   init(scenario: Scenario, profile: PlayerProfile, identity: RunIdentity) {
     (self.profile, catalog, seeks) = (profile, profile.catalog, scenario.viewers.seeks)
+    hasEpisodes = profile.episodes != nil
     recording = scenario.viewers.recording
     live = LiveVisits(scenario: scenario, profile: profile, identity: identity)
     templates = PlaybackTemplates(scenario: scenario, profile: profile, identity: identity)
@@ -83,7 +85,7 @@ final class VisitModel: Sendable {
   func preload(title: Int) {
     templates.preload(title: title)
     codecs.preload(title * startFailures.count)
-    catalog.preloadNextEpisode(of: title)
+    if hasEpisodes { catalog.preloadNextEpisode(of: title) }
   }
 
   @inline(__always)

@@ -79,6 +79,22 @@ struct VisitRun: BitwiseCopyable {
     return paced == 0 || download.time(ofSegment: paced - 1) < end ? paced : download.count(before: end)
   }
 
+  /// Divides the next segments among the periods with some ends; the last period takes the rest.
+  @inline(__always)
+  func divide(
+    _ segments: Int, among ends: [SimTime], from first: Int,
+    _ body: (_ period: Int, _ position: Int, _ count: Int) -> Void
+  ) {
+    let last = time(ofSegment: segments - 1)
+    var (period, counted) = (first, 0)
+    while period < ends.count - 1, ends[period] <= last {
+      let reached = min(segments, count(before: ends[period]))
+      body(period, counted, reached - counted)
+      (period, counted) = (period + 1, reached)
+    }
+    body(period, counted, segments - counted)
+  }
+
   /// Moves on by so many segments.
   @inline(__always)
   mutating func advance(by segments: Int) {

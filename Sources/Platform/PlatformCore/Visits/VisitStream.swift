@@ -1,6 +1,7 @@
 import CDNModel
 import Scenarios
 import SimEngine
+import ViewingData
 
 /// The start of a session that is not played.
 struct VisitArrival {
@@ -77,6 +78,8 @@ final class VisitStream: @unchecked Sendable {
   @exclusivity(unchecked) private var laterRuns = WaitingList<VisitRun>()
   private var lacksSizes = false
   /// Working memory.
+  @exclusivity(unchecked) private var coming: [(number: UInt64, at: SimTime, recorded: RecordedSession?)] = []
+  @exclusivity(unchecked) private var titleDraws: [PopularityTimeline.Draw] = []
   @exclusivity(unchecked) private var arrived: [VisitArrival] = []
   @exclusivity(unchecked) private var starts: [Start] = []
 
@@ -105,6 +108,20 @@ final class VisitStream: @unchecked Sendable {
       process.nextArrival = process.demand.arrivals.next().map { $0 + start }
       return process
     }
+  }
+
+  /// A stream that continues as another one would.
+  init(copying other: VisitStream) {
+    hotSets = other.hotSets
+    model = other.model
+    processes = other.processes
+    start = other.start
+    followsEverySwitch = other.followsEverySwitch
+    publications = other.publications
+    episodes = other.episodes
+    runs = other.runs
+    laterRuns = other.laterRuns
+    lacksSizes = other.lacksSizes
   }
 
   /// Adds a viewer who came before the run, if they still watch when it starts.
@@ -203,7 +220,7 @@ final class VisitStream: @unchecked Sendable {
           laterRuns.add(runs[index], at: runs[index].time(ofSegment: 0))
         }
         count -= 1
-        runs[index] = runs[count]
+        if index < count { runs[index] = runs[count] }
       }
     }
     runs.removeLast(runs.count - count)
@@ -212,13 +229,26 @@ final class VisitStream: @unchecked Sendable {
   private func arrive(_ process: inout Process, _ index: UInt8, before end: SimTime, _ sink: inout some VisitSink) {
     guard process.nextArrival ?? end < end else { return }
     let planner = process.demand.planner
-    while let at = process.nextArrival, at < end {
-      let number = process.demand.arrivals.count
-      let recorded = process.demand.arrivals.session
-      process.nextArrival = process.demand.arrivals.next().map { $0 + start }
-      if process.played?.contains(number) == true { continue }
-      let plan = planner.plan(arrival: number, at: at, recorded: recorded)
-      arrived.append(VisitArrival(plan: plan, at: at, process: index, number: number, weight: process.weight))
+    let popularity = planner.catalog.popularity
+    let timeline = planner.fixedTitle == nil && process.demand.arrivals.recorded == nil ? popularity.timeline : nil
+    while process.nextArrival ?? end < end {
+      coming.removeAll(keepingCapacity: true)
+      titleDraws.removeAll(keepingCapacity: true)
+      while arrived.count + coming.count < Self.sessionBatch, let at = process.nextArrival, at < end {
+        let number = process.demand.arrivals.count
+        if process.played?.contains(number) != true {
+          coming.append((number, at, process.demand.arrivals.session))
+          if timeline != nil { titleDraws.append(planner.titleDraw(arrival: number, at: at)) }
+        }
+        process.nextArrival = process.demand.arrivals.next().map { $0 + start }
+      }
+      timeline?.drawTitles(&titleDraws, ranks: popularity.ranks)
+      for draw in titleDraws { planner.catalog.preload(title: draw.title ?? 0) }
+      for (place, (number, at, recorded)) in coming.enumerated() {
+        let title = timeline == nil ? nil : titleDraws[place].title
+        let plan = planner.plan(arrival: number, at: at, recorded: recorded, drawn: title)
+        arrived.append(VisitArrival(plan: plan, at: at, process: index, number: number, weight: process.weight))
+      }
       if arrived.count == Self.sessionBatch { beginArrived(before: end, &sink) }
     }
   }

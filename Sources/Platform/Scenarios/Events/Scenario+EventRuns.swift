@@ -65,7 +65,7 @@ extension Scenario {
     for number in run.live.indices { run.live[number].every = nil }
     if !has(.premiere, nil) { run.viewers.premiere = nil }
     for region in regions.indices where !has(.premiere, region) { run.regions[region].premiere = nil }
-    run = run.withoutOmissions.withDefaultCaches
+    run = run.withoutOmissions.withDefaultCaches.withoutPrices
     run.duration = end - start
     run.warmup = .zero
     run.output = OutputSettings()
@@ -73,7 +73,6 @@ extension Scenario {
     run.output.sessionSample = 0
     run.player.frameSample = 0
     run.cdn.history = .zero
-    run.cdn.prices = PriceSettings()
     return EventRun(scenario: run, start: start)
   }
 

@@ -8,7 +8,7 @@ struct CommandResults {
     let description: String
   }
 
-  struct Row {
+  struct Row: Equatable {
     fileprivate let cells: [String: String]
 
     subscript(column: String) -> String { cells[column] ?? "" }

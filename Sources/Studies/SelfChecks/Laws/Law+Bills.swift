@@ -5,8 +5,17 @@ extension Law {
   static let ofBills: [Law] = [
     Law("days", check: sameBillForAnyDays), Law("shortcuts", check: sameBillWithShortcuts),
     Law("names", check: sameBillWithOtherNames), Law("prices", check: doubledPrices),
-    Law("routing", when: { !$0.sites.isEmpty }, check: routingAtOnePrice),
+    Law("routing", when: { !$0.sites.isEmpty }, check: routingAtOnePrice), Law("repricing", check: repricing),
   ]
+
+  /// A folder that has the results of other prices gives the tables of a new folder.
+  private static func repricing(_ trial: LawTrial) throws {
+    _ = try trial.simrun("run", trial.platform.with { $0.priceFactor = 2 }, into: "repricing")
+    let (repriced, fresh) = try (trial.simrun("run", into: "repricing"), trial.simrun("run"))
+    for table in ["summary", "bill", "cdn"] {
+      try trial.expect(repriced.rows(table) == fresh.rows(table), "\(table).csv differs after a run at other prices")
+    }
+  }
 
   private static func sameBillForAnyDays(_ trial: LawTrial) throws {
     let (platform, reference) = (trial.platform, try trial.simrun("run"))

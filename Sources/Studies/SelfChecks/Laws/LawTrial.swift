@@ -51,10 +51,12 @@ final class LawTrial {
 
   /// Runs `simrun VERB` on a variant of the platform, or on the platform itself.
   ///
-  /// - Parameter days: the value of `--days`; `nil` for none.
+  /// - Parameters:
+  ///   - days: the value of `--days`; `nil` for none.
+  ///   - shared: the name of a results folder that several commands write to.
   func simrun(
     _ verb: String, _ variant: LawPlatform? = nil, days: Int? = 2, set settings: [String] = [],
-    with options: [String] = []
+    with options: [String] = [], into shared: String? = nil
   ) throws -> CommandResults {
     let arguments =
       try [verb, file(variant ?? platform), "--seed", "\(seed)"] + (days.map { ["--days", "\($0)"] } ?? [])
@@ -62,8 +64,8 @@ final class LawTrial {
     if case let command = ArgumentLine.text(["simrun"] + arguments), !commands.contains(command) {
       commands.append(command)
     }
-    if let results = known[arguments] { return results }
-    let output = "\(outputs)/\(seed)-\(known.count)"
+    if shared == nil, let results = known[arguments] { return results }
+    let output = "\(outputs)/\(seed)-\(shared ?? "\(known.count)")"
     let (text, status) = try execute(arguments + ["--jobs", "1", "--no-html", "--force", "--out", output])
     try Interruption.check()
     guard status == 0 else {
@@ -73,7 +75,7 @@ final class LawTrial {
     }
     let results = CommandResults(
       folder: output, output: text.split(whereSeparator: \.isWhitespace).joined(separator: " "))
-    known[arguments] = results
+    if shared == nil { known[arguments] = results }
     return results
   }
 

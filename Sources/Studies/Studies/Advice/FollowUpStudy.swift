@@ -17,17 +17,26 @@ struct FollowUpStudy {
   private let directory: OutputDirectory
   /// The extra runs that the same build has left in the folder.
   private var earlier = ExtraRuns()
+  private let earlierTraffic: StoredTraffic
+  private let finished: FinishedReplications
+  /// That of the extra runs so far.
+  private(set) var traffic = StoredTraffic()
   private var known: [String: Configuration]
   /// The references that cannot share the visits of the compared configurations.
   private var separate: Set<String> = []
   private(set) var results: ComparisonResults
 
-  init(_ study: CompareStudy, results: ComparisonResults, in directory: OutputDirectory) {
+  init(
+    _ study: CompareStudy, results: ComparisonResults, reusing finished: FinishedReplications,
+    in directory: OutputDirectory
+  ) {
     self.study = study
     self.results = results
     self.directory = directory
+    self.finished = finished
+    earlierTraffic = StoredTraffic(in: directory)
     known = Dictionary(study.configurations.map { ($0.name, $0) }) { first, _ in first }
-    if PolicyPlugins.names.isEmpty, directory.contains(ExtraRuns.fileName),
+    if PolicyPlugins.names.isEmpty, directory.areUnchanged([ExtraRuns.fileName]),
       let folder = OpenedFiles.ignoring({ try? ResultFolder(directory.path) }),
       folder.manifest?["machine"]?["program"] == .text(ProcessMeasure.program())
     {
@@ -140,7 +149,7 @@ struct FollowUpStudy {
     let name = decisions.first.flatMap { $0.winner.map($0.name) } ?? results.configurations[results.baseline].name
     guard let file = known[name]?.file else { return }
     do {
-      results.backTest = try RecordBackTest(file, configuration: name, jobs: study.jobs)
+      results.backTest = try finished.backTest(of: name) ?? RecordBackTest(file, configuration: name, jobs: study.jobs)
     } catch let error where error is InputError || error is PolicyFailure {
       warn(of: error, in: "the back-test")
     }
@@ -204,39 +213,40 @@ struct FollowUpStudy {
       part.firstReplication = numbers.lowerBound
       part.replications = numbers.count
       part.addsBounds = false
+      part.hasSeries = false
       part.sharesVisits = study.sharesVisits && !isSeparate
       part.playedBaseline = nil
       do {
         if stress != nil { part.configurations = try CompareStudy.sharingRates(part.configurations) }
         try part.check()
-        try run(part, keeping: wanted.map(\.name), under: stress, for: purpose)
+        try run(part, under: stress, for: purpose)
       } catch let error where error is InputError || error is PolicyFailure {
         warn(of: error, in: purpose)
       }
     }
   }
 
-  private mutating func run(_ part: CompareStudy, keeping names: [String], under stress: Stress?, for purpose: String)
-    throws
-  {
-    let inputs = zip(part.configurations, part.inputs).map { (name: $0.name, inputSHA256: String($1.prefix(16))) }
+  private mutating func run(_ part: CompareStudy, under stress: Stress?, for purpose: String) throws {
+    var sources = part.sources
+    for index in sources.indices { sources[index].input = String(sources[index].input.prefix(16)) }
     let numbers = part.firstReplication..<part.firstReplication + part.replications
-    let kept = inputs.indices.filter { names.contains(inputs[$0].name) }
-    var runs = inputs.map { name, input in
-      earlier.runs.filter { $0.configuration == name && $0.stress == stress && $0.input == input }
-        .map(\.replication).filter { numbers.contains(Int($0.number)) }
-    }
-    if kept.contains(where: { runs[$0].count != numbers.count }) {
-      let saved = FinishedReplications(
-        in: directory, configurations: inputs, seed: UInt64(part.configurations[0].file.scenario.seed))
-      let progress = study.beginPhase(purpose, inputs.count * numbers.count)
-      runs = try part.run(reusing: saved, finished: progress).configurations.map(\.replications)
-    }
-    if let failure = runs.joined().compactMap(\.failure).first { throw PolicyFailure(failure) }
-    for index in kept {
-      for run in runs[index] {
-        results.extra.add(run, of: inputs[index].name, under: stress, input: inputs[index].inputSHA256)
+    var saved = FinishedReplications(checkpointsIn: directory, of: sources, seed: UInt64(sources[0].file.scenario.seed))
+    for source in sources {
+      for run in earlier.runs where run.configuration == source.name && run.stress == stress {
+        let seed = UInt64(source.file.scenario.seed)
+        guard let reused = earlierTraffic.reusing(run.replication, madeFrom: run.input, for: source, seed: seed) else {
+          continue
+        }
+        saved.add(reused, of: source.name)
       }
+    }
+    let total = sources.count * numbers.count
+    let progress = saved.count(of: sources.map(\.name), numbers) < total ? study.beginPhase(purpose, total) : nil
+    let runs = try part.run(reusing: saved) { progress?($0) }.configurations.map(\.replications)
+    if let failure = runs.joined().compactMap(\.failure).first { throw PolicyFailure(failure) }
+    for (source, runs) in zip(sources, runs) {
+      for run in runs { results.extra.add(run, of: source.name, under: stress, input: source.input) }
+      traffic.add(runs, of: source)
     }
   }
 }

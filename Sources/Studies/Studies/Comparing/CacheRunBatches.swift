@@ -12,6 +12,7 @@ struct CacheRunBatches {
   let addsBounds: Bool
   let jobs: Int
   let budget: MemoryBudget
+  var hasSeries = true
 
   /// Larger batches would save little time, and an interruption would lose more.
   private static let largest = 16
@@ -67,7 +68,9 @@ struct CacheRunBatches {
       return !Interruption.requested
     }
     guard let records else { throw Interrupted() }
-    let replications = try records.map { try Replication(failed: $0) ?? Replication(PlatformResults($0)) }
+    let replications = try records.map {
+      try Replication(failed: $0) ?? Replication(PlatformResults($0), hasSeries: hasSeries)
+    }
     return all.finish(replications, misses: run.boundMisses, in: records[0])
   }
 }

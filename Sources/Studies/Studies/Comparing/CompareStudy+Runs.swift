@@ -58,7 +58,7 @@ extension CompareStudy {
     let jobsEach = max(1, jobs / total)
     let progress = TaskProgress(tasks: total) { finished($0 * Double(width)) }
     let budget = memoryBudget
-    let firstReplication = firstReplication
+    let (firstReplication, hasSeries) = (firstReplication, hasSeries)
     let histories =
       try sharesVisits
       ? nil
@@ -77,7 +77,7 @@ extension CompareStudy {
         }
       }
       guard results.isComplete else { throw Interrupted() }
-      return Replication(results)
+      return Replication(results, hasSeries: hasSeries)
     }
     // Replication by replication, so that an early look at the progress says the same of every configuration.
     let outcomes = ReplicationPool.map(count: total, jobs: jobs) { position in
@@ -94,7 +94,8 @@ extension CompareStudy {
           return [run]
         }
         let playedAfter = played != nil && (first..<first + width).contains(baseline) ? 0.5 : 1
-        let batches = CacheRunBatches(number: number, addsBounds: addsBounds, jobs: jobsEach, budget: budget)
+        let batches = CacheRunBatches(
+          number: number, addsBounds: addsBounds, jobs: jobsEach, budget: budget, hasSeries: hasSeries)
         var runs = try batches.run(Array(configurations[first..<first + width]), reusing: earlier, savingIn: store) {
           progress.update(task, $0 * playedAfter)
         }

@@ -66,6 +66,8 @@ package struct CompareStudy {
   /// Told the purpose and the number of some extra runs; returns what is told their progress.
   package var beginPhase: (String, Int) -> @Sendable (Double) -> Void = { _, _ in { _ in } }
   var firstReplication = 0
+  /// Whether the runs get time series.
+  var hasSeries = true
 
   var repeatsFinalists: Bool {
     mayRepeat && replications == 1 && configurations.allSatisfy(\.file.scenario.runsCachesOnly)
@@ -208,11 +210,10 @@ package struct CompareStudy {
   ) throws -> ComparisonResults {
     let start = ProcessMeasure.start()
     let scenario = configurations[baseline].file.scenario
-    let inputs = inputs
+    let sources = sources
+    let inputs = sources.map(\.input)
     try ResultFiles.checkReplaceable(directory, by: kind, for: scenario, source: (inputs, UInt64(scenario.seed)))
-    let earlier = FinishedReplications(
-      in: directory, configurations: zip(configurations.map(\.name), inputs).map { ($0, $1) },
-      seed: UInt64(scenario.seed))
+    let earlier = FinishedReplications(in: directory, of: sources, seed: UInt64(scenario.seed))
     if announcesCost { try announceCost(of: withSharedViewers, reusing: earlier) }
     let all = try finishedRuns(reusing: earlier, finished: finished)
     let kept = configurations.indices.filter { all.failure(of: $0) == nil }
@@ -227,15 +228,16 @@ package struct CompareStudy {
     results.unchanged = references.map { $0.configuration.results() }
     results.redrawsTitles = scenario.catalog.isRedrawn
     results.hasUnlikeSites = configurations.contains { SliceCheck.warning(for: $0.file.scenario) != nil }
+    var traffic = StoredTraffic()
     if isComplete {
-      var followUp = FollowUpStudy(self, results: results, in: directory)
+      var followUp = FollowUpStudy(self, results: results, reusing: earlier, in: directory)
       do {
         try followUp.run(references: references.filter { !$0.isCompared }.map(\.configuration))
       } catch let error as Interrupted {
         interrupted(earlier.count(of: configurations.map(\.name), 0..<replications))
         throw error
       }
-      results = followUp.results
+      (results, traffic) = (followUp.results, followUp.traffic)
     }
     try ResultFiles.replace(kind, in: directory, isComplete: isComplete) { folder in
       let files = ResultFiles(directory: folder, scenario: scenario, seed: UInt64(scenario.seed))
@@ -253,6 +255,8 @@ package struct CompareStudy {
         machine: ProcessMeasure(since: start), isComplete: isComplete)
       try writePage(results, folder)
     }
+    for (source, runs) in zip(sources, all.configurations) { traffic.add(runs.replications, of: source) }
+    traffic.write(to: directory)
     return results
   }
 
@@ -262,20 +266,16 @@ package struct CompareStudy {
   }
 
   /// What the runs of each configuration are made from.
-  var inputs: [String] {
-    // Results with `--shadow` are reused only with the same played baseline.
-    let played = playedBaseline?.file.inputSHA256
-    return zip(withSharedViewers, configurations).map { configuration, own in
-      // Likewise where other configurations make this one play more viewers than it would by itself.
-      let sample = configuration.file.viewerSample
-      let context = [
-        played.map { "shadow of \($0)" } ?? (sample == own.file.viewerSample ? nil : "\(sample)"),
-        addsBounds ? "with bounds" : nil,
-      ].compactMap(\.self)
-      guard !context.isEmpty else { return configuration.file.inputSHA256 }
-      var hash = SHA256()
-      hash.update(([configuration.file.inputSHA256] + context).joined(separator: " ").utf8)
-      return hash.hexadecimal()
+  var sources: [RunSource] {
+    zip(withSharedViewers, configurations).map { configuration, own in
+      RunSource(name: own.name, file: configuration.file) { hash in
+        // Results with `--shadow` are reused only with the same played baseline, and likewise where other configurations
+        // make this one play more viewers than it would by itself.
+        let sample = configuration.file.viewerSample
+        let played = playedBaseline.map { "shadow of \(hash($0.file))" }
+        return [played ?? (sample == own.file.viewerSample ? nil : "\(sample)"), addsBounds ? "with bounds" : nil]
+          .compactMap(\.self)
+      }
     }
   }
 

@@ -101,17 +101,19 @@ extension FindStudy {
     // Both ends are checked before anything is simulated.
     try SliceCheck.refuseVaryingWhatIsLeftOut([values[0], values[values.count - 1]].map { try file($0).scenario })
     var runs: [String: (input: String, replications: [Replication])] = [:]
+    var traffic = StoredTraffic()
     let answer = try Self.search(values, promise: promise, from: ownValue, shares: values.map(range.share)) { value in
       tried(value)
       let file = try self.file(value)
       var study = ReplicationStudy(file, replications: replications, jobs: jobs)
       study.configuration = "\(path)=\(value)"
-      let input = file.inputSHA256
-      let earlier = FinishedReplications(
-        in: directory, configurations: [(study.configuration, input)], seed: study.seed)
+      let source = RunSource(name: study.configuration, file: file)
+      let input = source.input
+      let earlier = FinishedReplications(in: directory, of: [source], seed: study.seed)
       let outcome = try study.run(reusing: earlier)
       try Interruption.check()
       if runs.isEmpty { try outcome.replications[0].check([promise.metric]) }
+      traffic.add(outcome.replications, of: source)
       // Only what the answer is made from is kept: a search makes many runs.
       runs[value] = (
         input,
@@ -137,6 +139,7 @@ extension FindStudy {
         tables: tables, version: version, arguments: arguments,
         machine: ProcessMeasure(since: start))
     }
+    traffic.write(to: directory)
     return answer
   }
 

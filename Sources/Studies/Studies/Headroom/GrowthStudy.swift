@@ -59,6 +59,16 @@ struct GrowthStudy {
     bills = try monthlyBills(jobs: jobs) { progress(0.75 + 0.25 * $0) }
   }
 
+  /// The runs that a study is expected to make: two for each year, for its loads and its bill, and those of the crossings.
+  static func expectedRuns(of file: ScenarioFile, rate: Double) throws -> [ScenarioFile] {
+    let growth = AudienceGrowth(rate: rate)
+    let years = Array(stride(from: 12, to: growth.months, by: 12)) + [growth.months]
+    let crossings = min(mostRuns - years.count - 1, runsPerResource / 2 * max(1, file.scenario.cdn.edge.listed.count))
+    return try ([0, 1] + years + years + repeatElement(growth.months / 3, count: crossings)).map {
+      try grown(file, by: growth.factor(inMonth: $0)).headroomRun
+    }
+  }
+
   /// The settings that give the audience of a factor.
   func audience(_ factor: Double) -> [ExperimentDesign.Setting] { Stress.audience(of: file.scenario, times: factor) }
 

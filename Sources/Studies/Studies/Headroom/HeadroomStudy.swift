@@ -52,6 +52,15 @@ package final class HeadroomStudy {
     growth = GrowthReport(study: study, strandsViewers: headroom.failures.contains { $0.unserved > 0 })
   }
 
+  /// Says on standard error what the study is expected to take, if that is long.
+  package static func announceCost(of file: ScenarioFile, growth rate: Double?) throws {
+    guard file.scenario.kind == .platform else { return }
+    let runs = try [file.headroomRun] + (rate.map { try GrowthStudy.expectedRuns(of: file, rate: $0) } ?? [])
+    var cost = ExpectedCost()
+    for run in runs { try cost.add(run, runs: 1) }
+    cost.announce(file.scenario.name, runs: runs.count)
+  }
+
   /// The scenario with a slice that is wide enough for failover, and a note if it had to be widened.
   package static func widened(_ file: ScenarioFile) throws -> (file: ScenarioFile, note: String?) {
     let scenario = file.scenario

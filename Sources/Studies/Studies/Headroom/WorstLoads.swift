@@ -1,3 +1,4 @@
+import CDNModel
 import Findings
 import Platform
 import Reporting
@@ -14,15 +15,24 @@ struct WorstLoads {
 
   /// - Parameter progress: told the share of the work that is done.
   init(_ file: ScenarioFile, jobs: Int, progress: (Double) -> Void) throws {
-    let results = try Self.normalRun(of: file, jobs: jobs) { progress($0 / 2) }
-    let found = try Headroom(
-      results.normalLoad(of: file.scenario), pattern: file.pattern, edgeTrace: file.edgeTrace,
-      identity: results.identity, jobs: jobs
-    ) { done in
-      progress((1 + done) / 2)
-      return !Interruption.requested
+    let caches = file.headroomRun
+    let (results, found) = try MemoryBudget.machine.lending(try caches.memory()) { _ in
+      let run = try CacheRun(
+        forHeadroom: caches.scenario, pattern: file.pattern, edgeTrace: file.edgeTrace,
+        identity: RunIdentity(seed: UInt64(file.scenario.seed)))
+      func keepsGoing(_ done: Double) -> Bool {
+        progress(done)
+        return !Interruption.requested
+      }
+      guard let record = run.run(for: caches.purpose, jobs: jobs, keepsGoing: { keepsGoing(0.75 * $0) })?.first else {
+        throw Interrupted()
+      }
+      if let failure = record.pluginFailure { throw failure }
+      let results = try PlatformResults(record)
+      let found = try Headroom(results.normalLoad(of: file.scenario), of: run, jobs: jobs) { keepsGoing(0.75 + $0 / 4) }
+      guard let found else { throw Interrupted() }
+      return (results, found)
     }
-    guard let found else { throw Interrupted() }
     self.results = results
     headroom = found
     loads = zip(results.peakLoads, found.links.filter(\.link.capacity.isFinite)).map { normal, need in
@@ -34,14 +44,9 @@ struct WorstLoads {
   }
 
   /// The scenario's `headroomRun`, in which nothing fails.
-  static func normalRun(of file: ScenarioFile, jobs: Int, progress: (Double) -> Void = { _ in }) throws
-    -> PlatformResults
-  {
-    let results = try file.headroomRun.run(
-      RunIdentity(seed: UInt64(file.scenario.seed)), jobs: jobs
-    ) {
-      progress($0.time.sinceStart / $0.end.sinceStart)
-      return !Interruption.requested
+  static func normalRun(of file: ScenarioFile, jobs: Int) throws -> PlatformResults {
+    let results = try file.headroomRun.run(RunIdentity(seed: UInt64(file.scenario.seed)), jobs: jobs) { _ in
+      !Interruption.requested
     }
     try Interruption.check()
     return results

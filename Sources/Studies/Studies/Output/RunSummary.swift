@@ -127,13 +127,13 @@ struct RunSummary {
   private func providers(atMost mostProviders: Int) -> [String] {
     let metrics = Metrics.providers
     func isUsed(_ name: String) -> Bool {
-      [metrics.bytes, metrics.monthlyBill].contains { figures.mean($0, entity: name) ?? 0 > 0 }
+      [metrics.bytes, Metrics.providerBills.monthlyBill].contains { figures.mean($0, entity: name) ?? 0 > 0 }
     }
     guard isUsed("all") || figures.mean(Metrics.visitLimits.overflowSwing) != nil else { return [] }
     let lines = figures.parts(metrics.concurrencyPeak).map(\.entity).filter(isUsed).map { name in
       let phrases = [
         ("at most {} viewers", metrics.concurrencyPeak), ("peak {}", metrics.peakTraffic),
-        ("{} of its capacity", metrics.peakUse), ("{} a month", metrics.monthlyBill),
+        ("{} of its capacity", metrics.peakUse), ("{} a month", Metrics.providerBills.monthlyBill),
       ]
       return "\(name): "
         + phrases.compactMap { words, metric in

@@ -81,7 +81,10 @@ final class Checkpoints: Sendable {
         sizes.append(JSONValue.Member(table, .integer(Int64(file.count - start))))
       }
       let entry = RunManifest.Run(replication, configuration: run.configuration, input: run.input)
-      try file.file.write(JSONValue.object([.init("run", entry.json), .init("tables", .object(sizes))]).text() + "\n")
+      let index: JSONValue = [
+        "run": entry.json, "tables": .object(sizes), "traffic": replication.traffic?.json ?? .null,
+      ]
+      try file.file.write(index.text() + "\n")
       try file.file.commit()
     } catch {
       failure.withLock { $0 = $0 ?? error }
@@ -111,6 +114,7 @@ final class Checkpoints: Sendable {
       }
       rest = rest.dropFirst(Int(size))
     }
+    stored[run.configuration, run.number]?.traffic = StoredTraffic.Quantities(json: index["traffic"])
     return rest.isEmpty ? stored[run.configuration, run.number] : nil
   }
 }

@@ -13,7 +13,7 @@ package struct ExpectedCost {
   /// Adds runs of a scenario, which may take their visits from another one.
   mutating func add(_ file: ScenarioFile, runs: Int, sharesVisits: Bool = false) throws {
     guard file.scenario.kind == .platform, runs > 0 else { return }
-    let time = RunTime(scenario: file.scenario, pattern: file.pattern, sample: file.viewerSample)
+    let time = RunTime(scenario: file.scenario, pattern: file.pattern, sample: file.viewerSample, purpose: file.purpose)
     cpuSeconds += Double(runs) * (sharesVisits ? time.cacheSeconds : time.seconds)
     gigabytes = max(gigabytes, try file.memory())
   }
@@ -22,7 +22,7 @@ package struct ExpectedCost {
   static func announceRestart(
     of file: ScenarioFile, as scenario: Scenario, playing sample: ViewerSample, gigabytes: Double
   ) {
-    let time = RunTime(scenario: scenario, pattern: file.pattern, sample: sample)
+    let time = RunTime(scenario: scenario, pattern: file.pattern, sample: sample, purpose: file.purpose)
     let reason = scenario.runsFast ? "an upstream link is full, so everyone is played" : "the run needs exact mode"
     ExpectedCost(cpuSeconds: time.seconds, gigabytes: gigabytes).announce(
       "\(scenario.name) restarts: \(reason)", runs: 1)

@@ -5,27 +5,30 @@ import TextFormats
 
 /// The finished replications in a folder: those in its tables, and those that were saved as checkpoints.
 ///
-/// They are taken over only if they were made by the very same build from the same scenario, files and seed. Whatever
-/// does not fit, or cannot be read, is simulated again.
+/// They are taken over only if they were made by the very same build from the same scenario, files and seed; those in
+/// the tables may have other prices. Whatever does not fit, or cannot be read, is simulated again.
 struct FinishedReplications {
   private var tables = StoredReplications()
   private var checkpoints: Checkpoints?
   private var inputs: [String: String] = [:]
+  private var backTest: RecordBackTest?
   private var seed: UInt64 = 0
 
   /// Nothing is taken over, and nothing is saved.
   init() {}
 
-  /// Reads the results in a folder.
-  ///
-  /// - Parameters:
-  ///   - configurations: name of each configuration and what it is made from.
-  ///   - seed: root of the random streams.
-  init(in directory: OutputDirectory, configurations: [(name: String, inputSHA256: String)], seed: UInt64) {
+  /// The checkpoints in a folder.
+  init(checkpointsIn directory: OutputDirectory, of sources: [RunSource], seed: UInt64) {
     // A plug-in, or a file that it reads, may have changed.
     guard PolicyPlugins.names.isEmpty else { return }
-    let inputs = Dictionary(configurations.map { ($0.name, $0.inputSHA256) }) { first, _ in first }
+    let inputs = Dictionary(sources.map { ($0.name, $0.input) }) { first, _ in first }
     (checkpoints, self.inputs, self.seed) = (Checkpoints(in: directory), inputs, seed)
+  }
+
+  /// The checkpoints and the results in a folder.
+  init(in directory: OutputDirectory, of sources: [RunSource], seed: UInt64) {
+    self.init(checkpointsIn: directory, of: sources, seed: seed)
+    guard checkpoints != nil else { return }
     guard let json = try? RunManifest.readIfIntact(in: directory.path)?.root.value,
       json["seed"] == (Int64(exactly: seed).map { .integer($0) } ?? .text("\(seed)")),
       json["seed_scheme"] == .text(StreamKey.scheme), json["machine"]?["program"] == .text(ProcessMeasure.program()),
@@ -33,8 +36,12 @@ struct FinishedReplications {
       // `headroom` lists its run, but keeps no tables of it.
       names.contains("summary.csv")
     else { return }
-    let runs = entries.compactMap { RunManifest.Run($0) }.filter {
-      $0.isComplete && inputs[$0.configuration] == $0.inputSHA256
+    let (traffic, byName) = (
+      StoredTraffic(in: directory), Dictionary(sources.map { ($0.name, $0) }) { first, _ in first }
+    )
+    let runs = entries.compactMap { RunManifest.Run($0) }.filter { run in
+      run.isComplete
+        && byName[run.configuration].map { traffic.fits($0, input: run.inputSHA256, number: run.replication) } == true
     }
     guard !runs.isEmpty, directory.areUnchanged([ResultFiles.manifestName] + names.map(\.plainText)) else { return }
     tables = StoredReplications(runs)
@@ -45,6 +52,23 @@ struct FinishedReplications {
     } catch {
       tables = StoredReplications()
     }
+    for run in runs {
+      let (name, number) = (run.configuration, Int(run.replication))
+      guard let stored = tables[name, number], let source = byName[name] else { continue }
+      tables[name, number] = traffic.reusing(stored, madeFrom: run.inputSHA256, for: source, seed: seed)
+    }
+    guard directory.areUnchanged([RecordBackTest.fileName]) else { return }
+    backTest = OpenedFiles.ignoring { try? RecordBackTest(storedIn: ResultFolder(directory.path)) }
+  }
+
+  /// Adds a replication that is known from elsewhere.
+  mutating func add(_ replication: Replication, of configuration: String) {
+    tables[configuration, Int(replication.number)] = replication
+  }
+
+  /// The folder's back-test, if it is that of a configuration whose runs are reused.
+  func backTest(of configuration: String) -> RecordBackTest? {
+    backTest?.configuration == configuration && tables[configuration, 0] != nil ? backTest : nil
   }
 
   /// The checkpoints of the same configurations when they are run in another way, such as with every viewer played.

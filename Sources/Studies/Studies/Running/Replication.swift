@@ -25,6 +25,8 @@ package struct Replication: Sendable {
   package var tables: [NamedTable]
   /// Why a plug-in failed; the replication then has no results.
   var failure: String?
+  /// What other prices apply to; `nil` if the run has no bill.
+  var traffic: StoredTraffic.Quantities?
 
   /// A table by its name.
   package struct NamedTable: Sendable {
@@ -50,14 +52,17 @@ extension Replication {
   }
 
   /// What a run found.
-  package init(_ results: PlatformResults) {
+  ///
+  /// - Parameter hasSeries: whether its time series is needed.
+  package init(_ results: PlatformResults, hasSeries: Bool = true) {
     number = results.identity.replication
     digest = results.digest.value
     events = results.events
     isComplete = results.isComplete
     reached = results.reached
     summary = results.summary
-    timeseries = results.timeseries
+    timeseries = hasSeries ? results.timeseries : []
+    traffic = results.trafficQuantities.map(StoredTraffic.Quantities.init)
     tables = [
       NamedTable(name: "cdn", rows: Self.rows(results.cdn)),
       NamedTable(name: "sessions", rows: Self.rows(results.sessions, sites: results.siteNames)),
@@ -68,7 +73,7 @@ extension Replication {
     for table in results.componentTables { tables.append(NamedTable(name: table.name, rows: Self.rows(table))) }
   }
 
-  private static func rows(_ table: ComponentTable) -> Table {
+  static func rows(_ table: ComponentTable) -> Table {
     var rows = Table(table.columns)
     for row in table.rows {
       for field in row {

@@ -59,11 +59,11 @@ package struct RunStudy {
     let start = ProcessMeasure.start()
     let scenario = study.file.scenario
     let output = try OutputDirectory(directory)
-    let input = study.file.inputSHA256
+    let source = RunSource(name: study.configuration, file: study.file)
+    let input = source.input
     try ResultFiles.checkReplaceable(
       output, by: .run, for: scenario, hasPage: writesPage, source: ([input], study.seed))
-    let finished = FinishedReplications(
-      in: output, configurations: [(study.configuration, input)], seed: study.seed)
+    let finished = FinishedReplications(in: output, of: [source], seed: study.seed)
     if !isQuiet {
       let least = study.precision?.rule.minimum ?? study.replications
       let runs = (study.first..<study.first + least).count { !finished.contains(study.configuration, $0) }
@@ -83,7 +83,8 @@ package struct RunStudy {
       && (replications.count == study.replications || outcome.precision != nil)
     let backTest =
       isComplete && testsRecord
-      ? try RecordBackTest(study.file, configuration: study.configuration, jobs: study.jobs) : nil
+      ? try finished.backTest(of: study.configuration)
+        ?? RecordBackTest(study.file, configuration: study.configuration, jobs: study.jobs) : nil
     let warnings = base.warnings + (backTest?.warnings ?? [])
     let machine = ProcessMeasure(since: start)
     let savedRuns = finished.count(
@@ -101,6 +102,9 @@ package struct RunStudy {
         if writesPage { try RunReport(ResultFolder(folder.path, title: output.path)).write(to: folder) }
         return manifest
       }
+      var traffic = StoredTraffic()
+      traffic.add(replications, of: source)
+      traffic.write(to: output)
       if appendsToDatabase {
         try ResultsExport(folder: output, manifest: manifest).append(
           toDatabase: output.path(of: ResultsExport.fileName))

@@ -16,7 +16,10 @@ struct StoredReplications {
     }
   }
 
-  subscript(configuration: String, replication: Int) -> Replication? { kept[configuration]?[UInt64(replication)] }
+  subscript(configuration: String, replication: Int) -> Replication? {
+    get { kept[configuration]?[UInt64(replication)] }
+    set { kept[configuration, default: [:]][UInt64(replication)] = newValue }
+  }
 
   /// Gives each row of a table to the replication that it belongs to.
   mutating func read(_ file: String, _ input: TextInput) throws {

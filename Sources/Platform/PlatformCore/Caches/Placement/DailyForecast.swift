@@ -9,7 +9,6 @@ final class DailyForecast: @unchecked Sendable {
   struct Night: Sendable {
     /// Sessions a day, by title.
     let sessions: [Double]
-    let ranking: [RankedFile]
     /// Whether its fills cost nothing and take no time: those of the first forecast, and of the oracle.
     let isFree: Bool
   }
@@ -18,6 +17,8 @@ final class DailyForecast: @unchecked Sendable {
     var number = -1
     var titles: TitleForecast
     var night: Night?
+    /// The files of that night that are worth more than `floor`, the most valuable first.
+    var ranking: (files: [RankedFile], floor: Double)?
   }
 
   /// The last placement before the history.
@@ -42,31 +43,39 @@ final class DailyForecast: @unchecked Sendable {
   }
 
   /// The forecast of a night, counted from `firstNight`; cheapest if the nights are asked for in their order.
-  func night(_ number: Int) -> Night {
+  func night(_ number: Int) -> Night { state.withLock { night(number, &$0) } }
+
+  /// The files of a night, the most valuable first; at least all that are worth `least` or more.
+  func ranking(ofNight number: Int, downTo least: Double) -> [RankedFile] {
     state.withLock { state in
-      if state.number == number, let night = state.night { return night }
-      var (sessions, isFirst) = state.titles.night(number)
-      if let hotSets {
-        for title in sessions.indices where !hotSets.isOnEdge(title, at: time(ofNight: number)) { sessions[title] = 0 }
+      let sessions = night(number, &state).sessions
+      if let known = state.ranking, known.floor <= 0.99 * least { return known.files }
+      // A somewhat larger site then needs no ranking of its own.
+      let (floor, uses) = (0.8 * least, uses)
+      var files: [RankedFile] = []
+      for title in sessions.indices where sessions[title] > 0 {
+        for representation in 0..<uses.fileCount {
+          let worth = sessions[title] * uses.share(ofTitle: title, representation: representation)
+          guard worth > floor else { continue }
+          files.append(RankedFile(.wholeFile(title: title, representation: representation), worth: worth))
+        }
       }
-      let night = ranked(sessions, isFree: isFirst)
-      state.number = number
-      state.night = night
-      return night
+      files.rank()
+      state.ranking = (files, floor)
+      return files
     }
   }
 
   func time(ofNight number: Int) -> SimTime { firstNight + .day * Int64(number) }
 
-  private func ranked(_ sessions: [Double], isFree: Bool) -> Night {
-    var ranking: [RankedFile] = []
-    for title in sessions.indices where sessions[title] > 0 {
-      for (representation, uses) in uses.shares(ofTitle: title).enumerated() where uses > 0 {
-        ranking.append(
-          RankedFile(.wholeFile(title: title, representation: representation), worth: sessions[title] * uses))
-      }
+  private func night(_ number: Int, _ state: inout State) -> Night {
+    if state.number == number, let night = state.night { return night }
+    var (sessions, isFirst) = state.titles.night(number)
+    if let hotSets {
+      for title in sessions.indices where !hotSets.isOnEdge(title, at: time(ofNight: number)) { sessions[title] = 0 }
     }
-    ranking.rank()
-    return Night(sessions: sessions, ranking: ranking, isFree: isFree)
+    let night = Night(sessions: sessions, isFree: isFirst)
+    (state.number, state.night, state.ranking) = (number, night, nil)
+    return night
   }
 }

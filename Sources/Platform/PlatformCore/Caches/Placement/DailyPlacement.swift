@@ -36,9 +36,11 @@ struct DailyPlacement: PlacementPlanner {
     let payback = forecast.counts.share(ofSite: site, at: nextStep) * simulatedShare * paybackDays
     var window = expected.isFree ? nil : window
     window?.bitsPerSecond = max(1, self.window.bitsPerSecond / Int64(servers.count))
+    // A single server never looks at the files that cannot pay back.
+    let files = forecast.ranking(ofNight: night, downTo: expected.isFree || servers.count > 1 ? 0 : 1 / payback)
     night += 1
     func worth(_ file: SegmentKey) -> Double {
-      expected.sessions[file.title] * uses.shares(ofTitle: file.title)[file.representation]
+      expected.sessions[file.title] * uses.share(ofTitle: file.title, representation: file.representation)
     }
     func bytes(_ file: SegmentKey) -> Int64 {
       catalog.fileBytes(title: file.title, representation: file.representation)
@@ -49,7 +51,7 @@ struct DailyPlacement: PlacementPlanner {
       [PlacementCandidate](),
       servers.count > 1 ? 2 * Double(servers.count) * Double(servers.pinnedCapacityBytes(of: 0)) : 0
     )
-    for entry in expected.ranking {
+    for entry in files {
       guard room > 0 else { break }
       let (file, size) = (entry.file, bytes(entry.file))
       room -= Double(size)
@@ -64,7 +66,7 @@ struct DailyPlacement: PlacementPlanner {
       bitsPerSecond: expected.isFree ? nil : self.window.bitsPerSecond,
       within: .seconds(Double(self.window.lengthSeconds)))
     for server in 0..<servers.count {
-      var ranking = expected.ranking
+      var ranking = files
       if servers.count > 1 {
         ranking = servers.share(of: server).placeable(candidates, copies: copies).map {
           RankedFile($0.file, worth: $0.expectedBytesServed / Double($0.storedBytes))

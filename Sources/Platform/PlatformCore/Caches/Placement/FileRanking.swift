@@ -125,7 +125,7 @@ package struct FileRanking {
   /// - Throws: `PolicyFailure` where the policy cannot work with the disk.
   func makeServers(
     _ settings: CacheSettings, below: Int64 = 0, sample: SegmentSample = .everything, placesFiles: Bool = true,
-    seed: UInt64, pluginFailure: PluginFailure? = nil
+    numbers: SampleNumbers? = nil, seed: UInt64, pluginFailure: PluginFailure? = nil
   ) throws(PolicyFailure) -> CacheServers {
     var equipment = settings.equipment
     equipment.memoryBytes /= Int64(sample.rate)
@@ -133,6 +133,7 @@ package struct FileRanking {
       sampleRate: sample.rate, objectBytes: catalog.meanSegmentBytes, objectCount: catalog.segmentCount)
     (load.titles, load.pluginFailure) = (catalog, pluginFailure)
     load.audio = sample.audio
+    load.sampleNumbers = numbers
     let wanted = ranking(below: below, holdsPremiere: false)
     let planned = atLastFill.first ?? self
     var placeable: [PlacementCandidate] = []

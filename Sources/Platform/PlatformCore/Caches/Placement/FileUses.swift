@@ -9,7 +9,8 @@ import SimEngine
 struct FileUses: Sendable {
   private let classOfTitle: [Int32]
   /// By class and representation.
-  private let uses: [[Double]]
+  private let uses: [Double]
+  let fileCount: Int
 
   private static let visitsPerClass = 2_048
 
@@ -26,7 +27,8 @@ struct FileUses: Sendable {
       if members[Int(number)].count < 64 { members[Int(number)].append(title) }
       return number
     }
-    uses = members.map { titles in
+    fileCount = catalog.fileCount
+    uses = members.flatMap { titles in
       var (uses, runs) = ([Double](repeating: 0, count: catalog.fileCount), [VisitRun]())
       let pilots = demand.pilotSessions(inRegion: region, titles: titles)
       for number in 0..<Self.visitsPerClass {
@@ -48,6 +50,11 @@ struct FileUses: Sendable {
 
   /// By representation; all zero for a live channel.
   func shares(ofTitle title: Int) -> [Double] {
-    title < classOfTitle.count ? uses[Int(classOfTitle[title])] : uses[0].map { _ in 0 }
+    (0..<fileCount).map { share(ofTitle: title, representation: $0) }
+  }
+
+  @inline(__always)
+  func share(ofTitle title: Int, representation: Int) -> Double {
+    title < classOfTitle.count ? uses[Int(classOfTitle[title]) * fileCount + representation] : 0
   }
 }

@@ -41,21 +41,43 @@ package struct EventLog {
 /// Events and processor time of a partition by kind of event.
 ///
 /// The time from one event's end to the next one's is counted to the latter: finding it in the queue, and handling it.
+/// Reading the clock takes longer than most events, so only a sample of them is timed.
 package struct EventProfile: Sendable {
   /// Names of the kinds that have occurred.
   package private(set) var names = [StaticString?](repeating: nil, count: EventLog.kindLimit)
   package private(set) var events = [UInt64](repeating: 0, count: EventLog.kindLimit)
-  package private(set) var nanoseconds = [UInt64](repeating: 0, count: EventLog.kindLimit)
-  private var last: UInt64 = 0
+  /// The sampled events of each kind, and their time.
+  private var timed = [(events: UInt64, nanoseconds: UInt64)](repeating: (0, 0), count: EventLog.kindLimit)
+  private var total: UInt64 = 0
+  /// The clock at the start of the next event, if that is timed.
+  private var start: UInt64?
 
-  mutating func restart() { last = Self.processorTime() }
+  /// The first events of a partition are all timed, and of the later ones one in `sampleRate`, at random.
+  private static let firstEvents: UInt64 = 1_000
+  private static let sampleRate: UInt64 = 32
+
+  /// The estimated time of all events of a kind; one that was never timed counts with the mean of the others.
+  func seconds(ofKind kind: Int) -> Double {
+    let sample: (UInt64, UInt64) =
+      timed[kind].events > 0 ? timed[kind] : timed.reduce((0, 0)) { ($0.0 + $1.0, $0.1 + $1.1) }
+    return Double(events[kind]) * Double(sample.1) / Double(max(1, sample.0)) / 1e9
+  }
+
+  mutating func restart() {
+    let isTimed = total < Self.firstEvents || StreamKey.mixed(total).isMultiple(of: Self.sampleRate)
+    start = isTimed ? Self.processorTime() : nil
+  }
 
   mutating func count(_ mark: EventMark) {
-    let now = Self.processorTime()
-    names[Int(mark.kind)] = mark.name
-    events[Int(mark.kind)] += 1
-    nanoseconds[Int(mark.kind)] += now - last
-    last = now
+    let kind = Int(mark.kind)
+    if let start {
+      // An event outside a window may follow on another thread, whose clock differs.
+      timed[kind] = (timed[kind].events + 1, timed[kind].nanoseconds + max(start, Self.processorTime()) - start)
+    }
+    names[kind] = mark.name
+    events[kind] += 1
+    total += 1
+    restart()
   }
 
   private static func processorTime() -> UInt64 {
@@ -119,7 +141,7 @@ extension EventKindProfile {
       for (number, name) in profile.names.enumerated() {
         guard let name else { continue }
         let (component, kind) = ("\(log.component)", "\(name)")
-        let seconds = Double(profile.nanoseconds[number]) / 1e9
+        let seconds = profile.seconds(ofKind: number)
         if let row = rows.firstIndex(where: { $0.component == component && $0.kind == kind }) {
           rows[row].events += profile.events[number]
           rows[row].cpuSeconds += seconds

@@ -61,7 +61,8 @@ struct SampledLink {
   /// The highest load of any window, relative to the capacity.
   private(set) var peakLoad = 0.0
 
-  private let rate: Double
+  /// The viewers that a player stands for.
+  var rate: Double
   private let wireFactor: Double
   private let lineRate: Double
   private(set) var demand: Demand?
@@ -76,8 +77,8 @@ struct SampledLink {
   private var displacedPlayers: Int64 = 0
   /// Visits that have given up by themselves beyond what the players did.
   private var excessDepartures = 0.0
-  /// The time for which the link was nearly full, and the viewers on it, integrated over that time.
-  private var nearlyFull = (seconds: 0.0, viewerSeconds: 0.0)
+  /// The time for which the link was nearly full, and the players on it, integrated over that time.
+  private var nearlyFull = (seconds: 0.0, playerSeconds: 0.0)
 
   private static let nearlyFullFrom = 0.9
   /// Players who use less of their part are seldom held back by it, and differ from the visits by chance.
@@ -101,7 +102,7 @@ struct SampledLink {
 
   /// The mean number of players on the link while it was nearly full; `nil` if it never was.
   var playersWhenFull: Double? {
-    nearlyFull.seconds > 0 ? nearlyFull.viewerSeconds / nearlyFull.seconds / (rate - 1) : nil
+    nearlyFull.seconds > 0 ? nearlyFull.playerSeconds / nearlyFull.seconds : nil
   }
 
   /// The players' recent downloads; live players all ask at the same moment, and so give up far more of theirs.
@@ -140,7 +141,7 @@ struct SampledLink {
     peakLoad = max(peakLoad, load)
     if load >= Self.nearlyFullFrom {
       nearlyFull.seconds += demand.seconds
-      nearlyFull.viewerSeconds += demand.seconds * Double(demand.visits.active)
+      nearlyFull.playerSeconds += demand.seconds * Double(demand.visits.active) / (rate - 1)
     }
     let possible = demand.possibleBytes * (1 - share) / wireFactor
     var allowed = possible * (recent.carried > 0 ? min(1, recent.played / recent.carried) : 1)

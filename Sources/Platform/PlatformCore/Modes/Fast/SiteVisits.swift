@@ -2,7 +2,7 @@ import CDNModel
 import NetModel
 import SimEngine
 
-/// The visits at a site or a provider at which one viewer in `rate` is played, and what they have counted.
+/// The visits at a site or a provider at which a sample of the viewers is played, and what they have counted.
 ///
 ///     VisitSessions of any site --batches--> bit rate ceiling, if the link is full --> LoggedVisits --> the cache's log
 ///
@@ -20,7 +20,9 @@ final class SiteVisits {
     var carriedBytes: Int64 = 0
   }
 
-  let rate: Int
+  private(set) var weights: PlayerWeights
+  /// The bytes of abandoned downloads by the end of the last window: of the players, and estimated for the visits.
+  private var abandoned = (players: Int64(0), visits: Int64(0))
   /// The sessions that arrive here, wherever they are served.
   var sessions: VisitSessions
   /// What the sessions of all sites ask of this place in the present window, and what its own ask of others.
@@ -37,9 +39,10 @@ final class SiteVisits {
   /// The totals at each snapshot of the site.
   private var snapshots: [Totals] = []
 
-  init(_ sessions: VisitSessions, playedOneIn rate: Int, model: VisitModel) {
+  /// - Parameter siteRates: as `ViewerSample.mixedRates`.
+  init(_ sessions: VisitSessions, playedOneIn rate: Int, siteRates: [Int], model: VisitModel) {
     self.sessions = sessions
-    self.rate = rate
+    weights = PlayerWeights(rate: rate, siteRates: siteRates)
     profile = model.profile
     live = model.live
     link = SampledLink(
@@ -108,6 +111,9 @@ final class SiteVisits {
     let own = players.observer.totals
     if isLost || link.playersPart != nil { recorded = nil }
     totals.carriedBytes = carriedBytes(besides: own.carriedBytes, abandonedBytes: own.abandonedBytes)
+    abandoned = (own.abandonedBytes, abandonedByVisits(besides: own.abandonedBytes))
+    weights.observe(homes: players.homes)
+    link.rate = weights.current
     link.end(
       SampledLink.Players(
         carriedBytes: own.carriedBytes, deliveredBytes: own.segmentBytes,
@@ -127,14 +133,20 @@ final class SiteVisits {
   ///
   /// What a full link could not carry counts for the next window.
   func carriedBytes(besides played: Int64, abandonedBytes: Int64) -> Int64 {
-    // Only players know how much of an abandoned download has arrived.
-    let visits = profile.tcp.wireBytes(payload: totals.requests.deliveredBytes + abandonedBytes * Int64(rate - 1))
+    let visits = profile.tcp.wireBytes(
+      payload: totals.requests.deliveredBytes + abandonedByVisits(besides: abandonedBytes))
     return min(played + visits, totals.carriedBytes + Int64(min(link.demand?.possibleBytes ?? 0, 1e18)))
+  }
+
+  /// Only players know how much of an abandoned download has arrived.
+  private func abandonedByVisits(besides played: Int64) -> Int64 {
+    abandoned.visits + Int64(Double(played - abandoned.players) * (weights.current - 1))
   }
 
   /// Keeps the totals, and adds the requests to an observation of the cache.
   func snapshot(into observation: inout CacheObservation) {
     snapshots.append(totals)
+    weights.snapshot()
     observation.predicted?.add(CacheTraffic(requested: totals.requests.all).tally)
     observation.live.add(CacheTraffic(requested: totals.requests.live, fetched: totals.requests.liveFetches).tally)
     observation.regularBytes = totals.requests.regularBytes
@@ -142,7 +154,7 @@ final class SiteVisits {
 
   /// The snapshots of all viewers, from those of the played ones.
   ///
-  /// Sessions, requests and bytes are the sums of players and visits. What only players know counts `rate` times.
+  /// Sessions, requests and bytes are the sums of players and visits. What only players know counts with their weight.
   func merged(into played: [SiteSnapshot]) -> [SiteSnapshot] {
     var snapshots = snapshots
     // A failover that is taken back leaves the window in which it was counted.
@@ -151,9 +163,10 @@ final class SiteVisits {
       snapshots[index].sessions.steeredAway = min(own.steeredAway, next.steeredAway)
       snapshots[index].sessions.steeredHere = min(own.steeredHere, next.steeredHere)
     }
-    return zip(played, snapshots).map { snapshot, visits in
+    return weights.scaled(played.map(\.totals)).enumerated().map { index, scaled in
+      let (snapshot, visits) = (played[index], snapshots[index])
       let (own, sessions) = (snapshot.totals, visits.sessions)
-      var all = own.times(rate)
+      var all = scaled
       all.lateServiceAnswers = own.lateServiceAnswers
       all.possibleBytes = own.possibleBytes
       all.siteFailures = own.siteFailures
@@ -186,6 +199,8 @@ final class SiteVisits {
 }
 
 extension SiteAudience {
+  fileprivate var homes: [Int] { viewers.presentSlots.map { Int(viewers.at($0).pointee.name.home) } }
+
   /// The sum of the `PlayerProfile.weight` of the viewers who are served here.
   fileprivate var weight: Double {
     viewers.presentSlots.reduce(0) { sum, slot in

@@ -77,8 +77,10 @@ final class WindowScheduler {
   }
 
   /// Runs everything strictly before `end`; returns the time reached, and the obstacle if one stopped the run.
-  func run(until end: SimTime, keepsGoing: (SimTime) -> Bool) -> (reached: SimTime, obstacle: AheadObstacle?) {
-    var start = SimTime.zero
+  func run(from first: SimTime = .zero, until end: SimTime, keepsGoing: (SimTime) -> Bool) -> (
+    reached: SimTime, obstacle: AheadObstacle?
+  ) {
+    var start = first
     while start < end {
       mode = periods.mode(at: start, after: mode, isBusy: upstreamUtilisation > Self.busyFrom)
       let window = start..<min(end, boundary(after: start))

@@ -47,6 +47,7 @@ final class CacheLedger: @unchecked Sendable {
     if cache.version != version { faults.append(start) }
     version = cache.version
     var window = start
+    for entry in upstream { cache.catalog.preload(title: entry.key.title) }
     for entry in upstream where !entry.key.isWhole {
       while schedule.ends[window] <= entry.at, schedule.ends[window] < step.upperBound { window += 1 }
       if entry.kind == .revalidation {

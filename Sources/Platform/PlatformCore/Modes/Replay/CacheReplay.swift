@@ -5,11 +5,16 @@ import SimEngine
 /// Passes the requests of visits through the caches of some configurations, in the history and in cache runs.
 ///
 /// A missed segment is stored at once, so no request is coalesced.
+///
+/// A change of a cache, such as a fill, applies from the start of its step. The visits of many steps are drawn together,
+/// and caches without changes consume them together, which keeps the tables of both in the processor's cache.
 final class CacheReplay: @unchecked Sendable {
   let hierarchies: [CacheHierarchy]
   private(set) var now: SimTime
   /// The periods in which nothing can be fetched from the origin; requests that no cache can answer then fail.
   var originDowntimes: [Range<SimTime>] = []
+  /// The time whose steps are drawn together, and the periods in which each is drawn alone.
+  var batching: (length: SimDuration, except: [Range<SimTime>])?
   /// For each hierarchy a ledger of each cache, once `observe` has been called.
   private(set) var ledgers: [[CacheLedger]] = []
 
@@ -53,39 +58,78 @@ final class CacheReplay: @unchecked Sendable {
         ends.removeFirst()
         continue
       }
-      let changes = originDowntimes.flatMap { [$0.lowerBound, $0.upperBound] }.filter { $0 > now }
-      let limit = min(end, now + longestStep, source.nextChange(after: now), hierarchies[0].nextFault(after: now))
-      let step = now..<changes.reduce(limit, min)
-      let logs = source.logs(in: step, jobs: jobs, beside: upperTiers.takeAll())
-      let caches = hierarchies.flatMap(\.all)
+      let steps = nextSteps(through: ends)
+      let period = now..<steps[steps.count - 1]
+      let logs = withSizes(source.logs(in: period, jobs: jobs, beside: upperTiers.takeAll()))
       if now < .zero {
         // Schedules belong to the run.
-        caches.filter { $0.nextFillTime < step.upperBound }.each(jobs: jobs) { $0.fill(before: step.upperBound) }
-      } else {
-        for cache in caches { cache.applyChanges(before: step.upperBound) }
+        hierarchies.flatMap(\.all).filter { $0.nextFillTime < period.upperBound }.each(jobs: jobs) {
+          $0.fill(before: period.upperBound)
+        }
       }
-      beforeCommit?()
       if hierarchies.count == 1, hierarchies[0].regionalNumbers.count <= 1 {
-        upperTiers = [commitEdges(logs, sizes: [], to: 0, in: step)]
+        upperTiers = [commit(logs, to: 0, in: steps)]
       } else {
-        let (logs, sizes) = hierarchies.count > 1 ? withSizes(logs) : (logs, [])
-        Array(hierarchies.indices).each(jobs: jobs) { commitEdges(logs, sizes: sizes, to: $0, in: step)() }
+        Array(hierarchies.indices).each(jobs: jobs) { commit(logs, to: $0, in: steps)() }
       }
-      now = step.upperBound
+      now = period.upperBound
       guard keepsGoing() else { return false }
     }
     return true
   }
 
+  /// The ends of the next steps that are drawn together.
+  private func nextSteps(through ends: ArraySlice<SimTime>) -> [SimTime] {
+    let changes = originDowntimes.flatMap { [$0.lowerBound, $0.upperBound] }.filter { $0 > now }
+    var limit = changes.reduce(min(source.nextChange(after: now), hierarchies[0].nextFault(after: now)), min)
+    var steps = [min(limit, ends[ends.startIndex], now + longestStep)]
+    guard let batching else { return steps }
+    limit = min(limit, now.next(batching.length))
+    for period in batching.except where period.upperBound > now { limit = min(limit, period.lowerBound) }
+    for end in ends {
+      while let last = steps.last, last < end {
+        guard min(end, last + longestStep) <= limit else { return steps }
+        steps.append(min(end, last + longestStep))
+      }
+    }
+    return steps
+  }
+
+  private typealias SizedLog = (entries: [LoggedRequest], sizes: [Int64])
+
   /// Sorts the logs and looks up their sizes, once for all hierarchies.
-  private func withSizes(_ logs: [[LoggedRequest]]) -> ([[LoggedRequest]], [[Int64]]) {
+  private func withSizes(_ logs: [[LoggedRequest]]) -> [SizedLog] {
     let edge = hierarchies[0].edges[0]
-    let prepared = ReplicationPool.map(count: logs.count, jobs: jobs) { index in
+    return ReplicationPool.map(count: logs.count, jobs: jobs) { index in
       var log = logs[index]
       log.sortByTime()
-      return (log: log, sizes: edge.sizes(in: log))
+      return (entries: log, sizes: edge.sizes(in: log))
     }
-    return (prepared.map(\.log), prepared.map(\.sizes))
+  }
+
+  /// Passes the logs of some steps through a hierarchy, from one of its changes to the next; returns the rest of the commit.
+  private func commit(_ logs: [SizedLog], to number: Int, in steps: [SimTime]) -> () -> Void {
+    let caches = hierarchies[number].all
+    // Stale copies reach the tiers below only after a commit.
+    let joinsSteps = !caches.contains(where: \.passesStaleContent)
+    var (start, next, taken) = (now, 0, logs.map { _ in 0 })
+    while true {
+      if now >= .zero { for cache in caches { cache.applyChanges(before: steps[next]) } }
+      beforeCommit?()
+      let change = caches.reduce(SimTime.distantFuture) { min($0, $1.schedule.nextTime) }
+      while joinsSteps, next + 1 < steps.count, steps[next + 1] <= change { next += 1 }
+      let (end, isLast) = (steps[next], next == steps.count - 1)
+      let parts = zip(logs, taken).map { log, first -> SizedLog in
+        // Only some designs log session starts, so these must not decide where a log is cut.
+        let cut = isLast ? nil : log.entries[first...].firstIndex { $0.at >= end && $0.kind != .sessionStart }
+        let part = first..<(cut ?? log.entries.count)
+        return (Array(log.entries[part]), Array(log.sizes[part]))
+      }
+      let rest = commitEdges(parts.map(\.entries), sizes: parts.map(\.sizes), to: number, in: start..<end)
+      if isLast { return rest }
+      rest()
+      (start, next, taken) = (end, next + 1, zip(taken, parts).map { $0 + $1.entries.count })
+    }
   }
 
   /// Returns the rest of the commit.

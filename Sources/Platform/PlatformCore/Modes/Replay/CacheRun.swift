@@ -16,6 +16,8 @@ package struct CacheRun {
   private let bounds: EdgeBounds?
   /// Gets the CPU time of the visits.
   var phases: PhaseTimes?
+  /// Gets the state of the first scenario at its time.
+  var checkpoint: ReplayCheckpoint?
 
   /// A fill counts from the start of the step in which it arrives, so steps are short.
   private static let longestStep = SimDuration.seconds(900)
@@ -115,11 +117,19 @@ package struct CacheRun {
     for cache in batch.hierarchies.flatMap(\.all) { cache.spills?.count(from: start) }
   }
 
-  /// The replay of some visits from the start of the run.
-  func replay(_ visits: RoutedVisits, through hierarchies: [CacheHierarchy], jobs: Int) -> CacheReplay {
-    let replay = CacheReplay(
-      visits, through: hierarchies, from: .zero, longestStep: Self.longestStep, jobs: jobs)
-    replay.originDowntimes = world.scenario.originDowntimes
+  /// The replay of some visits from a time of the run on.
+  func replay(_ visits: RoutedVisits, through hierarchies: [CacheHierarchy], from start: SimTime = .zero, jobs: Int)
+    -> CacheReplay
+  {
+    let scenario = world.scenario
+    let replay = CacheReplay(visits, through: hierarchies, from: start, longestStep: Self.longestStep, jobs: jobs)
+    replay.originDowntimes = scenario.originDowntimes
+    // Ledgers count failures by step, and a live segment is fetched in the step of its first request.
+    guard !scenario.hasContinuousChannel else { return replay }
+    let failures = scenario.failureSpans.map { $0.during.lowerBound..<$0.during.upperBound }
+    let live = scenario.occurrences.filter { $0.event.kind == .live }.map(\.span)
+    let steps = Int64(CacheHistory.step(sampleRate: batches.plans[0].sample.rate) / Self.longestStep)
+    replay.batching = (Self.longestStep * max(1, steps), failures + live)
     return replay
   }
 
@@ -134,6 +144,7 @@ package struct CacheRun {
     let replay = replay(visits, through: batch.hierarchies, jobs: jobs)
     replay.observe(in: windows)
     for span in windows.spans {
+      if replay.now == checkpoint?.time { checkpoint?.save(batch.hierarchies[0], visits, of: self) }
       let isReached = replay.advance(through: Array(windows.ends[span])) {
         if !bounded.isEmpty { Array(zip(bounded, visits.served)).each(jobs: jobs) { $0.consume($1) } }
         return keepsGoing(batch.progress(replay.now.sinceStart / world.scenario.duration))

@@ -84,10 +84,17 @@ struct FailureTrials {
       .flatMap(\.self)
     let normal = try run.batches.plans[0].hierarchy(sites: sites, includesProviders: false)
     let copies = trials.count > 1 ? try run.batches.plans[0].hierarchy(sites: sites, includesProviders: false) : normal
-    guard world.history?.pass(through: [normal], jobs: jobs, keepsGoing: { keepsGoing(0) }) != false else { return nil }
     let visits = RoutedVisits(world.visitPlan, for: [normal], windows: CacheRunWindows(lastDays: 0), isHistory: false)
-    let replay = run.replay(visits, through: [normal], jobs: jobs)
     let links = sites + topology.providers.prefix(normal.shieldedProviders.count) + topology.caches(above: sites)
+    var start = SimTime.zero
+    if let saved = run.checkpoint, saved.time <= trials[0].period.lowerBound,
+      saved.restore(normal, links: links, visits)
+    {
+      start = saved.time
+    } else if world.history?.pass(through: [normal], jobs: jobs, keepsGoing: { keepsGoing(0) }) == false {
+      return nil
+    }
+    let replay = run.replay(visits, through: [normal], from: start, jobs: jobs)
     var ratios: [[Double?]] = []
     while ratios.count < trials.count {
       let period = trials[ratios.count].period

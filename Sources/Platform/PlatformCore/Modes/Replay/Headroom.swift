@@ -1,4 +1,3 @@
-package import NetModel
 import Scenarios
 package import SimEngine
 
@@ -39,16 +38,14 @@ package struct Headroom: Sendable {
   /// Normal operation first.
   package private(set) var failures: [FailureEffect]
 
-  /// - Parameter keepsGoing: told the share of the work that is done; `false` stops it, and gives `nil`.
-  package init?(
-    _ load: NormalLoad, pattern: SegmentPattern, edgeTrace: CapacityTrace?, identity: RunIdentity, jobs: Int,
-    keepsGoing: (Double) -> Bool
-  ) throws {
+  /// - Parameters:
+  ///   - run: the cache run that has given the load.
+  ///   - keepsGoing: told the share of the work that is done; `false` stops it, and gives `nil`.
+  package init?(_ load: NormalLoad, of run: CacheRun, jobs: Int, keepsGoing: (Double) -> Bool) throws {
     let topology = load.topology
     let periods = load.accounts.periods.indices
     let normal = periods.map { load.outcome(in: $0, isAmple: true) }
     let trials = Self.trials(of: load)
-    let run = try CacheRun([load.scenario.headroomRun], pattern: pattern, edgeTrace: edgeTrace, identity: identity)
     guard let ratios = try FailureTrials(run: run, jobs: jobs).missRatios(of: trials, keepsGoing: keepsGoing) else {
       return nil
     }

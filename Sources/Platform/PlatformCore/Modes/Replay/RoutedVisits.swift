@@ -86,6 +86,25 @@ final class RoutedVisits: @unchecked Sendable {
     totals = Array(repeating: Site(windows: windows.ends.count), count: sites.count)
   }
 
+  /// How far the visits of a site have come in a run without failures.
+  struct Progress {
+    fileprivate let stream: VisitStream
+    fileprivate let fetchedLive: FetchedLiveObjects
+  }
+
+  /// By site; empty before the first step.
+  var progress: [Int: Progress] {
+    get {
+      let each = zip(streams, fetchedLive).map { Progress(stream: VisitStream(copying: $0), fetchedLive: $1) }
+      return Dictionary(uniqueKeysWithValues: zip(drawn, each))
+    }
+    set {
+      let each = drawn.compactMap { newValue[$0] }
+      guard !each.isEmpty else { return }
+      (streams, fetchedLive) = (each.map { VisitStream(copying: $0.stream) }, each.map(\.fetchedLive))
+    }
+  }
+
   /// The next moment at which a step has to end.
   func nextChange(after time: SimTime) -> SimTime { plan.routing.nextChange(after: time) }
 
@@ -93,12 +112,7 @@ final class RoutedVisits: @unchecked Sendable {
   ///
   /// - Parameter otherWork: tasks for the same threads, all of which have ended on return.
   func logs(in step: Range<SimTime>, jobs: Int, beside otherWork: [() -> Void] = []) -> [[LoggedRequest]] {
-    var ends = [step.upperBound]
-    if plan.routing.followsLoad
-      || windows.index(at: step.lowerBound).map({ windows.ends[$0] < step.upperBound }) == true
-    {
-      ends = step.ends(every: TrafficAccounts.interval)
-    }
+    let ends = periods(in: step)
     let lost = plan.routing.lostPlaces(at: step.lowerBound)
     let providers = plan.scenario.cdn.shieldsProviders ? plan.topology.providers : 0..<0
     served = Array(repeating: [], count: sites.count + providers.count)
@@ -133,6 +147,18 @@ final class RoutedVisits: @unchecked Sendable {
       }
     }
     return served
+  }
+
+  /// The ends of the periods in which a step is routed and counted.
+  private func periods(in step: Range<SimTime>) -> [SimTime] {
+    let (all, hour) = (windows.ends, SimDuration.seconds(3_600))
+    let inner = all[all.partitioningIndex { $0 > step.lowerBound }...].prefix { $0 < step.upperBound }
+    if plan.routing.followsLoad || plan.routing.followsProviderLoad && !isHistory
+      || inner.contains(where: { !$0.nanoseconds.isMultiple(of: hour.nanoseconds) })
+    {
+      return step.ends(every: TrafficAccounts.interval)
+    }
+    return inner.isEmpty ? [step.upperBound] : step.ends(every: hour)
   }
 
   private func draw(

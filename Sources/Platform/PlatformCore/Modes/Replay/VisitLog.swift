@@ -93,13 +93,15 @@ struct VisitLog: VisitSink, Sendable {
   private let sample: SegmentSample
   private let start: SimTime
   private let ends: [SimTime]
+  private let periodNs: Int64
   /// `nil` if no cache counts sessions.
   private var starts: [LoggedRequest]?
 
-  /// - Parameter ends: those of the periods of the step; all but the last are five minutes apart.
+  /// - Parameter ends: those of the periods of the step; all but the last are equally far apart.
   init(from start: SimTime, ends: [SimTime], _ sample: SegmentSample, withSessions: Bool) {
     self.start = start
     self.ends = ends
+    periodNs = ends.count > 2 ? (ends[1] - ends[0]).nanoseconds : .max
     self.sample = sample
     starts = withSessions ? [] : nil
     unservedLiveBytes = ends.map { _ in 0 }
@@ -128,7 +130,7 @@ struct VisitLog: VisitSink, Sendable {
   @inline(__always)
   func period(at time: SimTime) -> Int {
     time < ends[0]
-      ? 0 : min(ends.count - 1, 1 + Int((time - ends[0]).nanoseconds / TrafficAccounts.interval.nanoseconds))
+      ? 0 : min(ends.count - 1, 1 + Int((time - ends[0]).nanoseconds / periodNs))
   }
 
   mutating func session(_ session: VisitArrival, _ outcome: VisitModel.Outcome, firstRun: VisitRun?) -> VisitRef? {
@@ -234,19 +236,21 @@ struct VisitLog: VisitSink, Sendable {
         measuredScores += seconds * catalog.score(of: run.next)
       }
     }
-    var period = period(at: run.time(ofSegment: 0))
-    var counted = 0
-    while counted < count {
-      let reached = period == ends.count - 1 ? count : min(count, run.count(before: ends[period]))
-      if isLive {
-        countLive(reached - counted, from: counted, of: run, in: period)
-        allTotals[period].liveS += Double(reached - counted) * segmentS
-      } else {
-        allTotals[offset + period].add(Int64(reached - counted), of: run, isRegular: run.next.title < firstPremiere)
+    let (first, ends) = (period(at: run.time(ofSegment: 0)), ends)
+    if isLive {
+      run.divide(count, among: ends, from: first) { period, position, segments in
+        countLive(segments, from: position, of: run, in: period)
+        allTotals[period].liveS += Double(segments) * segmentS
+        allTotals[offset + period].mediaS += Double(segments) * segmentS
       }
-      allTotals[offset + period].mediaS += Double(reached - counted) * segmentS
-      counted = reached
-      period += 1
+    } else {
+      let isRegular = run.next.title < firstPremiere
+      allTotals.withUnsafeMutableBufferPointer { [run] totals in
+        run.divide(count, among: ends, from: first) { period, _, segments in
+          totals[offset + period].add(Int64(segments), of: run, isRegular: isRegular)
+          totals[offset + period].mediaS += Double(segments) * segmentS
+        }
+      }
     }
     run.advance(by: count)
   }

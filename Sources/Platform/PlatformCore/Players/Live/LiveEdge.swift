@@ -275,12 +275,12 @@ package struct LiveFindings: Sendable {
   }
 
   /// Adds what another site found.
-  package mutating func merge(_ other: LiveFindings) {
-    lateness.merge(other.lateness)
-    guard !channels.isEmpty else { return channels = other.channels }
+  package mutating func merge(_ other: LiveFindings, weight: Int = 1) {
+    lateness.merge(other.lateness, weight: UInt64(weight))
+    if channels.isEmpty { channels = other.channels.map { _ in LiveChannelFindings() } }
     for (channel, found) in other.channels.enumerated() {
-      channels[channel].latencies.merge(found.latencies)
-      channels[channel].totals.add(found.totals)
+      channels[channel].latencies.merge(found.latencies, weight: UInt64(weight))
+      channels[channel].totals.add(found.totals.times(weight))
     }
   }
 }

@@ -91,6 +91,7 @@ extension CacheRunAccounts: RunCounters {
 
   package func place(_ link: Int, in span: ObservationGrid.Span) -> SiteCounters {
     var counters = SiteCounters()
+    (counters.carriedBytes, counters.possibleBytes) = bytes(ofPlace: link, in: span)
     for window in windowNumbers(in: span) {
       let (cache, served) = (caches[link].windows[window], visits[link].served[window])
       counters.arrivals += Int64(visits[link].demand[window].arrivals)
@@ -99,12 +100,16 @@ extension CacheRunAccounts: RunCounters {
       counters.fills.bytes += cache.filled.bytes
       counters.fills.segments += cache.filled.segments
       counters.segmentBytes += served.deliveredBytes
-      counters.carriedBytes += tcp.wireBytes(payload: served.deliveredBytes)
-      counters.possibleBytes += possibleBytes[link][window]
       counters.live.manifests += Int64(served.manifests)
       counters.live.watchedS += served.liveS
     }
     return counters
+  }
+
+  package func bytes(ofPlace link: Int, in span: ObservationGrid.Span) -> (carried: Int64, possible: Double) {
+    windowNumbers(in: span).reduce((0, 0)) { sum, window in
+      (sum.0 + tcp.wireBytes(payload: visits[link].served[window].deliveredBytes), sum.1 + possibleBytes[link][window])
+    }
   }
 
   package func tier(_ link: Int, in span: ObservationGrid.Span) -> RegionalCounters {

@@ -38,7 +38,7 @@ extension RunRecord {
         }
       }
       for viewer in place.unserved {
-        let rate = viewer.bytesPerSecond * topology.wireFactor * Double(place.sampling.rate)
+        let rate = viewer.bytesPerSecond * topology.wireFactor * Double(viewerSample.rate(ofSite: viewer.home))
         let first = periods.partitioningIndex { $0.upperBound > viewer.period.lowerBound }
         for period in periods.indices.dropFirst(first).prefix(while: { periods[$0].overlaps(viewer.period) }) {
           let bytes = rate * viewer.period.clamped(to: periods[period]).seconds
