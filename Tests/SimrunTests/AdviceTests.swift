@@ -83,7 +83,7 @@ struct AdviceTests {
   @Test("a stress test equals a comparison under that assumption; its files are reproducible, and go when outdated")
   func slowTierStress() throws {
     let options = ["--vary", "cdn.edge.disk=50GB,200GB", "--stress"]
-    #expect(try call("compare", options + ["--jobs", "1"]).contains("wins in 5 of 5"))
+    #expect(try call("compare", options + ["--jobs", "1"]).contains("wins in 7 of 7"))
     let doubled = try advice(disks + ["--set", "catalog.titles=400", "--replications", "1"], into: "b")
     #expect(
       try scratch.rows("a/stress.csv").first { $0["stress"] == "double-catalog" }?["saving_per_year"]

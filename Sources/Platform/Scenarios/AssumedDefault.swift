@@ -19,6 +19,8 @@ package enum AnswerTopic: String, Sendable {
   case serverLoad, originLink
   /// A choice between own sites and vendors, between codecs, or between ladders.
   case ownOrVendor, codecChoice, ladderChoice
+  /// What becomes of played viewers who have to move.
+  case steering
 }
 
 /// What a scenario must have for a default to matter.
@@ -33,6 +35,8 @@ package enum DefaultCondition: String, Sendable {
   case coldStart
   /// Own caches at the default price of storage.
   case rentedDisks
+  /// A played failure or a live crowd that moves viewers, or a played failure that could move them to another site.
+  case steeredViewers, noFailover
 }
 
 extension SettingsTable {
@@ -75,6 +79,11 @@ extension Scenario {
     guard kind == .platform else { return [] }
     let unused = UnusedKeys(self).all.map(\.key)
     var defaults: [AssumedDefault] = []
+    var text = text
+    // The printouts of earlier releases have every top-level key but this one.
+    if case .object(let members) = text.content, text["today"] == nil {
+      text.content = .object(members + [.init(key: "today", keyPlace: text.place, value: .init(.null, at: text.place))])
+    }
     for key in Self.omittedDefaults.find(in: text) {
       let isUnused = unused.contains { group in [".", "["].contains { (key.path + ".").hasPrefix(group + $0) } }
       guard !isUnused, !key.statedSiblings.contains(key.step["unless"] ?? ""),
@@ -91,7 +100,9 @@ extension Scenario {
     return defaults
   }
 
-  private func has(_ condition: DefaultCondition) -> Bool {
+  private var playsSiteFailure: Bool { !runsCachesOnly && failures.contains(where: \.kind.cutsOffSites) }
+
+  package func has(_ condition: DefaultCondition) -> Bool {
     switch condition {
     case .drawnViewers: viewers.memberships > 0 && viewers.recording == nil
     case .drawnTitles: has(.drawnViewers) && catalog.titleTable.isEmpty
@@ -100,6 +111,11 @@ extension Scenario {
     case .upperTiers: cdn.regional != nil || cdn.shield != nil
     case .coldStart: runsCachesOnly && has(.drawnViewers) && cdn.history == .zero
     case .rentedDisks: has(.caches) && cdn.prices.storagePerGBMonth == PriceSettings().storagePerGBMonth
+    case .steeredViewers:
+      !runsCachesOnly && failures.contains { $0.kind is ProviderFailure }
+        || playsSiteFailure && (cdn.steering != nil || cdn.overflow != nil)
+        || hasLiveEvent && (cdn.steering?.above != nil || cdn.edge.ownsSites && cdn.overflow != nil)
+    case .noFailover: playsSiteFailure && cdn.overflow == nil
     }
   }
 

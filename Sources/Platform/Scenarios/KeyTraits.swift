@@ -29,6 +29,7 @@ package struct ScenarioKey: Sendable {
   package var role: KeyRole { declaredRole ?? .choice }
   /// Its words without the items of lists.
   var names: [String] { steps.map(\.key) }
+  package var generalPath: String { names.joined(separator: ".") }
 
   /// The key for readers who do not know the scenario format: `edge cache policy`, `disk of site paris`.
   package var words: String {

@@ -73,6 +73,10 @@ public struct Scenario: SettingsGroup, Equatable {
     _read { yield storedCluster.value }
     _modify { yield &storedCluster.value }
   }
+  package var today: TodaySettings? {
+    get { storedToday.value }
+    set { storedToday.value = newValue }
+  }
   /// What the run writes.
   public var output = OutputSettings()
   /// Values that a run varies: it compares every combination.
@@ -91,6 +95,7 @@ public struct Scenario: SettingsGroup, Equatable {
   @usableFromInline var storedServices = CopyOnWrite<ServicesSettings?>(nil)
   @usableFromInline var storedIngest = CopyOnWrite<IngestSettings?>(nil)
   @usableFromInline var storedCluster = CopyOnWrite<ClusterTable?>(nil)
+  private var storedToday = CopyOnWrite<TodaySettings?>(nil)
 
   /// How much of the platform a scenario is about.
   public enum Kind: String, CaseIterable, Sendable {
@@ -162,6 +167,10 @@ public struct Scenario: SettingsGroup, Equatable {
       .marked(.assumption, .prefix("failure"))
       .optionalGroup("cluster", \.cluster, "The Redis-like cluster that stores sessions and resume positions.")
       .marked(.choice)
+      .optionalGroup(
+        "today", \.today, "Last month's figures. Runs are compared with them, and simrun fit matches them."
+      )
+      .marked(.assumption)
       .group("output", \.output, "Output options.")
       .marked(.assumption)
       .list("vary", \.vary, 0...8, "Keys to vary; the run compares every combination.")

@@ -8,7 +8,7 @@ import ViewingExports
 /// `simrun fit LOG...`: from access logs or viewing data to a scenario.
 enum FitVerb {
   static let verb = Verb(
-    "fit", "Fit a scenario to access logs, a session export or daily plays.",
+    "fit", "Fit a scenario to access logs, a session export, daily plays or today's figures.",
     discussion: """
       Recognises the kind of file, and writes the scenario with titles.csv, sessions.csv, sites.csv and ladder.json. \
       Prints what was read, dropped and assumed, and charts it in fit.html. A run that is longer than the record \
@@ -20,17 +20,21 @@ enum FitVerb {
 
       Access logs also give content.csv, and their metrics in measured/. For logs of up to a day, a run draws similar \
       sessions; --set viewers.sessions=sessions.csv replays the logged ones.
+
+      Given a scenario with the key "today", it writes a copy that matches last month's viewing hours, traffic, peak and \
+      hit ratio. It changes the sessions a day, the devices or lines, the daily curve and the popularity exponent.
       """,
     operands: [
       Operand(
         "LOG",
-        "Files of one kind, plain or compressed. A log's site name comes from the lines, or else from the file or folder.",
+        "Files of one kind, plain or compressed. A log's site name comes from the lines, or else from the file or folder. Or one scenario.",
         count: 0...10_000,
         completion: .file)
     ],
     options: [
       .value("output", "SCENARIO.json", short: "o", completion: .file, "The scenario to write."),
       ForceOption.folder, .flag("no-html", "No fit.html."),
+      .value("jobs", "N", short: "j", "Threads for the runs of a scenario; all processors by default."),
     ] + LogsVerb.options + [
       LogsVerb.urlOption,
       .repeated("site", "NAME=LOG", "A log with the name of its site; several logs may share a site."),
@@ -54,6 +58,7 @@ enum FitVerb {
         "Back-test: keep the logged arrivals up to this hour, but predict their behaviour from the part in --hours."),
     ],
     examples: [
+      Example("simrun fit service.json -o matched.json", "Match the figures that a scenario states under \"today\"."),
       Example("simrun fit views.csv.gz -o mine/service.json", "An export of player analytics."),
       Example(
         "simrun fit muc1.log.gz fra1.log.gz --disk muc1=30GB --disk fra1=110GB -o evening.json",
@@ -76,6 +81,7 @@ enum FitVerb {
     guard !logs.isEmpty else {
       throw invocation.error("LOG is missing", suggestion: "simrun fit access.log.gz -o evening.json")
     }
+    if TodayFit.isScenario(logs[0].path) { return try match(logs.map(\.path), writing: output, invocation) }
     var study = FitStudy(logs: logs)
     study.logOptions = try LogsVerb.logOptions(invocation, hasColumns: false)
     study.columns = invocation.text("columns")
@@ -131,6 +137,25 @@ enum FitVerb {
     reading.end()
     let fitted = Screen.terminalWidth().map { FitStudy.text(of: findings, width: $0) }
     print(fitted ?? findings.map { $0 + "\n" }.joined(), terminator: "")
+    return .success
+  }
+
+  /// Matches a scenario to its `today`.
+  private static func match(_ paths: [String], writing output: String, _ invocation: Invocation) throws -> ExitStatus {
+    guard paths.count == 1 else {
+      throw invocation.error("\(paths[0]) is a scenario, which is fitted without other files")
+    }
+    let shared = ["output", "force", "no-html", "jobs"]
+    if let option = verb.options.map(\.name).first(where: { !shared.contains($0) && invocation.isGiven($0) }) {
+      throw invocation.error(option, "it applies to logs and exports, and \(paths[0]) is a scenario")
+    }
+    let progress = SharedProgress(title: "matching today", total: 1)
+    let jobs = try ScenarioOptions.jobs(invocation)
+    let outcome = Result { try TodayFit(path: paths[0], writing: output, jobs: jobs, progress: progress.finished) }
+    progress.end()
+    let fit = try outcome.get()
+    Money.symbol = fit.currency
+    print(fit.screen().text, terminator: "")
     return .success
   }
 

@@ -49,6 +49,7 @@ enum InitVerb {
       print("    --rows test --calibration-rows calib --bits 8,4")
     } else if name == StarterScenario.name {
       print("  Put your own numbers into it, and then ask:")
+      print("  like today?   simrun fit \(file) -o matched.json")
       print("  the cost?     simrun \(file)")
       print("  what to add?  simrun headroom \(file)")
       print("  which disks?  simrun compare \(file) --vary cdn.edge.disk_factor=1,2,4")

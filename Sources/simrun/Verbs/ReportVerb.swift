@@ -22,6 +22,7 @@ enum ReportVerb {
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     let folders = try invocation.operands("DIR").map { try ResultFolder($0) }
+    try Money.adopt(from: folders)
     let directory = try OutputDirectory(folders[0].path)
     try directory.replacePage { stage in
       if folders.count == 1, let report = try comparison(in: folders[0]) {

@@ -18,7 +18,8 @@ enum ScenarioOptions {
     .value("seed", "N", "Root seed, in place of the scenario's."),
     .repeated(
       "set", "PATH=VALUE",
-      "Override one scenario key, for example cdn.edge.policy=lru, or cdn.edge.sites.paris.link=80Gbit/s for one site."),
+      "Override one scenario key, for example cdn.edge.policy=lru, or cdn.edge.sites.paris.link=80Gbit/s for one site, vendor or channel."
+    ),
     .value("until", "DURATION", "Stop after this much simulated time."),
     days,
     exact,
@@ -79,6 +80,7 @@ enum ScenarioOptions {
       overrides.append(ScenarioOverride(path: "fidelity", value: "exact", origin: "--exact"))
     }
     let file = try read(path ?? invocation.required("SCENARIO"), overrides, varying: variations)
+    Money.symbol = file.scenario.cdn.prices.currency
     for note in file.notes { complain(SummaryOption.wrapped("simrun: \(note)")) }
     if !isVaried, file.scenario.vary.isEmpty { warnOfUnusedOverrides(in: [file]) }
     guard let until = try invocation.quantity("until", .duration, in: 1...Int64.max) else { return file }

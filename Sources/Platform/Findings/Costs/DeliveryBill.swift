@@ -59,6 +59,7 @@ package struct DeliveryBill: Sendable {
   /// How the month was arrived at.
   let accounts: MonthAccounts
   let keptShare: Double
+  var isInDollars = true
 
   var period: Costs { Costs(lines, \.period) }
   /// A month of the whole platform.

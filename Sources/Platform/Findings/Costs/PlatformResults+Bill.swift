@@ -12,7 +12,15 @@ extension PlatformResults {
     return DeliveryBill(
       lines: billing.lines, unpriced: billing.unpriced, isAssumed: scenario.cdn.prices.areAssumed, volume: periodVolume,
       hours: observed.seconds / 3_600, earlierFillBytes: earlierFillBytes.reduce(0, +), accounts: month,
-      keptShare: scale.keptShare)
+      keptShare: scale.keptShare, isInDollars: scenario.cdn.prices.isInDollars)
+  }
+
+  /// Metrics declare money as `$`; their rows have the scenario's currency.
+  func inCurrency(_ row: MetricRow) -> MetricRow {
+    guard row.unit.hasPrefix("$") else { return row }
+    return MetricRow(
+      component: row.component, entity: row.entity, metric: row.metric,
+      unit: scenario.cdn.prices.currency + row.unit.dropFirst(), value: row.value)
   }
 
   /// The monthly cost of the same platform with a multiple of all its traffic.
@@ -38,20 +46,22 @@ extension PlatformResults {
   /// bill.csv: the lines that cost something, and the traffic that has no price.
   var billTables: [ComponentTable] {
     guard !sites.isEmpty else { return [] }
-    let bill = bill
+    let (bill, currency) = (bill, scenario.cdn.prices.currency)
     var rows = bill.lines.filter { $0.month > 0 || $0.period > 0 }.map { line -> [ComponentTable.Field] in
       let words = line.name.words
       let key = line.name.key + (line.tier.map { ".\($0.number).price" } ?? "")
       return [
         .text(line.part.rawValue), .text(words.subject), .number(line.tier?.aboveGB), .number(line.quantity),
-        .number(line.price), .text("$ " + (line.tier == nil ? words.unit : "per GB")), .number(line.lifetimeMonths),
+        .number(line.price), .text("\(currency) " + (line.tier == nil ? words.unit : "per GB")),
+        .number(line.lifetimeMonths),
         .number(line.month), .number(line.period), .text(key),
         .text(line.isDefault ? "default" : bill.isAssumed ? "assumed" : "given"),
       ]
     }
     rows += bill.unpriced.map { words, gigabytes -> [ComponentTable.Field] in
       [
-        .text(""), .text(words), .number(nil), .number(gigabytes), .number(0), .text("$ per GB"), .number(nil),
+        .text(""), .text(words), .number(nil), .number(gigabytes), .number(0), .text("\(currency) per GB"),
+        .number(nil),
         .number(0), .number(0), .text(""), .text("missing"),
       ]
     }

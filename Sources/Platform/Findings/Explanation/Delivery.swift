@@ -12,24 +12,13 @@ struct Delivery {
   /// What the caches of the simulated slice come to.
   let tiers: TierCourses
 
-  init(scenario: Scenario, pattern: SegmentPattern, audience: Audience, demand: MediaDemand) {
+  init(scenario: Scenario, pilot: PilotTraffic, audience: Audience, demand: MediaDemand) {
     let catalog = demand.catalog
     let pieces = demand.pieces
-    var video = 0.0
-    var sent = 0.0
-    for (title, share) in catalog.viewingShares.enumerated() where share > 0 {
-      func mean(_ rungs: [Double]) -> Double {
-        let rates = catalog.ratesByRepresentation(rungs: rungs)
-        return zip(demand.viewerShares.shares(ofTitle: title), rates).reduce(0) { $0 + $1.0 * $1.1 }
-          * catalog.complexity(ofTitle: title)
-      }
-      let encode = catalog.encode(ofTitle: title)
-      video += share * mean(encode.nominalRates)
-      sent += share * (mean(encode.meanRates) + encode.audioBitsPerSecond)
-    }
+    let sent = (pilot.onDemand + pilot.live) * pilot.wireFactor
     let downloading = demand.downloading(audience)
     let (own, vendorMisses) = Self.sharesOfDelivery(scenario)
-    let egress = downloading * sent * own
+    let egress = sent * own
     let atEdge = own < 1 ? " x the share of the own sites" : ""
     let scale = PlatformScale(scenario: scenario)
     let edgeBytes = Double(scenario.cdn.edge.typicalDiskBytes)
@@ -47,9 +36,10 @@ struct Delivery {
       titles.reduce(0.0) { $0 + Double(catalog.originBytes(ofTitle: $1)) } * 8 / (hours * 3_600)
     rows = [
       ExplanationRow(
-        "bitrate", "kbit/s", video / 1_000, "sum over access and device classes of share x highest playable rendition",
+        "bitrate", "kbit/s", pilot.videoRate / 1_000,
+        "mean of a sample of the sessions, by the playback templates of a run",
         source: .init("player", "mean_bitrate_kbps", per: .none),
-        caution: "ABR algorithms start low and stay below the highest rung that fits"),
+        caution: "players choose lower bit rates on full links and after slow misses"),
       ExplanationRow(
         "segment_requests", "1/s", downloading * own / demand.segmentS,
         "(concurrency + sessions x early exit share x buffer) / segment length" + atEdge,
@@ -57,7 +47,7 @@ struct Delivery {
         caution: "short views discard less than a whole buffer; abandoned downloads are requested twice"),
       ExplanationRow(
         "egress", "Gbit/s", egress / 1e9,
-        "(concurrency + sessions x early exit share x buffer) x (bitrate + audio)" + atEdge,
+        "the traffic of that sample with audio and headers, scaled to all sessions" + atEdge,
         source: .init("network", "edge_gbps", per: .share),
         caution: scenario.cdn.overflow == nil ? "" : "what overflows to a provider is not subtracted"),
       ExplanationRow(
@@ -74,11 +64,12 @@ struct Delivery {
         "\(Int(hours.rounded())) h of titles x sum of the ladder (\(Int(ladder / 1_000)) kbit/s), "
           + (catalog.codecRates.count == 1 ? "one codec" : "\(catalog.codecRates.count) codecs")),
     ]
-    if let row = Self.overflow(scenario, egress: downloading * sent) { rows.insert(row, at: 4) }
-    if let row = Self.fullestLink(scenario, egress: downloading * sent) { rows.insert(row, at: 4) }
+    if let row = Self.overflow(scenario, egress: sent) { rows.insert(row, at: 4) }
+    if let row = Self.fullestLink(scenario, egress: sent) { rows.insert(row, at: 4) }
     rows.insert(
       contentsOf: Self.tierRows(
-        scenario, scale, egress: egress, vendorMisses: downloading * sent * vendorMisses, slice: slice, pieces: pieces,
+        scenario, scale, egress: pilot.onDemand * own, vendorMisses: pilot.onDemand * vendorMisses, slice: slice,
+        pieces: pieces,
         edge: edge),
       at: rows.count - 1)
     if !scenario.cdn.edge.ownsSites {

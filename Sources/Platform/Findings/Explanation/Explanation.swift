@@ -4,7 +4,7 @@ public import Scenarios
 import SimEngine
 import ViewingData
 
-/// The back of the envelope: what a scenario should lead to, worked out without simulation, each figure with its
+/// The back of the envelope: what a scenario should lead to, computed without simulating caches or links, each figure with its
 /// formula.
 ///
 /// Figures are those of the whole platform, on average over the time after the warm-up, without failures and waiting.
@@ -27,9 +27,10 @@ public struct Explanation: Sendable {
   package init(scenario: Scenario, pattern: SegmentPattern, sample: ViewerSample) {
     let audience = Audience(scenario: scenario)
     let demand = MediaDemand(scenario: scenario, pattern: pattern)
-    let delivery = Delivery(scenario: scenario, pattern: pattern, audience: audience, demand: demand)
+    let pilot = PilotTraffic(scenario: scenario, pattern: pattern)
+    let delivery = Delivery(scenario: scenario, pilot: pilot, audience: audience, demand: demand)
     var rows = audience.rows + delivery.rows
-    rows += LiveLoad(scenario: scenario, pattern: pattern).rows
+    rows += LiveLoad(scenario: scenario, pattern: pattern, pilot: pilot).rows
     rows += InferenceLoad(scenario: scenario).rows
     if let services = scenario.services {
       rows += ServiceLoad(scenario: scenario, services: services, audience: audience).rows

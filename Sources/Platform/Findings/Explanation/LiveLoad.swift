@@ -7,16 +7,16 @@ struct LiveLoad {
   /// Empty where nobody watches live.
   private(set) var rows: [ExplanationRow] = []
 
-  init(scenario: Scenario, pattern: SegmentPattern) {
+  init(scenario: Scenario, pattern: SegmentPattern, pilot: PilotTraffic) {
     let viewers = Double(scenario.live.reduce(0) { $0 + $1.audience.viewers })
     guard viewers > 0 else { return }
-    let egress = viewers * Self.meanRate(scenario, pattern)
+    let egress = viewers * (pilot.ratePerLiveViewer ?? Self.meanRate(scenario, pattern)) * pilot.wireFactor
     let links = (0..<scenario.cdn.edge.sites).reduce(0) { $0 + Double(scenario.edgeBitsPerSecond(ofSite: $1)) }
     rows = [
       ExplanationRow("live_viewers", "", viewers, "sum of live[].audience.viewers, before drop-outs"),
       ExplanationRow(
         "live_egress", "Gbit/s", egress / 1e9,
-        "live viewers x (highest rendition that device and access line support + audio)",
+        "live viewers x their bit rate with audio and headers",
         caution: "players choose lower bit rates on full links"),
       ExplanationRow("live_edge_use", "", egress / links, "live egress / all edge links"),
     ]

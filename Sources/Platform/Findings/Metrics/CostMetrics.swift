@@ -41,6 +41,9 @@ package struct MonthlyCostMetrics: MetricGroup {
   package let assumedShare = Measure<DeliveryBill>(
     "cost_assumed_share", "share of the monthly cost that has default or assumed prices"
   ) { $0.assumedShare }
+  package let unconvertedShare = Measure<DeliveryBill>(
+    "cost_unconverted_share", "share of a monthly cost in another currency that has default prices, which are dollars"
+  ) { $0.isInDollars || $0.lines.month == 0 ? 0 : $0.lines.filter(\.isDefault).month / $0.lines.month }
 
   private static func name(of part: CostPart) -> String { "cost_per_month_\(part.rawValue)" }
 

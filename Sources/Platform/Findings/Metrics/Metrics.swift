@@ -24,6 +24,7 @@ package enum Metrics {
   package static let regionalDays = MetricList("regional", DayMetrics("regional"))
   package static let shieldDays = MetricList("shield", DayMetrics("shield"))
   package static let usage = MetricList("viewers", UsageMetrics())
+  package static let today = MetricList("viewers", TodayMetrics())
   package static let record = MetricList("viewers", RecordMetrics())
   package static let coldCaches = MetricList("cdn", ColdCacheMetrics())
   package static let outages = MetricList("cdn", OutageMetrics())
@@ -80,7 +81,7 @@ package enum Metrics {
   /// All of them, in the order of the tables.
   package static let all: [Metric] = [
     arrivals.all, viewers.all, serviceUse.all, startupParts.all, startupDelays.all, playback.all, player.all,
-    live.all, liveAudience.all, forecasts.all, frames.all, record.all, usage.all,
+    live.all, liveAudience.all, forecasts.all, frames.all, record.all, usage.all, today.all,
     edge.all, upstream.all, bounds.all, edgeDays.all, coldCaches.all, outages.all, codecs.all, regional.all,
     regionalDays.all,
     shield.all, shieldDays.all, origin.all, objectStore.all, edgeLinks.all,

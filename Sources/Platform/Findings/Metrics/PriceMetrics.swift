@@ -10,7 +10,7 @@ package struct PriceMetrics: MetricGroup {
   package typealias Subject = PriceLine
 
   package let price = Measure<PriceLine>(
-    "price", "a price in dollars, by scenario key; of volume tiers, the highest", in: .eachSummary
+    "price", "a price, by scenario key; of volume tiers, the highest", in: .eachSummary
   ) { $0.lines.reduce(0) { max($0, $1.price) } }
   package let monthly = Measure<PriceLine>(
     "price_per_month", "part of the monthly cost that is proportional to a price", unit: "$", in: .eachSummary

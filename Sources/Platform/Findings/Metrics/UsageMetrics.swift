@@ -1,4 +1,5 @@
 package import PlatformCore
+package import Scenarios
 
 /// The figures that an operator knows of a month: 30 days of the whole platform, like the bill.
 package struct UsageMetrics: MetricGroup {
@@ -16,7 +17,35 @@ package struct UsageMetrics: MetricGroup {
   ) { $0.peakViewers }
 }
 
+/// What the scenario states under `today`, so that stored results can be compared with it.
+package struct TodayMetrics: MetricGroup {
+  package typealias Subject = TodaySettings
+
+  package let traffic = stated("traffic_bytes", "monthly traffic", unit: "bytes") { $0.trafficBytes }
+  package let hours = stated("viewing_hours", "monthly viewing hours") { $0.viewingHours }
+  package let peakTraffic = stated("peak_gbps", "peak traffic", unit: "Gbit/s") {
+    $0.peakBitsPerSecond.map { $0 / 1e9 }
+  }
+  package let peakViewers = stated("peak_viewers", "peak viewers") { $0.peakViewers }
+  package let byteHitRatio = stated("byte_hit_ratio", "edge byte hit ratio") { $0.byteHitRatio }
+  package let bill = stated("bill", "monthly cost", unit: "$") { $0.bill }
+
+  private static func stated(
+    _ name: String, _ phrase: String, unit: String = "", _ value: @escaping @Sendable (TodaySettings) -> Double?
+  ) -> Measure<TodaySettings> {
+    Measure(
+      "today_\(name)", "\(phrase) that the scenario states for today", unit: unit, when: { value($0) != nil },
+      value: { value($0) ?? .nan })
+  }
+}
+
 extension PlatformResults {
+  /// Rows of summary.csv.
+  var usageRows: [MetricRow] {
+    Metrics.usage.rows(of: monthUsage, in: .summary)
+      + Metrics.today.rows(of: scenario.today ?? TodaySettings(), in: .summary)
+  }
+
   package var monthUsage: Usage { Usage(month.weighted(days: 30), keptShare: scale.keptShare) }
 
   /// That of the measured period alone.

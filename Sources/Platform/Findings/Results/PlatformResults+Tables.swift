@@ -123,9 +123,9 @@ extension PlatformResults {
       [
         totals, priceRows(bill), hotTitleRows(bill), providerRows(bill), hardwareRows, normalPeakRows, overloadRows,
         diversionRows,
-        objectionRows, Metrics.usage.rows(of: monthUsage, in: .summary),
+        objectionRows, usageRows,
       ]
-      .joined())
+      .joined().map(inCurrency))
   }
 
   /// The middle tiers, the back end and cold caches.

@@ -71,6 +71,8 @@ public struct CDNSettings: SettingsGroup, Equatable {
         "steering", \.steering,
         "Steering of viewers away from failed or overloaded edge sites; if omitted, there is no failover."
       )
+      .assumed("no failover", under: .steering, if: .noFailover)
+      .marked(.impliedIfOmitted)
       .list("providers", \.providers, 0...20, "Third-party CDNs.")
       .marked(.prefix("provider"))
       .optionalGroup("overflow", \.givenOverflow, "Which viewers overflow to one of 'providers'; if omitted, none do.")
@@ -96,7 +98,7 @@ public struct CDNSettings: SettingsGroup, Equatable {
         "Time of day at which the oracle (forecaster demand) places files. Where popularity changes, it knows the demand "
           + "at that time and the announced releases; in a run of more than a day, the true demand of each day."
       )
-      .group("prices", \.prices, "Prices of traffic and storage, in dollars.")
+      .group("prices", \.prices, "Prices of traffic and storage.")
       .marked(.assumption, .prefix("price of"))
       .group("capacity", \.capacity, "The target utilisation of capacity plans, and the sizes that can be bought.")
       .marked(.assumption)

@@ -23,7 +23,7 @@ package struct OwnedCDNSettings: SettingsGroup, Equatable {
   package init() {}
 
   package static var settings: SettingsTable<OwnedCDNSettings> {
-    SettingsTable<OwnedCDNSettings>("Costs of a CDN that you own, in dollars.")
+    SettingsTable<OwnedCDNSettings>("Costs of a CDN that you own.")
       .number("edge_server", \.edgeServer, 0...1e9, "Purchase price of an edge server without disks.")
       .assumed("free edge servers", under: .serverCost)
       .number("regional_server", \.regionalServer, 0...1e9, "The same for a server of a regional cache or the shield.")

@@ -1,7 +1,7 @@
 package import CDNModel
 public import TextFormats
 
-/// What moving and keeping bytes costs, in dollars.
+/// What moving and keeping bytes costs.
 public struct PriceSettings: SettingsGroup, Equatable {
   /// Edge to viewers, per GB.
   public var egressPerGB: Double {
@@ -27,6 +27,9 @@ public struct PriceSettings: SettingsGroup, Equatable {
   public var diskWritePerGB = DeliveryPrices().diskWritePerGB
   package var owned: OwnedCDNSettings?
   package var areAssumed = false
+  package var currency = "$"
+  /// Whether the default prices are in its currency.
+  package var isInDollars: Bool { ["$", "US$", "USD"].contains(currency.uppercased()) }
 
   /// Public prices of large clouds, as `DeliveryPrices` lists them.
   public init() {}
@@ -42,13 +45,13 @@ public struct PriceSettings: SettingsGroup, Equatable {
       \.egressPerGB, \.midgressPerGB, \.fillPerGB, \.storagePerGBMonth, \.diskWritePerGB,
     ]
     return prices.allSatisfy { one[keyPath: $0] == other[keyPath: $0] } && one.owned == other.owned
-      && one.areAssumed == other.areAssumed
+      && one.areAssumed == other.areAssumed && one.currency == other.currency
   }
 
   /// The table of `cdn.prices`.
   public static var settings: SettingsTable<PriceSettings> {
     SettingsTable<PriceSettings>(
-      "Prices of traffic and storage, in dollars. The three prices of traffic default to 0 if 'owned' has 'peering' or "
+      "Prices of traffic and storage. The three prices of traffic default to 0 if 'owned' has 'peering' or "
         + "the price of a server."
     )
     .number("egress_per_gb", \.egressPerGB, 0...1_000, "Edge to viewers, per GB.")
@@ -59,6 +62,19 @@ public struct PriceSettings: SettingsGroup, Equatable {
     .optionalGroup("owned", \.owned, "Servers, disks and link contracts of a CDN that you own.")
     .marked(.prefix(""), .impliedIfOmitted)
     .flag("assumed", \.areAssumed, "Marks all prices as assumptions; prices left at their defaults always are.")
+    .text(
+      "currency", \.currency,
+      "Symbol or code of the currency of all prices, such as EUR. Nothing is converted, and the defaults are dollars."
+    )
+    .check { prices, places in
+      let name = prices.currency
+      let isName = name.first != "." && name.allSatisfy { $0.isLetter || $0.isCurrencySymbol || $0 == "." }
+      guard !isName || !(1...5).contains(name.unicodeScalars.count) else { return [] }
+      return [
+        places.finding(
+          "currency", "expected a currency symbol, or a code of up to five letters", suggestion: #""€" or "CHF""#)
+      ]
+    }
   }
 
   /// The prices as the cost model takes them.

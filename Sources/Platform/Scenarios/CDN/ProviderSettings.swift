@@ -103,7 +103,7 @@ public struct ContractSettings: SettingsGroup, Equatable {
 
   /// The table of one of `cdn.providers[].contracts`.
   public static var settings: SettingsTable<ContractSettings> {
-    SettingsTable<ContractSettings>("Monthly contract; all prices are in dollars.")
+    SettingsTable<ContractSettings>("Monthly contract; all prices are in cdn.prices.currency.")
       .texts("regions", \.regions, 0...1_000, "Regions that it covers; if omitted, all that no other contract covers.")
       .list("per_gb", \.perGB, 0...100, "Tiered prices by volume: each GB is billed at the price of its tier.")
       .marked(.prefix("tier"), .firstIsImplied)

@@ -60,10 +60,12 @@ public struct SteeringSettings: SettingsGroup, Equatable {
         "dns: new sessions are steered, and playing ones after a timeout; manifest: playing sessions also move at each "
           + "reload (content steering)."
       )
+      .assumed("steering by DNS", under: .steering, if: .steeredViewers)
       .duration(
         "ttl", \.timeToLive.nanoseconds, 1_000_000_000...86_400_000_000_000,
         "DNS TTL, or the reload interval of the steering manifest."
       )
+      .assumed("a TTL of {}", under: .steering, if: .steeredViewers)
       .duration(
         "interval", \.interval.nanoseconds, 1_000_000_000...3_600_000_000_000,
         "Interval at which loads are measured and shared links are reallocated."

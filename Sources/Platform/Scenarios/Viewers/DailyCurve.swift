@@ -4,7 +4,7 @@ import ViewingData
 /// The named values of `viewers.diurnal`.
 package enum DailyCurve {
   /// Entertainment, with a peak at 21:00.
-  static let evening = ArrivalCurves.typicalDay
+  package static let evening = ArrivalCurves.typicalDay
   /// Video at work or at school, with peaks at 10:00 and 14:00.
   static let daytime = [
     0.10, 0.06, 0.04, 0.04, 0.04, 0.08, 0.20, 0.60, 1.40, 1.90, 2.00, 1.90,

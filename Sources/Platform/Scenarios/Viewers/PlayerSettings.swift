@@ -44,6 +44,7 @@ public struct PlayerSettings: SettingsGroup, Equatable {
           + "fixed:q=K and neural:model=FILE[,precision=w8a8]. On live channels, bola runs as dynamic."
       )
       .marked(.called("ABR algorithm"))
+      .assumed("the player {}", under: .any, unless: "mix")
       .list(
         "mix", \.mix, 0...16,
         "Mix of players, in place of abr; each preset keeps its own buffer settings."

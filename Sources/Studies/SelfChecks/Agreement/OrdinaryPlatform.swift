@@ -71,6 +71,8 @@ struct OrdinaryPlatform {
     if longEvent.contains(where: ["live.0.length=90min", "live.0.length=3h"].contains) {
       longEvent += drawApart { $0.maybe("live.0.every", "1d", chance: 0.5) }
     }
+    maybe("today", #"{"traffic":"900TB","viewing_hours":500000,"bill":9000}"#)
+    maybe("cdn.prices.currency", "EUR")
   }
 
   private func has(_ key: String) -> Bool { settings.contains { $0.hasPrefix(key + "=") } }

@@ -229,6 +229,8 @@ struct LawPlatform {
       "name": "laws", "fidelity": "fast", "start": "19:55", "weekday": .text(weekday), "duration": "20min",
       "warmup": "5min", "catalog": catalog, "viewers": viewers, "live": live, "network": network, "cdn": cdn,
       "failures": .array(failures), "services": hasServices ? [:] : nil,
+      // Stated figures must change no result.
+      "today": hasServices ? ["traffic": "900TB", "bill": 9_000] : nil,
     ])
     guard let words = applied?.split(separator: "="), words.count == 2 else { return drawn }
     let value: JSONValue =

@@ -27,8 +27,8 @@ enum AdviceFiles {
       ofBills("reference_cost_per_gb") { $1.mean(Metrics.investment.perGB) },
       ofBills("investment") { $0.prices.isEmpty ? nil : $0.investment(from: $1) },
       ofBills("payback_months") { $0.paybackMonths(from: $1) },
-      .number("saving_low") { $0.recordedSaving?.range.lowerBound },
-      .number("saving_high") { $0.recordedSaving?.range.upperBound },
+      .number("saving_low") { $0.savingRange?.lowerBound },
+      .number("saving_high") { $0.savingRange?.upperBound },
       .number("plays_per_day") { $0.recordedSaving?.playsPerDay },
       .number("no_saving_at_audience") { $0.recordedSaving?.breakEvenAudience },
     ]
@@ -50,7 +50,7 @@ enum AdviceFiles {
           table.append(limit.map { decision.name($0.winner) } ?? "")
         }
         table.append(known: range.noSaving.map { $0 * price.value })
-        table.append("$ \(price.words.unit)")
+        table.append("\(Money.symbol) \(price.words.unit)")
         table.append(Int64(price.isAssumed ? 1 : 0))
         table.append(known: [range.lower, range.upper].compactMap(\.?.replications).min().map { Double($0) })
         table.endRow()

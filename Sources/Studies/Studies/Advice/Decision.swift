@@ -36,9 +36,11 @@ struct Decision {
 
   /// The winner's saving, where the demand is recorded.
   private(set) var recordedSaving: RecordedSaving?
+  /// The same where popularity is matched to today's hit ratio.
+  private(set) var shapes: ShapeOutcomes?
 
   var assumption: String { ExperimentDesign.name(assumptions) }
-  var hasIntervals: Bool { firstRanking.hasIntervals || isRepeated && !candidates.hasUnlikeSites }
+  var hasIntervals: Bool { firstRanking.hasIntervals || (isRepeated || shapes != nil) && !candidates.hasUnlikeSites }
   var reference: Int { candidates.baseline }
   /// Whether the reference is the unchanged scenario, and not merely the baseline.
   var isAgainstScenario: Bool { candidates.own != nil }
@@ -141,7 +143,13 @@ struct Decision {
     var beatsReference = change(criterion.metric, to: best)?.difference.interval?.contains(0) == false
     var contenders = subset.contenders + unrepeated
     recordedSaving = RecordedSaving(self)
-    if isByCost, let range = recordedSaving?.range, objections[reference] == nil {
+    shapes = ShapeOutcomes(self)
+    if let shapes {
+      // Without intervals every candidate is a contender, so the shapes alone decide then.
+      contenders = (firstRanking.hasIntervals ? contenders : twins) + shapes.winners.map(\.candidate)
+      beatsReference = beatsReference && !shapes.winners.contains { $0.candidate == reference }
+    }
+    if isByCost, let range = savingRange, objections[reference] == nil {
       beatsReference = range.lowerBound > 0
       contenders.append(reference)
     }
@@ -215,7 +223,7 @@ struct Decision {
     return change(Metrics.monthlyCost.total, to: candidate).map(\.difference).map { monthly in
       // If only fixed costs differ, the replications differ by rounding errors alone.
       let halfWidth = monthly.halfWidth.map { $0 > 1e-9 * abs(monthly.mean) ? 12 * $0 : 0 }
-      return Estimate(count: monthly.count, mean: 0 - 12 * monthly.mean, halfWidth: halfWidth)
+      return Estimate(count: monthly.count, mean: 0 - 12 * monthly.mean, halfWidth: shapes == nil ? halfWidth : nil)
     }
   }
 

@@ -43,6 +43,7 @@ struct FollowUpStudy {
   /// - Parameter references: the unchanged scenarios that are not among the configurations.
   mutating func run(references: [CompareStudy.Configuration]) throws {
     try simulate(references.map { try add(reference: $0) }, 0..<study.replications, for: "the unchanged scenario")
+    if study.mayRepeat || study.replications > 1 { try runShapes() }
     if study.repeatsFinalists { try repeatFinalists() }
     if study.stresses { try stressFinalists() }
     try runRecord()
@@ -72,11 +73,37 @@ struct FollowUpStudy {
     return reference.with(file)
   }
 
+  /// Runs the finalists under the other shapes of popularity, where the reference meets today's hit ratio.
+  private mutating func runShapes() throws {
+    for decision in decisions where !decision.firstRanking.isSame && decision.today.meets(.byteHitRatio) {
+      guard let reference = known[decision.name(decision.reference)]?.file.scenario else { continue }
+      let finalists = decision.finalists.compactMap { known[decision.name($0)] }
+      let shapes = PopularityShape.allCases.compactMap { shape in shape.stored(in: reference).map { (shape, $0) } }
+      guard shapes.count == PopularityShape.allCases.count, !finalists.isEmpty,
+        finalists.allSatisfy(\.file.scenario.hasZipfPopularity)
+      else { continue }
+      for (shape, matched) in shapes {
+        do {
+          let shaped = try finalists.map { $0.with(try $0.file.with(shape.overrides(matched, for: $0.file.scenario))) }
+          try simulate(shaped, 0..<study.replications, under: shape.stress, for: "a \(shape.stress.words.label)")
+        } catch let error as InputError {
+          warn(of: error, in: "a \(shape.stress.words.label)")
+        }
+      }
+      guard decisions.first(where: { $0.assumption == decision.assumption })?.shapes == nil else { continue }
+      WarningLog.post(
+        RunWarning(
+          "extra-runs",
+          "today.sharp_head and flat_head no longer give today's hit ratio, so the saving has no range (fit the scenario again)"
+        ))
+    }
+  }
+
   private mutating func repeatFinalists() throws {
     var tried: Set<String> = []
     // A second round is needed only if all finalists exceed a limit with the other catalogs.
     while true {
-      let names = decisions.filter { !$0.isRepeated && !$0.firstRanking.isSame }
+      let names = decisions.filter { !$0.isRepeated && $0.shapes == nil && !$0.firstRanking.isSame }
         .flatMap { $0.finalists.map($0.name) }.filter { tried.insert($0).inserted }
       if names.isEmpty { return }
       let finalists = names.compactMap { known[$0] }
@@ -103,10 +130,13 @@ struct FollowUpStudy {
   }
 
   private mutating func stressFinalists() throws {
-    let groups = decisions.map { $0.finalists.map($0.name) }.filter { !$0.isEmpty }
+    let groups = decisions.filter { $0.winner != nil }
     if groups.isEmpty { WarningLog.post(RunWarning("extra-runs", "--stress has no effect: nothing is recommended")) }
-    for names in groups {
-      for stress in Stress.allCases {
+    for decision in groups {
+      let names = decision.finalists.map(decision.name)
+      let isGuessed =
+        !decision.today.meets(.byteHitRatio) && names.contains { known[$0]?.file.scenario.has(.caches) == true }
+      for stress in Stress.general + (isGuessed ? Stress.ofExponent : []) {
         do {
           let stressed = try names.compactMap { try configuration($0, under: stress) }
           guard stressed.count == names.count else { continue }

@@ -135,7 +135,7 @@ extension Recommendation {
       clauses.append(
         "needs more capacity if \(overloaded.map(\.stress.words.condition).joined(separator: " or ")) (\(price))")
     }
-    let skipped = Stress.allCases.filter { !outcomes.map(\.stress).contains($0) }.map(\.rawValue)
+    let skipped = Stress.general.filter { !outcomes.map(\.stress).contains($0) }.map(\.rawValue)
     if !skipped.isEmpty { clauses.append("not tested for this demand: \(skipped.joined(separator: ", "))") }
     lines.append(clauses.joined(separator: "; "))
     return lines.filter { !$0.isEmpty }.enumerated().map { Fact($0 == 0 ? "Stress test" : "", $1) }

@@ -23,7 +23,8 @@ struct Recommendation {
 
   /// Whether the winner is in doubt, and more replications are the obvious remedy.
   var lacksReplications: Bool {
-    winner != nil && !decision.isRepeated && !results.usesSubsamples && !results.hasUnlikeSites
+    winner != nil && !decision.isRepeated && decision.shapes == nil && !results.usesSubsamples
+      && !results.hasUnlikeSites
       && results.replications < Self.fewReplications
       && (!ranking.hasIntervals || decision.rivals.count > decision.twins.count)
   }
@@ -57,6 +58,7 @@ struct Recommendation {
     if let half = saving.halfWidth, half >= 0.01 {
       size += " +- \(Money.text(half, digits: 2))" + (decision.runs[winner].count == 1 ? " (sampling only)" : "")
     }
+    size += decision.shapes?.text(isCost: saving.mean < 0) ?? ""
     if old.total > 0 { size += ", or \(Self.percent(abs(saving.mean) / 12 / old.total)) of the bill" }
     let investment = new.investment(from: old)
     let payback = new.paybackMonths(from: old).map { "paid back in \(Self.months($0))" } ?? "never paid back"
@@ -74,7 +76,8 @@ struct Recommendation {
       return decision.winner == nil ? [limit, cheapest].compactMap(\.self) : []
     }
     let facts: [(String, String?)] = [
-      ("Quality", quality(winner)), ("Simpler", simpler), ("Viewers", effectOnViewers(winner)),
+      ("Popularity", popularity), ("Quality", quality(winner)), ("Simpler", simpler),
+      ("Viewers", effectOnViewers(winner)),
       ("Trade-off", timeoutCosts(winner)), ("Certainty", certainty),
       (decision.isAgainstScenario ? "Today" : "Baseline", decision.objections[reference]?.text),
       ("Capacity", capacity(winner)), ("Holds while", priceRanges), ("Range", endOfRange(winner)),

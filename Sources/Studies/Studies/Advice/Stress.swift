@@ -3,13 +3,24 @@ import SimEngine
 import TextFormats
 
 /// Another assumption, under which `compare --stress` repeats the finalists.
-enum Stress: String, CaseIterable {
+enum Stress: String {
   case halfAudience = "half-audience"
   case doubleAudience = "double-audience"
   case halfCatalog = "half-catalog"
   case doubleCatalog = "double-catalog"
   case slowerPopularity = "slower-popularity"
   case fasterPopularity = "faster-popularity"
+  case lowerExponent = "lower-exponent"
+  case higherExponent = "higher-exponent"
+  /// The runs of a `PopularityShape`, which give the saving its range and are no part of `--stress`.
+  case sharpHead = "sharp-head"
+  case flatHead = "flat-head"
+
+  /// The tests for any demand, and those for an exponent that is not matched to today's hit ratio.
+  static let general: [Stress] = [
+    .halfAudience, .doubleAudience, .halfCatalog, .doubleCatalog, .slowerPopularity, .fasterPopularity,
+  ]
+  static let ofExponent: [Stress] = [.lowerExponent, .higherExponent]
 
   /// What follows "if" in a sentence, and a label for a chart.
   var words: (condition: String, label: String) {
@@ -20,6 +31,10 @@ enum Stress: String, CaseIterable {
     case .doubleCatalog: ("the catalog doubles", "2× catalog")
     case .slowerPopularity: ("popularity changes more slowly", "slower")
     case .fasterPopularity: ("popularity changes faster", "faster")
+    case .lowerExponent: ("popularity is flatter", "flatter")
+    case .higherExponent: ("popularity is steeper", "steeper")
+    case .sharpHead: ("a few titles dominate", "sharp head")
+    case .flatHead: ("the top titles are about equally popular", "flat head")
     }
   }
 
@@ -29,11 +44,13 @@ enum Stress: String, CaseIterable {
   /// The changes to a scenario; none where this assumption does not apply to it.
   func overrides(for scenario: Scenario) -> [ScenarioOverride] {
     let factor = [.halfAudience, .halfCatalog, .slowerPopularity].contains(self) ? 0.5 : 2
-    let settings =
+    let settings: [ExperimentDesign.Setting] =
       switch self {
       case .halfAudience, .doubleAudience: Self.audience(of: scenario, times: factor)
       case .halfCatalog, .doubleCatalog: Self.catalog(of: scenario, times: factor)
       case .slowerPopularity, .fasterPopularity: Self.popularity(of: scenario, times: factor)
+      case .lowerExponent, .higherExponent: Self.exponent(of: scenario, times: self == .lowerExponent ? 0.7 : 1.4)
+      case .sharpHead, .flatHead: []
       }
     return settings.map { ScenarioOverride(path: $0.path, value: $0.value, origin: "--stress") }
   }
@@ -58,6 +75,11 @@ enum Stress: String, CaseIterable {
     var settings = [(path: "catalog.titles", value: "\(Int((Double(catalog.titles) * factor).rounded(.up)))")]
     if let releases = catalog.releases { settings.append(("catalog.releases.per_day", "\(releases.perDay * factor)")) }
     return settings
+  }
+
+  private static func exponent(of scenario: Scenario, times factor: Double) -> [ExperimentDesign.Setting] {
+    guard scenario.hasZipfPopularity else { return [] }
+    return [("catalog.popularity.exponent", "\(min(5, scenario.catalog.popularity.exponent * factor))")]
   }
 
   /// More releases that fade sooner keep their share of the plays.

@@ -25,7 +25,7 @@ struct StressOutcome {
 
   /// The assumptions that the winner and the reference were run under.
   static func all(of decision: Decision) -> [StressOutcome] {
-    Stress.allCases.compactMap { StressOutcome($0, of: decision) }
+    (Stress.general + Stress.ofExponent).compactMap { StressOutcome($0, of: decision) }
   }
 
   private init?(_ stress: Stress, of decision: Decision) {

@@ -8,6 +8,9 @@ extension CompareStudy {
   package static func configurations(
     of files: [ScenarioFile], varying variations: [ExperimentDesign.Variation]
   ) throws -> [Configuration] {
+    if files.count == 1, !variations.isEmpty, variations.allSatisfy({ $0.values.count == 1 }) {
+      return try sharingRates(besideToday(variants(of: files[0], varying: variations, design: .grid)[0], files[0]))
+    }
     guard files.count > 1 else { return try configurations(of: files[0], varying: variations) }
     let short = files.map { String($0.path.split(separator: "/").last ?? "") }
     let names = Set(short).count == files.count ? short : files.map(\.path)
@@ -32,6 +35,22 @@ extension CompareStudy {
       })
   }
 
+  /// The unchanged scenario, and then a single design.
+  private static func besideToday(_ design: Configuration, _ original: ScenarioFile) throws -> [Configuration] {
+    guard !design.file.equals(original) else {
+      throw InputError(
+        InputPlace(source: "--vary \(design.name)"), "there is nothing to compare: the scenario has no other value",
+        suggestion: "give another value, or several with commas between them")
+    }
+    let values = Scenario.settings.resolved(original.scenario)
+    let settings = design.settings.map { path, new -> ExperimentDesign.Setting in
+      let isHidden = path == "player.abr" && !original.scenario.player.mix.isEmpty
+      let old = isHidden ? nil : UnchangedScenario.text(at: path, in: values)
+      return (path, old.flatMap { $0 == new && design.settings.count == 1 ? nil : $0 } ?? UnchangedScenario.placeholder)
+    }
+    return [Configuration(settings, file: original), design]
+  }
+
   /// An assumption about caches is no difference from a design that has none, or on which it has no effect.
   private static func matters(_ key: String, in scenario: Scenario) -> Bool {
     guard key.hasPrefix("cdn.") else { return true }
@@ -41,7 +60,7 @@ extension CompareStudy {
   /// The assumptions other than prices in which two resolved scenarios differ.
   private static func differences(_ one: JSONValue, _ other: JSONValue, at path: String) -> [String] {
     guard one != other,
-      !["name", "description", "output", "vary", "replications", "cdn.prices", "cdn.capacity"].contains(path)
+      !["name", "description", "output", "vary", "replications", "today", "cdn.prices", "cdn.capacity"].contains(path)
     else {
       return []
     }

@@ -67,7 +67,11 @@ package struct MeasuredVerdict: Sendable {
   }
 
   private static func difference(_ row: Row) -> String {
-    row.relativeDifference.map { "\($0 > 0 ? "+" : "")\(DisplayNumber.significant(100 * $0, digits: 2)) %" } ?? ""
+    if row.stated != nil, row.key == ResultFolder.Key(Metrics.edge.byteHitRatio) {
+      return "\(row.difference > 0 ? "+" : "")\(DisplayNumber.fixed(100 * row.difference, decimals: 1)) points"
+    }
+    return row.relativeDifference.map { "\($0 > 0 ? "+" : "")\(DisplayNumber.significant(100 * $0, digits: 2)) %" }
+      ?? ""
   }
 
   private static func list(_ rows: [Row]) -> String {

@@ -52,7 +52,7 @@ extension RankedChoices {
     return (doubts + all.map(\.oracle)).compactMap(\.self).withoutRepeats
   }
 
-  /// The line `Assumed`, if any default matters to this comparison.
+  /// The line `Today`, and `Assumed` if any default matters to this comparison.
   func assumed(isBrief: Bool = false) -> [Fact] {
     let keys = settings.paths
     func varies(_ prefixes: String...) -> Bool { keys.contains { key in prefixes.contains(where: key.hasPrefix) } }
@@ -65,10 +65,12 @@ extension RankedChoices {
       (.codecChoice, varies("catalog.codecs")), (.ladderChoice, varies("catalog.rungs")),
       (.ownOrVendor, !owners.isEmpty && owners.count < shown.count),
     ]
-    return Assumptions(
-      designs: shown.map { .init(name: $0.name, figures: MetricSummary($0.replications), defaults: $0.defaults) },
-      topics: Set(all.filter(\.1).map(\.0)), subject: subject
-    ).facts(isBrief: isBrief)
+    let today = self.today
+    return (today?.facts(subject: "the unchanged scenario") ?? [])
+      + Assumptions(
+        designs: shown.map { .init(name: $0.name, figures: MetricSummary($0.replications), defaults: $0.defaults) },
+        topics: Set(all.filter(\.1).map(\.0)), subject: subject, today: today
+      ).facts(isBrief: isBrief)
   }
 
   /// The peaks of a part of the viewers are higher by chance, and so is the capacity that they seem to need.
@@ -102,6 +104,9 @@ extension RankedChoices {
     let common = results.rankedMetrics.allSatisfy { $0.component == "cluster" } ? "load" : "viewers"
     let finalists = decisions.filter(\.isRepeated).flatMap { decision in
       decision.runs.indices.filter { decision.runs[$0].count > results.replications }.map(decision.name)
+    }
+    if decisions.contains(where: { $0.shapes != nil }) {
+      return "The finalists also ran with a sharp and a flat head of popularity, which both give today's hit ratio."
     }
     if !finalists.isEmpty {
       if subject(finalists) == "all designs" {

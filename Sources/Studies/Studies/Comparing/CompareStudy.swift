@@ -117,6 +117,7 @@ package struct CompareStudy {
 
   /// One sampling rate for all, so that they meet the same segments and play the same viewers.
   static func sharingRates(_ configurations: [Configuration]) throws -> [Configuration] {
+    try Money.checkSame(configurations.map { ($0.file.path, $0.file.scenario.cdn.prices.currency) })
     let sameSegments = try sharingLowest(
       "cdn.sample_rate", among: sharingInterval(sharingDuration(configurations)), automatic: \.automaticSampleRate)
     return try sharingLowest("viewers.sample_rate", among: sameSegments, automatic: \.automaticViewerSampleRate)
@@ -291,7 +292,7 @@ package struct CompareStudy {
       let parts = index < 2 ? RecordPart.all(of: configuration.file).count : 0
       let extra =
         runs
-        * ((repeatsFinalists ? FollowUpStudy.replications - 1 : 0) + (stresses ? Stress.allCases.count : 0) + parts)
+        * ((repeatsFinalists ? FollowUpStudy.replications - 1 : 0) + (stresses ? Stress.general.count : 0) + parts)
       try cost.add(configuration.file, runs: extra, sharesVisits: sharesVisits && index > 0)
       total += extra
     }

@@ -162,7 +162,7 @@ struct GrowthReport {
       return LineChart.Span("first upgrade: \(name(step.order))", month...month)
     }
     return LineChart(
-      "The bill of each month", x: ChartAxis("month", includesZero: false), y: ChartAxis("cost", unit: "$"),
+      "The bill of each month", x: ChartAxis("month", includesZero: false), y: ChartAxis("cost", unit: Money.symbol),
       series: [series("traffic and today's equipment", study.bills)]
         + (upgrades[months] > 0 ? [series("upgrades", upgrades)] : []),
       spans: [first].compactMap(\.self), isStacked: true, height: 320)

@@ -45,7 +45,7 @@ extension JSONText {
   ///
   /// The file's mix of players hides `player.abr`, so setting that alone removes the mix.
   mutating func apply(_ overrides: [ScenarioOverride], scenarioAt file: String, inputs: InputCache) throws {
-    var sites: SiteNumbers?
+    var sites: ItemNumbers?
     for override in overrides {
       var path = override.path
       if path.hasPrefix(Self.sitesPath + ".") || path.hasPrefix(Self.sitesPath + "[") {
@@ -57,6 +57,7 @@ extension JSONText {
       } else if Self.sitesPath.hasPrefix(path) {
         sites = nil
       }
+      path = try numberingItem(in: path, origin: override.origin)
       try set(path: path, to: override.value, origin: override.origin, guide: Self.scenarioGuide)
     }
     guard let abr = overrides.first(where: { $0.path == "player.abr" }), root["player"]?["mix"] != nil,
@@ -65,12 +66,29 @@ extension JSONText {
     try set(path: "player.mix", to: "[]", origin: abr.origin)
   }
 
+  /// Replaces the name of a vendor or a channel by its number.
+  private func numberingItem(in path: String, origin: String) throws -> String {
+    let lists = [
+      ("cdn.providers", root["cdn"]?["providers"], "vendor", "share", ProviderSettings().name),
+      ("live", root["live"], "channel", "audience.viewers", LiveChannelSettings().name),
+    ]
+    for (list, node, noun, key, unnamed) in lists where path.hasPrefix(list + ".") {
+      guard case .array(let items)? = node?.content else { continue }
+      let rest = path.dropFirst(list.count)
+      // A position keeps its meaning where another item has that number as its name.
+      if Int(rest.dropFirst().prefix { $0 != "." }).map(items.indices.contains) == true { return path }
+      let numbers = ItemNumbers(items.map { $0["name"]?.value.plainText ?? unnamed }, noun: noun, example: (list, key))
+      return try list + numbers.numbered(rest, at: InputPlace(source: origin, path: path))
+    }
+    return path
+  }
+
   /// The sites by name.
   ///
   /// A table of sites becomes a list first, so that the resolved scenario shows the change.
   private mutating func listSites(
     scenarioAt file: String, askedForBy place: InputPlace, inputs: InputCache
-  ) throws -> SiteNumbers {
+  ) throws -> ItemNumbers {
     if let node = root["cdn"]?["edge"]?["sites"], case .text(let name) = node.content {
       let source = ScenarioFile.path(of: name, beside: file)
       let bytes = try ScenarioFile.reading(askedForBy: node.place) {
@@ -83,21 +101,23 @@ extension JSONText {
         place, "the sites are all equal, so none can be changed by itself",
         suggestion: "list them in cdn.edge.sites, or set the key for all, such as network.edge_link")
     }
-    return SiteNumbers(
+    return ItemNumbers(
       sites.enumerated().map { number, site in
         let name = site["name"]?.value.plainText ?? ""
         return name.isEmpty ? "edge-\(number)" : name
-      })
+      }, noun: "site", example: (Self.sitesPath, "link"))
   }
 }
 
-/// Finds the site that the path of an override names.
-private struct SiteNumbers {
+/// Finds the site, vendor or channel that the path of an override names.
+private struct ItemNumbers {
   private let names: [String]
   private let numbers: [String: Int]
+  private let noun: String
+  private let example: (list: String, key: String)
 
-  init(_ names: [String]) {
-    self.names = names
+  init(_ names: [String], noun: String, example: (list: String, key: String)) {
+    (self.names, self.noun, self.example) = (names, noun, example)
     numbers = Dictionary(zip(names, 0...), uniquingKeysWith: min)
   }
 
@@ -110,8 +130,8 @@ private struct SiteNumbers {
     let name = String(rest.prefix { $0 != "." && $0 != "]" })
     guard Int(name) == nil, !name.isEmpty else { return String(path) }
     guard numbers[name] == nil else {
-      throw InputError(place, "a key of the site is missing", suggestion: "cdn.edge.sites.\(name).link")
+      throw InputError(place, "a key of the \(noun) is missing", suggestion: "\(example.list).\(name).\(example.key)")
     }
-    throw InputError(place, "there is no site '\(name)'", suggestion: NameSuggestion.phrase(for: name, in: names))
+    throw InputError(place, "there is no \(noun) '\(name)'", suggestion: NameSuggestion.phrase(for: name, in: names))
   }
 }

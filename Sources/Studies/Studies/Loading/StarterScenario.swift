@@ -7,17 +7,16 @@ package enum StarterScenario {
     // A service to edit. All values are made up: replace them with yours, and delete what you do not have.
     // Check the file with "simrun validate service.json". "simrun schema --markdown" lists every key.
     {
-      "name": "service",
       // Simulate traffic and caches for two weeks, and measure the second.
-      "fidelity": "caches", "duration": "14d", "warmup": "7d",
+      "name": "service", "fidelity": "caches", "duration": "14d", "warmup": "7d",
+      // Your last 30 days. Uncomment the next line, and run "simrun fit service.json -o matched.json".
+      // "today": { "traffic": "1600TB", "viewing_hours": 780000, "peak_traffic": "15Gbps", "byte_hit_ratio": 0.8 },
       "catalog": {
-        "titles": 1500,
-        "lengths": [{ "share": 0.7, "mean": "40min" }, { "share": 0.3, "mean": "100min" }],
+        "titles": 1500, "lengths": [{ "share": 0.7, "mean": "40min" }, { "share": 0.3, "mean": "100min" }],
         // The bit rate ladder. With "none", no media files are needed.
         "manifest": "none", "rungs": ["600kbps", "1.5Mbps", "3Mbps", "6Mbps"],
-        // A larger exponent gives the most popular titles more of the views.
-        "popularity": { "exponent": 1.0 },
-        "releases": { "per_day": 2 }
+        // A larger exponent gives the most popular titles more of the views. It is a guess until fit matches it.
+        "popularity": { "exponent": 1.0 }, "releases": { "per_day": 2 }
       },
       "viewers": {
         // A session is one play of one title.
@@ -49,18 +48,19 @@ package enum StarterScenario {
         },
         // Viewers of a failed site may move to this many other sites.
         "steering": { "candidates": 2 },
-        // A vendor, in dollars per GB. Add "share": 0.3 to give it that part of the viewers at all times.
+        // A vendor, with prices per GB. Add "share": 0.3 to give it that part of the viewers at all times.
         // A monthly minimum is a volume: add "commitment": "50TB" to the contract.
-        "providers": [{
-          "name": "vendor",
-          "contracts": [{ "per_gb": [{ "price": 0.008 }, { "above": "1PB", "price": 0.005 }] }]
-        }],
+        // Add "hit_ratio": 0.9 for the share of its traffic that it does not fetch from your origin.
+        "providers": [
+          { "name": "vendor", "contracts": [{ "per_gb": [{ "price": 0.008 }, { "above": "1PB", "price": 0.005 }] }] }
+        ],
         // New viewers go to the vendor while their site's link is fuller than this.
         "overflow": { "above": 0.9 },
         "prices": {
           "assumed": true, // Delete this line when the prices are yours.
+          "currency": "$", // Or "€", "CHF" and so on. Nothing is converted.
           "owned": {
-            // Purchase prices in dollars, and the months over which they are written off.
+            // Purchase prices, and the months over which they are written off.
             "edge_server": 10000, "disk_per_tb": 150, "lifetime_months": 60,
             // Monthly: running one server, one Gbit/s of link capacity, and the staff of all sites.
             "server_month": 300, "port_per_gbps": 15, "sites_month": 1000,

@@ -18,6 +18,9 @@ struct Assumptions {
   /// What the designs with some names are called.
   var subject: ([String]) -> String = { _ in "" }
 
+  /// That of the unchanged scenario, if it is not the first design.
+  var today: TodayCheck?
+
   /// A part of the bill above this share is worth naming.
   private static let notableShare = 0.05
 
@@ -32,7 +35,9 @@ struct Assumptions {
   ///
   /// - Parameter isBrief: whether it describes only two defaults, and lists the keys of the rest.
   func facts(isBrief: Bool = false) -> [Fact] {
+    let settled = settledKeys
     let all = designs.flatMap { design in found(in: design).map { (design: design.name, assumed: $0) } }
+      .filter { !settled.contains($0.assumed.key) }
     let byKey = Dictionary(grouping: all, by: \.assumed.key)
     let items = all.map(\.assumed.key).withoutRepeats.map { key in
       let own = byKey[key] ?? []
@@ -48,11 +53,20 @@ struct Assumptions {
     var texts = groups.map { "\($0.words) (\(Self.list($0.keys)))" }
     if isBrief, groups.count > 3 {
       // What costs nothing can decide a comparison by itself, so it keeps its words first.
-      let order = (groups.indices.filter { groups[$0].words.hasPrefix("free ") } + groups.indices).withoutRepeats
+      let order =
+        (groups.indices.filter { groups[$0].words.hasPrefix("free ") || groups[$0].words.hasPrefix(Self.unconverted) }
+        + groups.indices).withoutRepeats
       let rest = order.dropFirst(2).sorted().flatMap { groups[$0].keys }
       texts = order.prefix(2).map { texts[$0] } + ["more defaults (\(Self.list(rest)))"]
     }
     return texts.isEmpty ? [] : [Fact("Assumed", texts.joined(separator: ", "))]
+  }
+
+  /// The keys that are no longer guesses, because the scenario meets the figure that they decide.
+  private var settledKeys: [String] {
+    guard let today = today ?? designs.first.map({ TodayCheck($0.figures) }) else { return [] }
+    return [today.meets(.byteHitRatio) ? AssumedDefault.exponentKey : AssumedDefault.shapeKey]
+      + (today.meets(.traffic) && !topics.contains(.bitRate) ? [AssumedDefault.playerKey] : [])
   }
 
   /// Keys, without the group that one shares with the key before it.
@@ -72,13 +86,17 @@ struct Assumptions {
     // In a choice between caches, even a small price can decide.
     let least = topics.contains(.cacheChoice) ? 0.001 : Self.notableShare
     let namesDisks = keys.contains { $0.topics.contains(.diskCost) }
+    let isUnconverted = design.figures.mean(Metrics.monthlyCost.unconvertedShare) ?? 0 > 0
+    let words = isUnconverted ? Self.unconverted : "a cloud's list prices"
     let listed = bill.prices.filter {
-      $0.isDefault && $0.share > least && !(namesDisks && $0.has("storage_per_gb_month", "disk_write_per_gb"))
+      guard !isUnconverted else { return $0.isDefault && $0.share > 0 }
+      return $0.isDefault && $0.share > least && !(namesDisks && $0.has("storage_per_gb_month", "disk_write_per_gb"))
     }
     return keys + design.figures.parts(Metrics.unpriced.bytes).map { Self.free($0.entity) }
-      + listed.map { AssumedDefault(key: $0.key, words: "a cloud's list prices") } + (isMarked ? marked : [])
+      + listed.map { AssumedDefault(key: $0.key, words: words) } + (isMarked ? marked : [])
   }
 
+  private static let unconverted = "default prices in dollars, not converted"
   private static let purchases: Set<AnswerTopic> = [.serverCost, .portCost, .diskCost, .reservationCost]
 
   /// What a bill and the limits of its design depend on.
@@ -96,6 +114,10 @@ struct Assumptions {
       (.peak, hasPercentile || busiest > target / 3),
       (.week, hasPercentile || busiest > target / 1.4 && figures.mean(Metrics.cacheRuns.cachesOnly) != nil),
       (.misses, paysForMisses), (.vendorMisses, paysForMisses && bill.share(of: "providers") > 2 * notableShare),
+      (
+        .steering,
+        [Metrics.startupDelays.median, Metrics.monthlyCost.playedProviderPeak].contains { figures.mean($0) != nil }
+      ),
       (.serverCost, isOwned), (.portCost, isOwned), (.diskCost, isOwned),
       (.writeOff, figures.mean(Metrics.investment.writeOff) ?? 0 > 4 * notableShare * bill.total),
       (.originLink, originPorts > notableShare * bill.total || figures.mean(Metrics.originLink.peakUse) ?? 0 > target),

@@ -73,7 +73,7 @@ enum BillText {
       let line = same[0]
       let tier = line.number("tier_above_gb").map { ", from \(Equipment.bytes($0 * 1e9))" } ?? ""
       let price =
-        Money.text(line.number("price") ?? 0, digits: 6) + line["price_unit"].dropFirst()
+        Money.text(line.number("price") ?? 0, digits: 6) + line["price_unit"].drop { $0 != " " }
         + (line.number("write_off_months").map { ", over \(Recommendation.months($0))" } ?? "")
         + (line["price_source"] == "default" ? " (default)" : "")
       let quantity = mean(same, "quantity")

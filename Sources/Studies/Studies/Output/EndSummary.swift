@@ -14,6 +14,8 @@ package struct EndSummary: Sendable {
   let warnings: [RunWarning]
   let interruption: String?
   let machine: ProcessMeasure
+  /// Whether options have changed the scenario of the file.
+  var isChanged = false
 
   /// How much is said about failures: the rows of the table, the other failures with a sentence, and the advice.
   private typealias Detail = (rows: Int, others: Int, hasAdvice: Bool)
@@ -47,7 +49,11 @@ package struct EndSummary: Sendable {
     // A failure that viewers noticed already says how many of them were lost.
     let limit = PlatformLimit(figures, namesLosses: isVerbose || !effects.isNoticed).summary
     let facts = [Fact("Failures", harmless), Fact("Limit", limit ?? "")].filter { !$0.text.isEmpty }
-    screen.facts(summary.topics + facts + Assumptions.ofRun(figures, defaults: defaults).facts(isBrief: isBrief))
+    let today =
+      interruption != nil
+      ? [] : TodayCheck(figures).facts(subject: isChanged ? "with these options, the run" : "the scenario")
+    screen.facts(
+      summary.topics + today + facts + Assumptions.ofRun(figures, defaults: defaults).facts(isBrief: isBrief))
     screen.gap()
 
     var end = Screen(width: width)

@@ -132,7 +132,7 @@ struct MetricSummary {
       let size = DisplayUnit(for: estimate.mean, in: "B")
       return (size.number(estimate.mean), nil, " \(size.name)\(text.unit.dropFirst("bytes".count))")
     }
-    if text.unit == "$", estimate.mean == 0 || estimate.mean >= 0.0001 {
+    if metric.unit == "$", estimate.mean == 0 || estimate.mean >= 0.0001 {
       let halfWidth = estimate.halfWidth.flatMap { $0 > 1e-5 * estimate.mean ? Money.text($0, digits: 2) : nil }
       return (Money.text(estimate.mean), halfWidth, "")
     }

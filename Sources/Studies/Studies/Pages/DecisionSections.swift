@@ -26,7 +26,9 @@ struct DecisionSections {
   var summary: [ReportPage.Item] {
     var figures: [(value: String, meaning: String)] = []
     if isChange, let saving = decision.saving(of: winner) {
-      let interval = saving.halfWidth.map { " ± \(Money.text($0, digits: 2))" } ?? ""
+      let interval =
+        saving.halfWidth.map { " ± \(Money.text($0, digits: 2))" } ?? decision.shapes?.text(isCost: saving.mean < 0)
+        ?? ""
       let share = old.total > 0 ? ", \(Recommendation.percent(abs(saving.mean) / 12 / old.total)) of the bill" : ""
       figures.append(
         (Money.text(abs(saving.mean)), (saving.mean < 0 ? "more" : "saved") + " a year" + interval + share))
@@ -104,7 +106,7 @@ struct DecisionSections {
     let best = zip(own, outcomes).map { $0 + ($1.regret ?? .nan) }
     return BarChart(
       "Saving under other assumptions", x: "audience, catalog, and change of popularity",
-      y: ChartAxis("saving a year", unit: "$"), categories: outcomes.map(\.stress.words.label),
+      y: ChartAxis("saving a year", unit: Money.symbol), categories: outcomes.map(\.stress.words.label),
       series: [.init("recommendation", own.map { .init($0) }), .init("best design tested", best.map { .init($0) })])
   }
 
@@ -163,7 +165,9 @@ struct DecisionSections {
     var table = MarkedTable([.init("with", .text), .init("decision", .text), .init("saving a year, whole platform")])
     for advice in recommendations {
       let saving = advice.decision.winner.flatMap(advice.decision.saving)
-      let interval = saving?.halfWidth.flatMap { $0 > 0 ? " ± \(Money.text($0, digits: 2))" : nil } ?? ""
+      let interval =
+        saving?.halfWidth.flatMap { $0 > 0 ? " ± \(Money.text($0, digits: 2))" : nil } ?? advice.decision.shapes?.text()
+        ?? ""
       table.append([
         .init(advice.assumptionWords), .init(advice.headline),
         .init(saving.map { Money.text($0.mean) + interval } ?? ""),

@@ -36,7 +36,8 @@ struct RunOpening {
 
     let defaults = ResultFiles.Configuration(named: configuration, in: folder.manifest).defaults
     let caveats =
-      [summary.backTest?.fact].compactMap(\.self) + Assumptions.ofRun(summary.figures, defaults: defaults).facts()
+      [summary.backTest?.fact].compactMap(\.self) + TodayCheck(summary.figures).facts(subject: "the run")
+      + Assumptions.ofRun(summary.figures, defaults: defaults).facts()
     let advice = incident.flatMap { $0.advice.isEmpty ? nil : Fact("What to do", $0.advice.joined(separator: " ")) }
     var opening: [ReportPage.Item] = (measured?.sentence ?? verdict.sentence).map { [.lead($0)] } ?? []
     var platform: [ReportPage.Item] = []

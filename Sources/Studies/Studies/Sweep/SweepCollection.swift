@@ -61,6 +61,7 @@ package struct SweepCollection {
       try folder.write(manifest.text, to: ResultFiles.manifestName)
       if let results {
         try folder.write(results.table(), to: "compare.csv")
+        try Money.adopt(from: [ResultFolder(folder.path)])
         let choices = RankedChoices(results, rankedBy: metric)
         try choices.write(to: folder)
         if writesPage {

@@ -1,0 +1,128 @@
+import Findings
+import Glibc
+import Platform
+package import Reporting
+import Scenarios
+import SimEngine
+import TextFormats
+
+/// `simrun fit SCENARIO`: writes a copy of a scenario that meets the figures of its `today`.
+package struct TodayFit {
+  private let targets: TodayTargets
+  private let output: String
+  let before: TodayRun
+  let matched: TodaySearch.Candidate
+  /// Empty unless the exponent was matched; a shape that cannot give the hit ratio is `nil`.
+  private var shapes: [MatchedShape?] = []
+  private(set) var runCount = 0
+  private let isUnchanged: Bool
+
+  /// Whether a file is meant as a scenario, even a faulty one, and not as a log or an export.
+  package static func isScenario(_ path: String) -> Bool {
+    var status = stat()
+    guard stat(path, &status) == 0, status.st_mode & S_IFMT == S_IFREG, status.st_size <= InputLimits.scenarioBytes,
+      let bytes = OpenedFiles.ignoring({ try? InputFile.text(path, limit: InputLimits.scenarioBytes) }),
+      JSONText.begins(bytes, with: "{")
+    else { return false }
+    let head = String(decoding: bytes.prefix(1 << 14) + bytes.suffix(1 << 14), as: UTF8.self)
+    return head.contains(#/"(?:today|viewers)"\s*:\s*\{/#) && !head.contains(#/\}\s*\{/#)
+      || head.contains(#/"(?:memberships|warmup)"\s*:/#)
+  }
+
+  /// - Parameter progress: receives an estimate of the share of the work that is done.
+  /// - Throws: `InputError` for figures that cannot hold together; nothing is written then.
+  package init(path: String, writing output: String, jobs: Int, progress: (Double) -> Void = { _ in }) throws {
+    let inputs = InputCache()
+    let file = try ScenarioFile(ScenarioFile.document(at: path), overrides: [], inputs: inputs)
+    let original = ScenarioText(bytes: try InputFile.text(path, limit: InputLimits.scenarioBytes))
+    try OpenedFiles.checkWritable(output)
+    let targets = try TodayTargets(file)
+    var count = 0
+    func run(_ file: ScenarioFile) throws -> TodayRun {
+      defer { count += 1 }
+      let cacheRun = file.scenario.runsCachesOnly ? file : try file.with([.shadow])
+      let results = try cacheRun.run(RunIdentity(seed: UInt64(file.scenario.seed)), jobs: jobs) {
+        // The number of runs is not known, so the bar slows down near its end.
+        let done = (Double(count) + $0.time.sinceStart / $0.end.sinceStart) / (targets.ofExponent == nil ? 5 : 13)
+        progress(done < 0.8 ? done : 1 - 0.04 / (done - 0.6))
+        return true
+      }
+      return TodayRun(file: file, usage: results.monthUsage, replication: Replication(results))
+    }
+    (self.targets, self.output, before) = (targets, output, try run(file))
+    var search = TodaySearch(from: .init(text: original, run: before), to: targets)
+    matched = try search.solve {
+      try run(ScenarioFile(JSONText(lenient: $0.bytes, source: path), overrides: [], inputs: inputs))
+    }
+    var text = matched.text
+    for shape in PopularityShape.allCases where targets.ofExponent != nil {
+      let solved = try shape.solve(like: matched.run, run: run)
+      shapes.append(solved)
+      guard solved != shape.stored(in: file.scenario) else { continue }
+      text.set("today.\(shape.rawValue)", to: solved.map(MatchedShape.settings.resolved) ?? .null)
+    }
+    (isUnchanged, runCount) = (text == original, count)
+    _ = try OutputDirectory(ScenarioFile.path(of: ".", beside: output))
+    text.move(file, to: output)
+    try OutputFile.write(text.bytes, to: output)
+  }
+
+  package var currency: String { before.file.scenario.cdn.prices.currency }
+
+  /// Each figure as stated, before and after, with the setting that it has changed.
+  package func screen(width: Int = Screen.width()) -> Screen {
+    var screen = Screen(width: width)
+    let (check, scenario) = (TodayCheck([matched.run.replication]), matched.run.file.scenario)
+    let verdict = check.facts(subject: output).first?.text ?? "\(output) has none of the stated figures"
+    let met = check.stated.count { check.meets($0.kind) }
+    let partly =
+      "\(output) matches \(met) of \(check.stated.count) stated figures, and differs in \(check.verdict.differences)"
+    screen.paragraph(
+      (check.verdict.hasDifferences && met > 0 ? partly : verdict) + (isUnchanged ? "; nothing was changed" : ""),
+      hanging: 2)
+    screen.gap()
+    var table = MarkedTable([
+      .init("", .text), .init("stated"), .init("before"), .init("after"), .init("setting", .text),
+    ])
+    for figure in check.stated {
+      let kind = figure.kind
+      let checked = "only checked" + (targets.reasonForChecking(kind).map { ": \($0)" } ?? "")
+      let changes = targets.solved.contains(kind) ? matched.changes[kind] ?? [] : [checked]
+      let values = [figure.value, before[kind], matched.run[kind]].map(kind.text)
+      table.append(([kind.name] + values + [changes.first ?? "unchanged"]).map { .init($0) })
+      for change in changes.dropFirst() { table.append(["", "", "", "", .init(change)]) }
+    }
+    screen.table(table, continues: true)
+    screen.gap()
+    for remark in remarks(check) { screen.paragraph(remark, hanging: 2) }
+    if !scenario.runsCachesOnly {
+      screen.paragraph("These are cache runs of the scenario's period; played viewers may differ a little.")
+    }
+    let warnings = ResultFiles.Configuration(matched.run.file, replications: [matched.run.replication]).warnings
+    for line in warnings.lines() { screen.paragraph(line, hanging: 2) }
+    screen.paragraph("Made \(runCount) run\(runCount == 1 ? "" : "s"). Next: simrun \(output)")
+    return screen
+  }
+
+  private func remarks(_ check: TodayCheck) -> [String] {
+    let parts = BillText.split(MetricSummary([matched.run.replication]), limit: 3).map {
+      " The simulated one is \($0)."
+    }
+    let remarks: [(Bool, String)] = [
+      (check.verdict.differs(.bill), "Check the prices, and what your bill includes." + (parts ?? "")),
+      (
+        check.verdict.differs(.peakViewers) && check.meets(.peakTraffic),
+        "Your viewers have another bit rate at the peak than on average, or are counted in another way."
+      ),
+      (
+        !shapes.isEmpty && !shapes.contains(nil),
+        "Two other shapes of popularity with this hit ratio are stored in today; they give savings a range."
+      ),
+      (
+        shapes.contains(nil),
+        "The other shapes of popularity cannot both give this hit ratio, so savings will have no range."
+      ),
+    ]
+    return remarks.filter(\.0).map(\.1)
+  }
+}
