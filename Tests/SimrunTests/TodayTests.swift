@@ -59,10 +59,13 @@ struct TodayTests {
       today: "", viewers: #""complete_share": 1, "resume_share": 0,"#,
       rest: #""live": [{"name": "cup", \#(match), "audience": \#(audience)}],"#)
     let found = try run("s.json --set catalog.lengths.0.cv=0 --set live.cup.audience.viewers=4000 \(options)")
-    let hours = 8_000 * 30 * 0.5 + 4_000 * 2 * 30 / 7.0
+    let onDemand: Double = 8_000 * 30 * 0.5
+    let matches: Double = 30 / 7
+    let hours = onDemand + matches * 8_000
+    let bytesPerHour: Double = 3_600 * 6.2e6 / 8
     #expect(isNear(found["month_viewing_hours"], hours, 0.03))
-    #expect(isNear(found["month_traffic_bytes"], hours * 3_600 * 6.2e6 / 8, 0.05))
-    #expect(isNear(found["month_peak_viewers"], 4_000 + 8_000 / 48, 0.05))
+    #expect(isNear(found["month_traffic_bytes"], hours * bytesPerHour, 0.05))
+    #expect(isNear(found["month_peak_viewers"], 4_167, 0.05))
   }
 
   @Test("the matched file keeps comments and paths, stays as it is, and gives a saving its range")
@@ -73,6 +76,9 @@ struct TodayTests {
     let text = try call("cat new/m.json")
     #expect(["// My service.", "/* a guess */", #"], // The "ladder" }"#, "../sites.csv"].allSatisfy(text.contains))
     #expect(try call("simrun fit new/m.json -o new/again.json > said; cat new/again.json") == text)
+    // A further rung at the bottom leaves the devices capped.
+    let longer = try run(#"new/m.json --set 'catalog.rungs=["300kbps", "1Mbps", "3Mbps", "6Mbps"]'"#)
+    #expect(isNear(longer["month_traffic_bytes"], 200e12, 0.03))
 
     let output = try call("simrun compare new/m.json --vary cdn.edge.disk_factor=2 --stress -o c")
     OneScreenTests.check(output)
@@ -123,9 +129,9 @@ struct TodayTests {
   func currency() throws {
     try write(today: "")
     let command =
-      "simrun compare s.json --replications 1 --set cdn.prices.currency=€ --vary cdn.edge.disk_factor=2 -o c"
+      "simrun compare s.json --replications 1 --set cdn.sample_rate=13 --set cdn.prices.currency=€ --vary cdn.edge.disk_factor=2 -o c"
     let output = try call(command).unwrapped
-    #expect(output.contains("€") && !output.contains("$") && output.contains("dollars, not converted"))
+    #expect(output.contains("+- €") && !output.contains("$") && output.contains("dollars, not converted"))
     #expect(try call("simrun report c > said; cat c/*.csv c/charts/* | grep -cF '$' || true") == "0\n")
     #expect(try !call("cat c/report.html").contains(#/\$[0-9]|\[\$/#))
     #expect(try scratch.shell("simrun compare s.json --vary cdn.prices.currency=EUR").status == 65)
@@ -198,9 +204,9 @@ struct TodayTests {
     if hasSites { #expect(abs((found["byte_hit_ratio"] ?? 0) - (real["byte_hit_ratio"] ?? 1)) <= 0.01) }
   }
 
-  @Test("a random service is recovered from its figures", arguments: 1...3)
+  @Test("a random service is recovered from its figures", arguments: [1, 11])
   func slowTierRandomServices(seed: Int) throws { try recover(seed: seed) }
 
-  @Test("so are more of them", arguments: 4...20)
+  @Test("so are more of them", arguments: (2...20).filter { $0 != 11 })
   func releaseTierRandomServices(seed: Int) throws { try recover(seed: seed) }
 }

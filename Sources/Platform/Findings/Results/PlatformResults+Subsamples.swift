@@ -43,7 +43,8 @@ extension PlatformResults {
       let mean = values.reduce(0, +) / Double(values.count)
       return values.enumerated().map { number, value -> [ComponentTable.Field] in
         [
-          .text(metric.component), .text(metric.name), .text(metric.unit), .integer(Int64(number)),
+          .text(metric.component), .text(metric.name),
+          .text(metric.unit.replacing("$", with: scenario.cdn.prices.currency)), .integer(Int64(number)),
           .number(value - mean),
         ]
       }

@@ -17,8 +17,7 @@ struct ShapeOutcomes {
     guard let winner = decision.winner, decision.candidates.extra.runs.contains(where: { $0.stress == .flatHead })
     else { return nil }
     let (cost, criterion) = (Metrics.monthlyCost.total, decision.criterion.metric)
-    let own = decision.figures(of: cost)
-    var savings = [12 * (own[decision.reference] - own[winner])]
+    var savings = [decision.saving(of: winner)?.mean].compactMap(\.self)
     for shape in PopularityShape.allCases {
       let figures = decision.runs.indices.map {
         MetricSummary(decision.candidates.extra.replications(of: decision.name($0), under: shape.stress))
@@ -66,7 +65,8 @@ extension Recommendation {
       let subject = shapes.range.contains(0) ? "the range includes no saving at all; it" : "the range"
       clauses.insert("\(subject) covers three shapes with today's hit ratio", at: 0)
     }
-    return clauses.isEmpty ? nil : (clauses + ["fit a record of plays to narrow it"]).joined(separator: "; ")
+    return clauses.isEmpty
+      ? nil : (clauses + (shapes.text().isEmpty ? [] : ["a record of plays narrows it"])).joined(separator: "; ")
   }
 }
 

@@ -46,6 +46,7 @@ extension JSONText {
   /// The file's mix of players hides `player.abr`, so setting that alone removes the mix.
   mutating func apply(_ overrides: [ScenarioOverride], scenarioAt file: String, inputs: InputCache) throws {
     var sites: ItemNumbers?
+    let ladder = root["today"]?.value ?? .null == .null ? [] : rungRates
     for override in overrides {
       var path = override.path
       if path.hasPrefix(Self.sitesPath + ".") || path.hasPrefix(Self.sitesPath + "[") {
@@ -60,10 +61,30 @@ extension JSONText {
       path = try numberingItem(in: path, origin: override.origin)
       try set(path: path, to: override.value, origin: override.origin, guide: Self.scenarioGuide)
     }
+    try keepHeights(ofRungs: ladder)
     guard let abr = overrides.first(where: { $0.path == "player.abr" }), root["player"]?["mix"] != nil,
       override(within: "player.mix") == nil
     else { return }
     try set(path: "player.mix", to: "[]", origin: abr.origin)
+  }
+
+  private var rungRates: [Double] {
+    guard case .array(let rungs)? = root["catalog"]?["rungs"]?.value else { return [] }
+    return rungs.compactMap { try? Double(Quantity.baseUnits(($0["rate"] ?? $0).plainText, .bitRate)) }
+  }
+
+  /// Gives a ladder with another number of rungs the heights of the nearest earlier ones.
+  ///
+  /// It would otherwise have none, and the devices that match today's bit rate would no longer stop at a lower rung.
+  private mutating func keepHeights(ofRungs old: [Double]) throws {
+    guard !old.isEmpty, case let new = rungRates, !new.isEmpty, new.count != old.count,
+      case .array(let heights)? = root["catalog"]?["heights"]?.value, heights.count == old.count,
+      override(within: "catalog.heights") == nil, override(within: "catalog.manifest") == nil
+    else { return }
+    let nearest = new.compactMap { rate in
+      zip(old, heights).min { max($0.0 / rate, rate / $0.0) < max($1.0 / rate, rate / $1.0) }?.1
+    }
+    try set(path: "catalog.heights", to: JSONValue.array(nearest).text(), origin: source)
   }
 
   /// Replaces the name of a vendor or a channel by its number.

@@ -66,6 +66,7 @@ struct Assumptions {
   private var settledKeys: [String] {
     guard let today = today ?? designs.first.map({ TodayCheck($0.figures) }) else { return [] }
     return [today.meets(.byteHitRatio) ? AssumedDefault.exponentKey : AssumedDefault.shapeKey]
+      + (today.meets(.hours) ? ["viewers.sessions_per_day", "viewers.complete_share"] : [])
       + (today.meets(.traffic) && !topics.contains(.bitRate) ? [AssumedDefault.playerKey] : [])
   }
 

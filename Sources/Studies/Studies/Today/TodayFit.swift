@@ -22,7 +22,7 @@ package struct TodayFit {
     var status = stat()
     guard stat(path, &status) == 0, status.st_mode & S_IFMT == S_IFREG, status.st_size <= InputLimits.scenarioBytes,
       let bytes = OpenedFiles.ignoring({ try? InputFile.text(path, limit: InputLimits.scenarioBytes) }),
-      JSONText.begins(bytes, with: "{")
+      JSONText.begins(bytes, with: "{`")
     else { return false }
     let head = String(decoding: bytes.prefix(1 << 14) + bytes.suffix(1 << 14), as: UTF8.self)
     return head.contains(#/"(?:today|viewers)"\s*:\s*\{/#) && !head.contains(#/\}\s*\{/#)
