@@ -24,6 +24,8 @@ package struct UnusedKeys {
     }
     if scenario.kind == .cluster {
       add(["catalog", "live", "regions", "player", "network", "cdn", "services", "ingest"], "a cluster runs alone")
+      add(["today"], "a cluster has no viewers")
+      if scenario.today != nil { contradicted.append("today") }
       return
     }
     addModes()
@@ -84,6 +86,8 @@ package struct UnusedKeys {
     let reason = "the platform has no sites"
     let edge = EdgeSettings.settings.leafPaths.filter { !["sites", "owned", "live"].contains(where: $0.hasPrefix) }
     add(edge, in: "cdn.edge", reason)
+    add(["today.byte_hit_ratio"], "it is that of own sites; a vendor has cdn.providers[].hit_ratio")
+    if scenario.today?.byteHitRatio != nil { contradicted.append("today.byte_hit_ratio") }
     for site in scenario.cdn.edge.listed.indices {
       add(["disk", "servers", "link"], in: "cdn.edge.sites[\(site)]", reason)
     }

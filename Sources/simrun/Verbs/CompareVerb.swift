@@ -19,7 +19,9 @@ enum CompareVerb {
       Operand("SCENARIO", "A scenario file; of several, the first is the reference.", count: 1...100, completion: .file)
     ],
     options: ScenarioOptions.options + PluginOptions.options + ScenarioOptions.capacity + [
-      .repeated("vary", "PATH=V1,V2,...", "A key and its values; several give every combination."),
+      .repeated(
+        "vary", "PATH=V1,V2,...",
+        "A key and its values; several give every combination. One value is compared with today."),
       .value(
         "replications", "N",
         "Replications of each configuration; by default the scenario's or 10, but 1 where viewers are sampled or only caches are simulated. "
@@ -37,8 +39,9 @@ enum CompareVerb {
           + "bound. For --shadow and cache runs."),
       .flag(
         "stress",
-        "Repeat the finalists with half and twice the audience and the catalog, and with slower and faster changes of "
-          + "popularity. A finalist over a limit pays for the capacity that it lacks. Writes stress.csv."),
+        "Repeat the finalists with half and twice the audience and the catalog, with slower and faster changes of "
+          + "popularity, and with another exponent unless it is matched. A finalist over a limit pays for the capacity that it lacks. Writes stress.csv."
+      ),
       rankOption, .repeated("metric", "M", "Show only this metric; the main ones by default."),
       .repeated("fail-if", "EXPR", "Exit with status 3 if a configuration meets METRIC.FIELD < > <= >= NUMBER."),
       .value("out", "DIR", short: "o", completion: .folder, "Output folder; reports/NAME-compare by default."),
@@ -193,7 +196,7 @@ enum CompareVerb {
   private static func study(of files: [ScenarioFile], _ invocation: Invocation) throws -> CompareStudy {
     let file = files[0]
     let isOneScenario = files.count == 1
-    let variations = try variations(invocation, allowsRanges: !isOneScenario)
+    let variations = try variations(invocation, allowsRanges: !isOneScenario || invocation.isGiven("vary"))
     if !isOneScenario, invocation.flag("shadow") {
       throw invocation.error("shadow", "each scenario needs its own simulation", suggestion: "remove --shadow")
     }
@@ -213,7 +216,10 @@ enum CompareVerb {
         suggestion: "use --replications N for N runs of each configuration")
     }
     let usesShadows = invocation.flag("shadow")
-    let refused = variations.first { $0.values.count > 1 && Feature.of(key: $0.path)?.keepsRequests != true }
+    let isOneDesign = variations.allSatisfy { $0.values.count == 1 }
+    let refused = variations.first {
+      (isOneDesign || $0.values.count > 1) && Feature.of(key: $0.path)?.keepsRequests != true
+    }
     if usesShadows, let refused {
       throw invocation.error(
         "shadow", "'\(refused.path)' is not a cache content setting, so it needs its own simulation",

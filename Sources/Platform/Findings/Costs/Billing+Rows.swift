@@ -9,7 +9,7 @@ extension Billing {
     DeliveryBill(
       lines: lines, unpriced: unpriced, isAssumed: scenario.cdn.prices.areAssumed, volume: traffic.volume,
       hours: traffic.seconds / 3_600, earlierFillBytes: Int64(traffic.earlierFillBytes), basis: traffic.basis,
-      keptShare: keptShare)
+      keptShare: keptShare, isInDollars: scenario.cdn.prices.isInDollars)
   }
 
   /// The metrics of `totalRows`; which of them a run has depends on its prices.
@@ -37,19 +37,20 @@ extension Billing {
 
   /// bill.csv: the lines that cost something, and the traffic that has no price.
   func table(of bill: DeliveryBill) -> ComponentTable {
+    let currency = scenario.cdn.prices.currency
     var rows = bill.lines.filter { $0.month > 0 || $0.period > 0 }.map { line -> [ComponentTable.Field] in
       let words = line.name.words
       let key = line.name.key + (line.tier.map { ".\($0.number).price" } ?? "")
       return [
         .text(line.part.rawValue), .text(words.subject), .number(line.tier?.aboveGB), .number(line.quantity),
-        .number(line.price), .text("$ " + (line.tier == nil ? words.unit : "per GB")), .number(line.lifetimeMonths),
+        .number(line.price), .text("\(currency) " + (line.tier == nil ? words.unit : "per GB")), .number(line.lifetimeMonths),
         .number(line.month), .number(line.period), .text(key),
         .text(line.isDefault ? "default" : bill.isAssumed ? "assumed" : "given"),
       ]
     }
     rows += bill.unpriced.map { words, gigabytes -> [ComponentTable.Field] in
       [
-        .text(""), .text(words), .number(nil), .number(gigabytes), .number(0), .text("$ per GB"), .number(nil),
+        .text(""), .text(words), .number(nil), .number(gigabytes), .number(0), .text("\(currency) per GB"), .number(nil),
         .number(0), .number(0), .text(""), .text("missing"),
       ]
     }
@@ -133,5 +134,13 @@ extension Billing {
       for link in links { found[[tier, topology.links[link].name]] = costs[link] }
     }
     return found
+  }
+}
+
+extension MetricRow {
+  /// Metrics declare money as `$`; their rows have the scenario's currency.
+  func inCurrency(_ currency: String) -> MetricRow {
+    guard unit.hasPrefix("$") else { return self }
+    return MetricRow(component: component, entity: entity, metric: metric, unit: currency + unit.dropFirst(), value: value)
   }
 }

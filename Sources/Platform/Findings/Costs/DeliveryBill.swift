@@ -68,6 +68,7 @@ package struct DeliveryBill: Sendable {
 
   let basis: MonthBasis
   let keptShare: Double
+  var isInDollars = true
 
   var period: Costs { Costs(lines, \.period) }
   /// A month of the whole platform.

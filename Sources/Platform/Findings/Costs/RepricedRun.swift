@@ -31,7 +31,7 @@ package struct RepricedRun {
     let bill = billing.bill
     billTable = billing.table(of: bill)
     costsByCache = billing.costsByCache(bill)
-    totals = billing.totalRows(bill)
+    totals = billing.totalRows(bill).map { $0.inCurrency(billing.scenario.cdn.prices.currency) }
     var rows = billing.capacityRows + billing.contractRows(bill) + billing.providerRows(bill, at: nil)
     for link in billing.topology.providerLinks { rows += billing.providerRows(bill, at: link) }
     for row in rows { values[[row.metric, row.entity]] = row.value }

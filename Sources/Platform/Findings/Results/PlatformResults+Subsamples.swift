@@ -43,7 +43,8 @@ extension PlatformResults {
     let rows = metrics.filter { $1.allSatisfy(\.isFinite) }.flatMap { metric, values in
       Self.deviations(of: values).enumerated().map { number, value -> [ComponentTable.Field] in
         [
-          .text(metric.component), .text(metric.name), .text(metric.unit), .integer(Int64(number)),
+          .text(metric.component), .text(metric.name),
+          .text(metric.unit.replacing("$", with: scenario.cdn.prices.currency)), .integer(Int64(number)),
           .number(value),
         ]
       }

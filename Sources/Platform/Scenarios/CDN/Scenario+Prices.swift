@@ -1,11 +1,12 @@
 extension Scenario {
   /// The scenario without the prices that only the bill reads; scenarios that are equal in this have the same traffic.
   ///
-  /// It keeps which contracts exist and whose regions they cover, and the prices that steering by cost compares.
+  /// It keeps the currency, which contracts exist and whose regions they cover, and the prices that steering by cost compares.
   package var withoutPrices: Scenario {
     let steersByCost = cdn.steering?.prefer == .cost
     var plain = self
     plain.cdn.prices = PriceSettings()
+    plain.cdn.prices.currency = cdn.prices.currency
     if steersByCost { plain.cdn.prices.egressPerGB = cdn.prices.egressPerGB }
     for (number, provider) in cdn.providers.enumerated() {
       plain.cdn.providers[number].capacityPerGbps = 0

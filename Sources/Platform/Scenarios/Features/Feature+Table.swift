@@ -21,7 +21,7 @@ extension Feature {
       "The run and its output",
       keys: [
         "name", "description", "kind", "seed", "start", "weekday", "duration", "warmup", "fidelity", "output", "vary",
-        "replications", "format_version", "viewers.tolerated_quality_loss",
+        "replications", "format_version", "today", "viewers.tolerated_quality_loss",
       ]),
     Feature(
       "Slices", keys: ["scale"], exact: .approximated(warnings: ["unlike-sites", "partial-slice", "fewer-viewers"])),

@@ -115,7 +115,7 @@ package struct RunStudy {
       summary: EndSummary(
         scenario: scenario, defaults: base.defaults, outcome: outcome, backTest: backTest, warnings: warnings,
         interruption: interruption,
-        machine: machine),
+        machine: machine, isChanged: !study.file.overrides.isEmpty || study.file.purpose.isCutShort),
       eventProfile: outcome.eventProfile, interruption: interruption, isWritten: isWritten, savedRuns: savedRuns,
       warnings: warnings)
   }
