@@ -122,7 +122,7 @@ let package = Package(
       "Studies/Studies",
       [
         "Findings", "Platform", "Scenarios", "CDNModel", "NetModel", "PlayerModel", "Reporting", "SimEngine",
-        "TextFormats", "ViewingData",
+        "TextFormats", "ViewingData", "ViewingExports",
       ], isCold: true),
 
     // Turns access logs and exports into a scenario.

@@ -188,8 +188,13 @@ package struct UnusedKeys {
 
   private mutating func addDemand() {
     let viewers = scenario.viewers
-    add(["weekday"], "viewers.weekly is the same on all days", if: Set(viewers.weekly).count == 1)
-    guard let period = RecordedPeriod(scenario) else { return add(["viewers.record"], "there is no table of sessions") }
+    add(
+      ["weekday"], "viewers.weekly is the same on all days",
+      if: Set(viewers.weekly).count == 1 && scenario.liveCycleDays == 1)
+    guard let period = RecordedPeriod(scenario) else {
+      let keys = scenario.live.contains(where: \.audience.followsRecord) ? [".length", ".start", ".skip_days"] : [""]
+      return add(keys.map { "viewers.record" + $0 }, "there is no table of sessions")
+    }
     let arrivals = "the table of sessions gives the arrivals"
     let scaled = "\(arrivals); viewers.record.audience scales them"
     add(["viewers.sessions_per_day"], scaled)
@@ -240,10 +245,13 @@ package struct UnusedKeys {
         "in a cache run, a channel without a length has its audience from the start",
         if: scenario.runsCachesOnly && !channel.isEvent)
       add([key], "the channel has no viewers", if: channel.audience.viewers == 0)
-      let hasCurve = !channel.audience.curve.isEmpty
+      let hasCurve = channel.audience.hasCurve
       add(
         ["at", "rise", "fall", "drop_out", "half_time"], in: key + ".audience", "the curve replaces it", if: hasCurve)
-      add(["stay"], in: key + ".audience", "the audience has no curve", if: !hasCurve)
+      add(
+        ["column", "channel", "time_zone"], in: key + ".audience", "the audience has no table",
+        if: !channel.audience.hasTable)
+      add(["stay", "kick_off"], in: key + ".audience", "the audience has no curve", if: !hasCurve)
       add(
         ["parts"], in: key, "only hls.js requests parts, at low latency",
         if: !channel.isLowLatency || !readsPlaylists.contains(true))

@@ -39,7 +39,18 @@ struct FitPage {
     }
   }
 
-  var html: String {
+  /// Lines of which the first has a label.
+  static func labelled(_ label: String, _ lines: [String]) -> [String] {
+    lines.enumerated().map {
+      (($0 == 0 ? label : "") + String(repeating: " ", count: labelWidth)).prefix(labelWidth) + $1
+    }
+  }
+
+  func html(with check: FitCheck) -> String {
+    let compared: [ReportPage.Item?] = [
+      check.table.map { .markedTable($0) },
+      check.remark.map { .paragraph($0.prefix(1).uppercased() + $0.dropFirst() + ".") },
+    ]
     let facts = facts
     let omitted = facts.filter { Self.omissions.contains($0.topic) }.map(\.fact)
     let assumed = facts.filter { $0.topic == "assumed" }.map(\.fact.text)
@@ -52,6 +63,7 @@ struct FitPage {
     let figures: [ReportPage.Item] = [.figure(playsOverTime), .figure(dailyCurve)]
     let sections: [ReportPage.Section] = [
       .init("", [.lead("\(lead), \(period).")] + warnings + (titles.isEmpty ? [] : figures)),
+      .init("The file and a run of the scenario", compared.compactMap(\.self)),
       .init("The most played titles", titles.isEmpty ? [] : [.markedTable(mostPlayed)]),
       .init("What was dropped or changed", [omitted.isEmpty ? .paragraph("Nothing.") : .facts(omitted)]),
       .init("What was assumed", [.sentences(assumed)]), .init("What was read", [.facts(read)]),

@@ -99,15 +99,18 @@ package struct FitStudy: Sendable {
       let lines = ExportStatement(fitted).lines
       let page = writesPage ? FitPage(name: output.name, record: fitted.keys, titles: fitted.plays, lines: lines) : nil
       return try lines
-        + output.store(scenario: fitted.scenario(named: output.name), page: page) { folder in
+        + output.store(
+          scenario: fitted.scenario(named: output.name), totals: FileTotals(fitted.record, lengthS: fitted.durationS),
+          page: page
+        ) { folder in
           try fitted.writeTables(to: folder) { try report(0.8 + 0.2 * $0) }
         }
     }
-    let scenario = try fitLogs(first: first?.input, name: output.name)
+    let (scenario, totals) = try fitLogs(first: first?.input, name: output.name)
     let lines = scenario.findings
     let page =
       writesPage ? FitPage(name: output.name, record: scenario.record, titles: scenario.plays, lines: lines) : nil
-    let notes = try output.store(scenario: scenario.json, page: page) { folder in
+    let notes = try output.store(scenario: scenario.json, totals: totals, page: page) { folder in
       try scenario.writeTables(to: folder)
       try scenario.measured.write(to: folder, name: scenario.name, version: version, arguments: arguments)
     }
@@ -124,7 +127,7 @@ package struct FitStudy: Sendable {
   }
 
   @_optimize(none)
-  private func fitLogs(first opened: TextInput?, name: String) throws -> FittedScenario {
+  private func fitLogs(first opened: TextInput?, name: String) throws -> (FittedScenario, FileTotals) {
     if let logColumnsError { throw logColumnsError }
     if exportOptions.dateOrder != nil || exportOptions.lengthS != nil || exportOptions.kbps != nil {
       throw InputError(
@@ -184,6 +187,7 @@ package struct FitStudy: Sendable {
         source, "the logs contain no viewing sessions",
         suggestion: "give the URL pattern: --url '/vod/{title}/{rendition}/seg-{segment}.m4s'")
     }
+    let totals = FileTotals(whole, period: start..<end, sessions: found.sessions.count)
     let liveTitles = found.liveTitles(in: log)
     let liveSessions = found.sessions.filter { liveTitles.contains($0.title) }
     let live = fitLive(liveSessions, of: log, segmentSeconds: found.segmentSeconds, in: start..<end)
@@ -216,11 +220,12 @@ package struct FitStudy: Sendable {
     }
     let measured = MeasuredFigures(
       whole, segmentSeconds, all, from: start, hours: run.warmup...run.length)
-    return FittedScenario(
+    let scenario = FittedScenario(
       name: name, log: log, catalog: catalog,
       sessions: sessions, content: FittedContent(log, catalog, from: start),
       measured: measured, disks: FittedDisks(log, given: disks), foretold: foretold, start: start, timeZone: timeZone,
       hours: run, live: live, isAllLive: isAllLive)
+    return (scenario, totals)
   }
 
   /// The live sessions of a log as channels.

@@ -31,6 +31,8 @@ struct FittedExport {
 
   private var period: ExportPeriod { record.period }
 
+  var durationS: Double { period.lengthS }
+
   var keys: FittedRecord {
     FittedRecord(
       curves: sessions.curves, lengthS: period.lengthS, audience: sessions.audience,

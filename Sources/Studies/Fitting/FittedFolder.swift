@@ -1,4 +1,5 @@
 import Reporting
+import Studies
 import TextFormats
 
 /// The folder that receives a fitted scenario and its tables.
@@ -33,20 +34,26 @@ struct FittedFolder {
   /// The scenario's name.
   var name: String { file.split(separator: ".").first.map { String($0) } ?? "fitted" }
 
-  /// Replaces the earlier fit.
+  /// Checks the scenario against the totals of its source, and replaces the earlier fit.
   ///
-  /// - Returns: the lines that name the backup and the page, where there are any.
-  func store(scenario: JSONValue, page: FitPage?, writeTables: (OutputDirectory) throws -> Void) throws -> [String] {
-    try output.store(.fit, supersedes: Self.tables.contains, backup: backup, last: file) { folder in
+  /// - Returns: the lines of the check, and those that name the backup and the page.
+  func store(
+    scenario fitted: JSONValue, totals: FileTotals, page: FitPage?, writeTables: (OutputDirectory) throws -> Void
+  ) throws -> [String] {
+    let check = try output.store(.fit, supersedes: Self.tables.contains, backup: backup, last: file) { folder in
       try writeTables(folder)
-      if let page { try folder.write(page.html, to: FitPage.fileName) }
+      var scenario = fitted
+      let check = try FitCheck(scenario, at: folder.path(of: file), against: totals)
+      if let warning = check.warning { FitWarning.post(warning, in: &scenario) }
+      if let page { try folder.write(page.html(with: check), to: FitPage.fileName) }
       try folder.write(scenario.editableText() + "\n", to: file)
+      return check
     }
     let lines = [
       backup.map { "backup: the earlier fit had no checksums, and was moved to \(output.path(of: $0.folder))" },
       page.map { _ in "page        \(output.path(of: FitPage.fileName))" },
     ]
-    return lines.compactMap(\.self)
+    return check.lines + lines.compactMap(\.self)
   }
 
   /// The tables have the same names for every scenario, so a folder holds only one.

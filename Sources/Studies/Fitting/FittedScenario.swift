@@ -6,6 +6,7 @@ import Reporting
 import SimEngine
 import TextFormats
 import ViewingData
+import ViewingExports
 
 /// A fit as the files of a scenario, and in words.
 struct FittedScenario {

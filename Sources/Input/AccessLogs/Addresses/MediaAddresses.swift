@@ -148,7 +148,7 @@ public struct MediaAddresses: Sendable {
     return isMaster
   }
 
-  private static func kind(_ name: ArraySlice<UInt8>) -> MediaKind {
+  fileprivate static func kind(_ name: ArraySlice<UInt8>) -> MediaKind {
     let path = name.withoutQuery
     let file = path.lastIndex(of: UInt8(ascii: "/")).map { path[($0 + 1)...] } ?? path
     let ending = FileEnding(file)
@@ -293,6 +293,13 @@ private struct TitleFolders {
       }
       return -1
     }
+  }
+}
+
+extension LoggedObjects {
+  /// By object: whether its name is not that of a manifest, a picture or a page.
+  package var mayBeMedia: [Bool] {
+    (0..<count).map { ![.manifest, .other].contains(MediaAddresses.kind(names.name($0))) }
   }
 }
 

@@ -139,6 +139,25 @@ package struct ExportRecord {
     }
   }
 
+  /// Calls `body` with the plays that are kept, live or not, before the length of a title or a ladder limits them.
+  ///
+  /// The plays of a period come in several parts. A missing watch time is the title's mean, or NaN.
+  package func forEachPlay(_ body: (_ startS: Double, _ plays: Double, _ watchS: Double, _ kbps: Double?) -> Void) {
+    for view in liveViews where view.time >= period.start && period.contains(view.time) {
+      body(view.time - period.start, 1, view.watchS, view.kbps)
+    }
+    guard !isAllLive else { return }
+    let parts = period.stepS == 0 ? 1.0 : 16
+    forEach { row in
+      let watchS = row.watch > 0 ? Double(row.watch) : lengths.meanWatchS[Int(row.title)]
+      let spanS = period.span(at: row.time)
+      for part in stride(from: 0.5, to: parts, by: 1) {
+        let startS = row.time - period.start + spanS * part / parts
+        if 0..<period.lengthS ~= startS { body(startS, row.plays / parts, watchS, row.kbps) }
+      }
+    }
+  }
+
   /// Gives the samples of a view one identity, and their id its role; returns `false` if the rows are no samples.
   private static func identifySamples(_ rows: inout RowStore, columns: inout [ExportColumns]) throws -> Bool {
     let ids = columns.map(\.possibleViewIDs)

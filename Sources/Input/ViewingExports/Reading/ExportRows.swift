@@ -15,13 +15,14 @@ protocol ExportRows: AnyObject {
 
 extension TextInput {
   /// Starts to read a table of either format.
-  func exportRows(givenNames: [String]) throws -> any ExportRows {
+  func exportRows(givenNames: [String], hints: TableLayout.Hints? = nil) throws -> any ExportRows {
     let sample = try sample().text
     let lines = TextInput(decoded: sample)
     var start: UInt8?
     while start == nil, let line = try lines.nextLine() { start = firstByte(ofData: line) }
     return start == UInt8(ascii: "{")
-      ? try JSONLinesRows(self, sample: sample) : try CSVRows(self, sample: sample, givenNames: givenNames)
+      ? try JSONLinesRows(self, sample: sample)
+      : try hints.map { try CSVRows(self, $0) } ?? CSVRows(self, sample: sample, givenNames: givenNames)
   }
 }
 
@@ -34,7 +35,7 @@ private final class CSVRows: ExportRows {
   private let reader: TableReader
   let names: [String]
 
-  init(_ input: TextInput, sample: [UInt8], givenNames: [String]) throws {
+  convenience init(_ input: TextInput, sample: [UInt8], givenNames: [String]) throws {
     let given = givenNames.map(TableLayout.key)
     var hints = TableLayout.Hints { given.contains($0) || ColumnRole.meanings[$0] != nil }
     // A first row with a date and no known name is data.
@@ -44,8 +45,13 @@ private final class CSVRows: ExportRows {
       ~= start.names.count { ExportTimes.isDate($0) || Double($0).flatMap(ExportTimes.seconds(number:)) ?? 0 > 1.1e9 }
       && !start.names.contains { ColumnRole.meanings[TableLayout.key($0)] != nil }
     if isBare { hints = TableLayout.Hints(allowsBareData: true, delimiter: start.delimiter) { _ in false } }
+    try self.init(input, hints)
+  }
+
+  init(_ input: TextInput, _ hints: TableLayout.Hints) throws {
     reader = try TableReader(input, hints)
-    names = reader.header.names.isEmpty ? start.names.indices.map { "column \($0 + 1)" } : reader.header.names
+    let first = reader.layout.rows.first ?? []
+    names = reader.header.names.isEmpty ? first.indices.map { "column \($0 + 1)" } : reader.header.names
   }
 
   var sample: [[String]] { reader.layout.rows }

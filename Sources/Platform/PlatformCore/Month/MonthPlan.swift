@@ -72,9 +72,9 @@ struct MonthPlan {
     if scenario.billedDaysOfHistory > 0, !refills, !scenario.hasContinuousChannel { return .history }
     guard !isCutShort else { return .dailyCurve }
     let isLong = scenario.hasEventsAmongItsDays
-    let length = isLong ? scenario.duration - scenario.warmup : .day
+    let length = max(isLong ? scenario.duration - scenario.warmup : .day, .day * Int64(scenario.liveCycleDays))
     let run = scenario.cacheRun(measuring: length, after: scenario.warmup, events: .none)
-    return .separate(run, isLong ? run.billedDaysOfRun : nil)
+    return .separate(run, isLong || scenario.liveCycleDays > 1 ? run.billedDaysOfRun : nil)
   }
 
   // MARK: - Recurring events

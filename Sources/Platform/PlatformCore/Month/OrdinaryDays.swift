@@ -57,10 +57,12 @@ package struct OrdinaryDays: Sendable {
       // Disks do not shrink with the simulated viewers, who therefore pay only their share of the fills.
       days.scale(
         fills: basis == .history ? 1 : scenario.scale.viewers, misses: basis == .run ? 1 : record.prefetchFactor)
-      let isWholeWeeks = simulatedDays.isMultiple(of: 7) || !scenario.hasUnlikeWeekdays
+      let isWholeWeeks = simulatedDays.isMultiple(of: 7) || simulatedDays > 7 || !scenario.hasUnlikeWeekdays
       cycle = isWholeWeeks ? days : days.week(by: curves, VisitRouting(scenario))
     }
-    hasWeekdays = count.isMultiple(of: 7) && (scenario.hasUnlikeWeekdays || scenario.viewers.recording != nil)
+    hasWeekdays =
+      count.isMultiple(of: 7)
+      && (scenario.hasUnlikeWeekdays || scenario.liveCycleDays > 1 || scenario.viewers.recording != nil)
   }
 
   /// The five minutes of the week in which a time lies, counted from the start of the cycle.

@@ -12,7 +12,7 @@ extension Scenario {
     guard duration >= .day, !hasEventsAmongItsDays else { return nil }
     let end = firstEvent.next(TrafficAccounts.interval) - TrafficAccounts.interval
     var days = Int64(min(max(1, (duration - warmup) / .day), end.sinceStart / .day))
-    if days > 7, hasUnlikeWeekdays { days -= days % 7 }
+    days -= days % Int64(liveCycleDays == 1 && days > 7 && hasUnlikeWeekdays ? 7 : liveCycleDays)
     return days > 0 ? end - .day * days..<end : nil
   }
 

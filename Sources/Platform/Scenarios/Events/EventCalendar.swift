@@ -13,7 +13,7 @@ package struct EventCalendar: Sendable {
   /// The weekday of day 1.
   private let weekday: Weekday
   /// The number of the day on which the run starts; above 1 if it skips days of a record.
-  private let firstDay: Int
+  let firstDay: Int
   /// Events without a day, and those with a weekday, begin before these times if they can.
   private var latestDaily: SimDuration
   private var latestWeekly: SimDuration
@@ -140,7 +140,7 @@ extension Scenario {
       if case .name(let name) = day, !names.contains(name) {
         let suggestion = NameSuggestion.phrase(for: name, in: names) ?? "\"saturday\", or a number without quotes"
         object("\(key).day", "'\(name)' is no weekday", suggestion)
-      } else if time < .zero {
+      } else if time < .zero, !(hasTable && key.hasPrefix("live")) {
         object("\(key).day", "is before the start of the run", "a later day, or a weekday")
       } else if time >= .zero + Self.longestRun {
         object("\(key).day", "is more than a year after the start of the run", nil)

@@ -100,7 +100,9 @@ extension Scenario {
     guard let first = undated.min(by: { sinceStart($0.timeOfDay) < sinceStart($1.timeOfDay) }) else { return self }
     let later = (original.span(of: first).lowerBound - span(of: first).lowerBound).remainder(of: .week)
     let record = RecordedPeriod(self)
-    guard hasUnlikeWeekdays || hasDatedEvents || record?.lengthS ?? 0 >= 7 * 86_400 else { return self }
+    guard hasUnlikeWeekdays || liveCycleDays > 1 || hasDatedEvents || record?.lengthS ?? 0 >= 7 * 86_400 else {
+      return self
+    }
     var run = self
     if record == nil, !events.contains(where: \.hasNumberedDay) {
       run.weekday = weekday.adding(days: Int(later / .day))

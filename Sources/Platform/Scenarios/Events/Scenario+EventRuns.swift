@@ -42,7 +42,7 @@ extension Scenario {
     if originProvider == nil { run.network.originBitsPerSecond = ample }
     run.cdn.regional?.tier.linkBitsPerSecond = ample
     run.cdn.shield?.linkBitsPerSecond = ample
-    if viewers.recording == nil { run.weekday = run.firstEqualWeekday }
+    if viewers.recording == nil, liveCycleDays == 1 { run.weekday = run.firstEqualWeekday }
     played.scenario = run
     return run.reasonToPlayEveryone == nil ? played : nil
   }

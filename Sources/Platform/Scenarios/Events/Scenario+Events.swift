@@ -89,7 +89,7 @@ extension Scenario {
       var event = ScenarioEvent(
         kind: .live, number: number, key: "live[\(number)]", timeOfDay: channel.start.map { .nanoseconds($0) } ?? start,
         day: channel.day, length: .nanoseconds(length) + channel.latency, every: channel.every.map { .nanoseconds($0) })
-      if channel.audience.curve.isEmpty, let at = channel.audience.at {
+      if !channel.audience.hasCurve, let at = channel.audience.at {
         event.viewersAfter = (.nanoseconds(at) - event.timeOfDay).remainder(of: .day)
       }
       events.append(event)

@@ -55,7 +55,8 @@ extension Feature {
         "parts",
         "manifest_update")
         + inGroup(
-          "live[].audience", "viewers", "curve", "table", "stay", "at", "rise", "fall", "drop_out", "half_time",
+          "live[].audience", "viewers", "curve", "table", "column", "channel", "time_zone", "kick_off", "stay", "at",
+          "rise", "fall", "drop_out", "half_time",
           "from_beginning"),
       fast: .approximate),
     Feature(

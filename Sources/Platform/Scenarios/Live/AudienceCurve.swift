@@ -24,13 +24,20 @@ package struct AudiencePoint: SettingsGroup, Equatable {
 struct AudienceSize: Equatable {
   var stated: Int?
   var curve: [AudiencePoint] = [] {
-    didSet { peak = Int(curve.reduce(0) { max($0, $1.viewers) }.rounded(.up)) }
+    didSet { peak = curve.reduce(0) { max($0, $1.viewers) } }
   }
-  private(set) var peak = 0
+  var days: AudienceDays? {
+    didSet { peak = days?.peak ?? peak }
+  }
+  private var peak = 0.0
 
-  var viewers: Int { stated ?? peak }
+  var viewers: Int { stated ?? Int(peak.rounded(.up)) }
+  /// The factor on the curve; a resolved scenario states the rounded peak, which must not change it.
+  var scale: Double { Double(viewers) == peak.rounded(.up) || peak == 0 ? 1 : Double(viewers) / peak }
 
-  static func == (left: Self, right: Self) -> Bool { left.viewers == right.viewers && left.curve == right.curve }
+  static func == (left: Self, right: Self) -> Bool {
+    left.viewers == right.viewers && left.curve == right.curve && left.days == right.days
+  }
 }
 
 extension [AudiencePoint] {
@@ -45,16 +52,54 @@ extension [AudiencePoint] {
 }
 
 extension LiveChannelSettings {
-  /// The most viewers that the daily curve of a continuous channel adds within some time; 0 without a curve.
-  package func steepestRise(within time: SimDuration) -> Double {
-    let (points, offsets) = (audience.curve, audience.curve.offsets)
-    guard !points.isEmpty else { return 0 }
-    let scale = Double(audience.viewers) / Double(max(1, audience.size.peak))
-    let knots: [AudienceCurve.Knot] = [SimDuration.zero, .day, .day * 2].flatMap { day in
-      zip(offsets, points).map { (($0 + day).seconds, $1.viewers * scale) }
+  /// The knots of some days of its curve, of which day 0 begins at a time.
+  fileprivate func knots(ofDays range: Range<Int>, from startS: Double, repeatsWeeks: Bool = false) -> [AudienceCurve
+    .Knot]
+  {
+    let daily = zip(audience.curve.offsets, audience.curve).map { AudiencePoint(at: $0, viewers: $1.viewers) }
+    let scale = audience.size.scale
+    return range.flatMap { day in
+      (audience.days?.points(ofDay: day, repeatsWeeks: repeatsWeeks) ?? daily).map {
+        (startS + Double(day) * 86_400 + $0.at.seconds, $0.viewers * scale)
+      }
     }
+  }
+
+  /// The knots of its curve in simulated time, which may reach beyond its time on air.
+  fileprivate func knots(in scenario: Scenario, from begins: Double, to ends: Double) -> [AudienceCurve.Knot] {
+    let day = SimDuration.day.seconds
+    let shift = SimDuration.nanoseconds(audience.kickOff.map { (start ?? $0) - $0 } ?? 0)
+    var firstS = ((audience.days?.start ?? audience.curve[0].at) + shift - scenario.start).seconds
+    if let days = audience.days {
+      if isEvent { return knots(ofDays: days.points.indices, from: begins) }
+      firstS -= day * Double(days.firstDay(on: scenario.weekday) + scenario.calendar.firstDay - 1)
+    } else if isEvent {
+      // The first time of the first point from the start of the event on, or the one before it.
+      let later = begins + (firstS - begins).remainder(ofDay: day)
+      let isEarlier = later - day + (audience.curve.offsets.last ?? .zero).seconds > begins || later >= ends
+      return knots(ofDays: 0..<1, from: isEarlier ? later - day : later)
+    }
+    return knots(
+      ofDays: Int((begins - firstS) / day) - 2..<Int((ends - firstS) / day) + 2, from: firstS,
+      repeatsWeeks: audience.isFitted && scenario.viewers.recording != nil)
+  }
+
+  /// Whether a tenth of an event lies outside its curve, and a tenth of the curve's viewing outside the event.
+  package func missesCurve(in scenario: Scenario) -> Bool {
+    guard isEvent, audience.viewers > 0, audience.curve.count > 1 else { return false }
+    let (begins, ends) = scenario.timeOnAir(of: self)
+    let curve = AudienceCurve(knots: knots(in: scenario, from: begins.seconds, to: ends.seconds))
+    let span = SimTime.seconds(curve.knots[0].timeS)..<SimTime.seconds(curve.knots[curve.knots.count - 1].timeS)
+    let shared = (begins..<ends).clamped(to: span)
+    return (shared.upperBound - shared.lowerBound) / (ends - begins) < 0.9
+      && curve.watchedS(in: shared) < 0.9 * curve.watchedS(in: span)
+  }
+
+  /// The most viewers that the curve of a continuous channel adds within some time; 0 without a curve.
+  package func steepestRise(within time: SimDuration) -> Double {
+    let knots = knots(ofDays: 0..<(audience.days?.points.count ?? 1) + 1, from: 0)
     // The steepest stretch begins or ends at a knot.
-    return knots[points.count..<2 * points.count].reduce(0) { most, knot in
+    return knots.reduce(0) { most, knot in
       let before = AudienceCurve.viewers(of: knots, at: knot.timeS - time.seconds)
       let after = AudienceCurve.viewers(of: knots, at: knot.timeS + time.seconds)
       return max(most, knot.viewers - before, after - knot.viewers)
@@ -64,7 +109,7 @@ extension LiveChannelSettings {
 
 /// The stated audience of a channel in simulated time: linear between its knots, and zero outside them.
 ///
-/// The curve of an event keeps its last value to the end. That of a continuous channel repeats every day.
+/// The curve of an event keeps its last value to the end. That of a continuous channel repeats.
 package struct AudienceCurve: Sendable {
   package typealias Knot = (timeS: Double, viewers: Double)
 
@@ -75,24 +120,16 @@ package struct AudienceCurve: Sendable {
   private static let shortestRampS = 4.0
   private static let longestRampS = 120.0
 
+  fileprivate init(knots: [Knot]) { self.knots = knots }
+
   /// `nil` if the channel has no curve.
   package init?(of channel: LiveChannelSettings, in scenario: Scenario) {
-    let points = channel.audience.curve
-    guard let first = points.first else { return nil }
+    guard channel.audience.hasCurve else { return nil }
     let onAir = scenario.timeOnAir(of: channel)
     let begins = onAir.begins.seconds
     let ends = channel.isEvent ? onAir.ends.seconds : max(begins, scenario.duration.seconds) + 3_600
-    let scale = Double(channel.audience.viewers) / Double(max(1, channel.audience.size.peak))
-    let day = SimDuration.day.seconds
-    let offsets = points.offsets.map(\.seconds)
-    // The first time of the first point from the start of the channel on, and the one before it.
-    let later = begins + (scenario.sinceStart(first.at).seconds - begins).remainder(ofDay: day)
-    let starts =
-      !channel.isEvent
-      ? Array(stride(from: later - day, to: ends + day, by: day))
-      : later - day + offsets[offsets.count - 1] > begins || later >= ends ? [later - day] : [later]
-    let stated: [Knot] = starts.flatMap { start in zip(offsets, points).map { (start + $0, $1.viewers * scale) } }
-    var from = max(begins, stated[0].timeS)
+    let stated = channel.knots(in: scenario, from: begins, to: ends)
+    var from = channel.audience.days == nil ? max(begins, stated[0].timeS) : begins
     let warmupS = from == 0 ? scenario.warmup.seconds : 0
     // A crowd that joined a stream without a backlog would keep a shorter buffer than its target for the whole event.
     if channel.start != nil || channel.isEvent, Self.viewers(of: stated, at: from) > 0 {
@@ -129,7 +166,7 @@ package struct AudienceCurve: Sendable {
   /// The viewers who arrive before a time because the curve rises.
   package func rise(before end: SimTime) -> Double {
     zip(knots, knots.dropFirst()).reduce(0) { sum, pair in
-      let to = Self.viewers(of: knots, at: min(end.seconds, pair.1.timeS))
+      let to = pair.1.timeS <= end.seconds ? pair.1.viewers : Self.viewers(of: knots, at: end.seconds)
       return pair.0.timeS < end.seconds ? sum + max(0, to - pair.0.viewers) : sum
     }
   }

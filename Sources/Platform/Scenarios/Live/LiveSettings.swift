@@ -78,7 +78,7 @@ public struct LiveChannelSettings: SettingsGroup, Equatable {
       .text("name", \.name, "Name in the results.")
       .value(
         "start", \.start, .optional(.quantity(.clockTime, 0...86_399_999_999_999), initial: 0),
-        "Time of day of the first frame; if omitted, the channel is already on air."
+        "Time of day of the first frame; if omitted, a channel is already on air, and an event begins with its table."
       )
       .marked(.assumption)
       .eventDay(\.day)
@@ -166,6 +166,9 @@ public struct LiveChannelSettings: SettingsGroup, Equatable {
         places.finding(
           "every", isEvent ? "is shorter than the event" : "only an event can recur", suggestion: "set 'length'"))
     }
+    if audience.kickOff != nil, start == nil || !isEvent {
+      findings.append(places.finding("audience.kick_off", "only an event with a 'start' and a 'length' has a kick-off"))
+    }
     if delivery != .segments, chunk > segment || segment.nanoseconds % chunk.nanoseconds != 0 {
       findings.append(places.finding("chunk", "a segment of \(segment) is not a whole number of chunks of \(chunk)"))
     }
@@ -206,8 +209,26 @@ public struct LiveAudienceSettings: SettingsGroup, Equatable {
     set { size.curve = newValue }
   }
   var size = AudienceSize()
-  /// A table with the curve; it is empty again once that has been read.
+  /// The curve of a table of more than a day.
+  package var days: AudienceDays? {
+    get { size.days }
+    set { size.days = newValue }
+  }
+  package var hasCurve: Bool { !curve.isEmpty || days != nil }
+  /// A table with the curve, and how it is read; they are empty again once a table of up to a day has become `curve`.
   package var table = ""
+  var column = ""
+  var channel = ""
+  var timeZone = ""
+  /// The time of day of the curve that is moved to the start of the event, in nanoseconds.
+  var kickOff: Int64?
+  /// Whether a table has been read, and whether `fit` has written it.
+  package var hasTable = false
+  package var isFitted = false
+  /// Whether `viewers.record.audience` scales it.
+  package var followsRecord: Bool { isFitted && size.stated == nil }
+  package static let adviceOnMissedEvent =
+    "set audience.time_zone for a table in UTC, audience.kick_off for the curve of another match, or another 'start'"
   /// The mean time for which a viewer of a curve stays while it does not fall, in nanoseconds; `nil` for ever.
   package var stay: Int64?
   /// When the first of them comes; `nil` for the start of the stream, or of the run.
@@ -242,7 +263,18 @@ public struct LiveAudienceSettings: SettingsGroup, Equatable {
       )
       .text(
         "table", \.table,
-        "CSV file with the curve, relative to the scenario file: a column of times and one of simultaneous viewers."
+        "CSV file with the curve, relative to the scenario file: times and simultaneous viewers, for up to a year."
+      )
+      .text("column", \.column, "Name or number of the table's column of viewers; if omitted, it is detected.")
+      .text("channel", \.channel, "The channel to read, if the table has rows for several.")
+      .text(
+        "time_zone", \.timeZone,
+        "Time zone of the scenario's clock, such as Europe/Berlin or +02:00, into which the table's times are "
+          + "converted. If omitted, they count as written, and Unix times are UTC."
+      )
+      .value(
+        "kick_off", \.kickOff, .optional(.quantity(.clockTime, 0...86_399_999_999_999), initial: 0),
+        "Time of day of the curve or table that is moved to the event's 'start', to reuse the curve of another match."
       )
       .value(
         "stay", \.stay,
@@ -366,7 +398,9 @@ extension Scenario {
       guard channel.audience.viewers > 0 else { continue }
       if let curve = AudienceCurve(of: channel, in: self) {
         if curve.knots.allSatisfy({ $0.viewers == 0 }) {
-          object("\(key).audience.curve", "has no viewers while the channel is on air", nil)
+          object(
+            "\(key).audience.curve", "has no viewers while the channel is on air",
+            LiveAudienceSettings.adviceOnMissedEvent)
         }
         continue
       }

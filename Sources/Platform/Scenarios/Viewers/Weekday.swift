@@ -25,6 +25,10 @@ extension Scenario {
     earlier.start = start - length - .day * Int64(days(start - length))
     if viewers.recording == nil {
       earlier.weekday = weekday.adding(days: days(start - length))
+      for case (let number, let curve?) in live.map(\.audience.days).enumerated() {
+        let moved = curve.firstDay(on: earlier.weekday) - curve.firstDay(on: weekday)
+        earlier.live[number].audience.days?.skipped += days(start - length) - moved
+      }
     } else {
       earlier.viewers.record.start = recordStart.nanoseconds
       earlier.viewers.record.skipDays = days(recordOffset - length)

@@ -1,93 +1,161 @@
+import Reporting
 import Scenarios
+import SimEngine
 import TextFormats
+import ViewingExports
 
-/// A table of simultaneous viewers over time, as dashboards export it.
+/// Lays the table of `live[].audience.table` onto its channel.
 ///
-/// Times are times of day, dates with a time, or Unix times; only the time of day is used.
-enum AudienceTable {
-  private static let timeNames = ["at", "time", "timestamp", "datetime", "date", "minute", "interval", "start"]
-  private static let viewerNames = ["concurren", "simultan", "ccv", "viewers", "audience", "plays", "views", "value"]
+/// A table of up to a day becomes the key `curve`, so that the resolved scenario says what was run.
+struct AudienceTable {
+  let number: Int
+  /// Whether `fit` has written it.
+  let isFitted: Bool
+  /// The curve of a longer table.
+  private(set) var days: AudienceDays?
+  /// What was read, for the user.
+  private(set) var note = ""
+  private(set) var peak = 0.0
+
   private static let dayS = 86_400.0
 
-  /// The points as the JSON of `live[].audience.curve`.
-  static func curve(_ input: TextInput) throws -> JSONValue {
-    let reader = try TableReader(
-      input,
-      TableLayout.Hints(allowsBareData: true) { name in
-        timeNames.contains(name) || viewerNames.contains { name.contains($0) }
-      })
-    let columns = try columns(of: reader.header)
-    var points: [(timeS: Double, viewers: Double, line: Int)] = []
-    while let row = try reader.next() {
-      guard row.count > max(columns.time, columns.viewers) else {
-        throw InputError(row.place(0), "expected a time and a number of viewers")
-      }
-      // Dashboards leave the minutes without data empty.
-      if row[columns.viewers].isEmpty { continue }
-      var (timeS, isClock) = try time(in: row, at: columns.time)
-      // A time of day that is much earlier than the one before it is after midnight.
-      if isClock, let last = points.last?.timeS { timeS += ((last - timeS) / dayS + 0.25).rounded() * dayS }
-      points.append((timeS, try row.double(columns.viewers, in: 0...1e9), row.line))
+  /// - Parameter scenario: receives the curve, and the start of an event that has none.
+  init(ofChannel number: Int, _ channel: JSONNode, source: String, in scenario: inout JSONText, inputs: InputCache)
+    throws
+  {
+    let (root, audience, key) = (scenario.root, channel["audience"], "live[\(number)]")
+    self.number = number
+    isFitted = source.split(separator: "/").last?.wholeMatch(of: /live-\d+\.csv/) != nil
+    let selection = [source] + ["time_zone", "column", "channel"].map { Self.text(audience?[$0]) ?? "" }
+    let (series, clock, column) = try inputs.value(of: selection) {
+      try Self.read(source, for: audience, key: key + ".audience", inputs: inputs)
     }
-    points.sort { $0.timeS < $1.timeS }
-    guard let first = points.first else { throw InputError(InputPlace(source: reader.source), "the table has no rows") }
-    // The last row of a whole day may repeat the first time.
-    points.removeAll { $0.timeS == first.timeS + dayS }
-    for (before, point) in zip(points, points.dropFirst()) {
-      let place = InputPlace(source: reader.source, line: point.line)
-      guard point.timeS - before.timeS >= 1 else {
+    let followsRecord = isFitted && audience?["viewers"] == nil
+    let stated = root["viewers"]?["record"]?["audience"].flatMap { Double($0.value.plainText) }
+    let factor = followsRecord ? min(1e5, max(0, stated ?? 1)) : 1
+    let runStartS = Self.clock(root["start"]) ?? Scenario().start.seconds
+    let kickOffS = Self.clock(audience?["kick_off"]) ?? Self.clock(channel["start"])
+    let lengthS = Self.duration(channel["length"])
+    // The time of the table at which it is midnight.
+    let midnightS = clock == .elapsed ? -(kickOffS ?? runStartS) : 0
+    var (firstS, lastS) = (series.span.lowerBound, series.span.upperBound)
+    func set(_ path: String, _ value: JSONValue) throws {
+      try scenario.set(path: "live.\(number).\(path)", to: value.text(), origin: source)
+    }
+    if lengthS != nil, kickOffS == nil, clock != .elapsed {
+      let waitS = Self.secondOfDay(firstS - runStartS)
+      let isReached =
+        waitS < Self.duration(root["duration"]) ?? Scenario().duration.seconds || Self.text(channel["day"]) != nil
+      // A short run that starts in the middle of the table has the event from there on.
+      if isReached || Self.dayS - waitS >= lastS - firstS {
+        try set("start", .text(Self.clockText(firstS)))
+        if !isReached { try set("day", runStartS + waitS < Self.dayS ? 1 : 2) }
+      }
+    }
+    peak = series.viewers.max() ?? 0
+    if lastS - firstS <= Self.dayS {
+      try set("audience.curve", Self.curve(series, midnightS: midnightS, factor: factor))
+      for key in ["table", "column", "channel", "time_zone"] { try set("audience.\(key)", "") }
+    } else {
+      if let lengthS = lengthS.map({ min($0, 30 * Self.dayS) }) {
+        firstS = clock == .elapsed ? 0 : kickOffS.map { Self.busiest($0, lengthS: lengthS, in: series) } ?? firstS
+        lastS = firstS + lengthS
+      }
+      let (from, count) = (firstS, max(1, Int(((lastS - firstS) / 60).rounded(.up))))
+      let weekday =
+        clock == .dates
+        ? Weekday.thursday.adding(days: Int((from / Self.dayS).rounded(.down)))
+        : Self.text(root["weekday"]).flatMap(Weekday.init) ?? Scenario().weekday
+      days = try inputs.value(of: selection + ["\(from) \(count) \(factor) \(midnightS) \(weekday)"]) {
+        AudienceDays(
+          minutes: series.minutes(from: from, count: count), times: factor,
+          start: .seconds(Self.secondOfDay(from - midnightS)), weekday: weekday)
+      }
+      guard let found = days?.peak, found > 0, found <= 1e9 else {
         throw InputError(
-          place, "line \(before.line) has the same time", suggestion: "one row for each time, of one channel")
+          InputPlace(source: source), "the table has no viewers while \(key) is on air, or more than 1e9",
+          suggestion: LiveAudienceSettings.adviceOnMissedEvent)
       }
-      guard point.timeS - first.timeS < dayS else {
-        throw InputError(place, "a curve covers up to 24 hours", suggestion: "keep the rows of one day or one event")
-      }
+      if lengthS != nil { peak = found / factor }
     }
-    let step = (points.count + AudiencePoint.mostPoints - 1) / AudiencePoint.mostPoints
+    let span = [firstS, lastS].map { time in
+      (days != nil && clock == .dates ? DateText.isoText(microseconds: Int64(time * 1e6)).prefix(10) + " " : "")
+        + Self.clockText(time - midnightS).prefix(5)
+    }
+    note =
+      "\(source): read \(column) from \(span[0]) to \(span[1]), with a peak of \(DisplayNumber.significant(peak, digits: peak < 100 ? 3 : 9))"
+    if lengthS == nil, lastS - firstS < 20 * 3_600 {
+      note += "; it repeats daily, with a straight line across the other hours (for an event, set \(key).length)"
+    }
+  }
+
+  private static func read(_ source: String, for audience: JSONNode?, key: String, inputs: InputCache) throws
+    -> (series: ViewerSeries, clock: ViewerTable.Clock, column: String)
+  {
+    let zone = text(audience?["time_zone"]).flatMap(LocalTime.init)
+    if zone == nil, let node = audience?["time_zone"], let name = text(node) {
+      throw InputError(
+        node.place, "'\(name.shortened(to: 60))' is neither an offset nor a zone that this machine knows",
+        suggestion: "+02:00, or Europe/Berlin with the package tzdata")
+    }
+    let table = try inputs.value(of: [source, zone?.name ?? ""]) {
+      try ViewerTable(TextInput(path: source), zone: zone)
+    }
+    let (series, columns) = try table.channels(
+      column: text(audience?["column"]), option: key + ".column", label: text(audience?["channel"]))
+    guard series.count == 1 else {
+      let choice = columns.count > 1 ? "column" : "channel"
+      throw InputError(
+        table.source, "it is not clear which \(choice) has the concurrent viewers",
+        suggestion: "set \(key).\(choice) to one of \(ViewerTable.list(series.map(\.name)))")
+    }
+    let names = columns.contains(series[0].name) ? [series[0].name] : [columns[0], series[0].name]
+    return (series[0], table.clock, "the column " + names.map { "'\($0.shortened(to: 60))'" }.joined(separator: " of "))
+  }
+
+  /// The points as the JSON of `curve`, averaged down to as many as that may have.
+  private static func curve(_ series: ViewerSeries, midnightS: Double, factor: Double) -> JSONValue {
+    let (times, viewers) = (series.times.map { $0.rounded(.down) }, series.viewers)
+    // The last row of a whole day may repeat the first time.
+    let rows = times.indices.filter { times[$0] < times[0] + dayS && ($0 == 0 || times[$0] > times[$0 - 1]) }
+    let step = (rows.count + AudiencePoint.mostPoints - 1) / AudiencePoint.mostPoints
     return .array(
-      stride(from: 0, to: points.count, by: step).map { start in
-        let part = points[start...].prefix(step)
-        let second = Int64(points[start + part.count / 2].timeS.rounded(.down))
+      stride(from: 0, to: rows.count, by: step).map { start in
+        let part = rows[start...].prefix(step)
         return [
-          "at": .text(Quantity.text(baseUnits: (second % 86_400 + 86_400) % 86_400 * 1_000_000_000, .clockTime)),
-          "viewers": .number(part.reduce(0) { $0 + $1.viewers } / Double(part.count)),
+          "at": .text(clockText(times[rows[start + part.count / 2]] - midnightS)),
+          "viewers": .number(factor * part.reduce(0) { $0 + viewers[$1] } / Double(part.count)),
         ]
       })
   }
 
-  private static func columns(of header: TableHeader) throws(InputError) -> (time: Int, viewers: Int) {
-    let names = header.names.map(TableLayout.key)
-    let time = timeNames.lazy.compactMap { name in names.firstIndex(of: name) }.first ?? 0
-    let others = names.indices.filter { $0 != time }
-    guard others.count > 1 else { return (time, others.first ?? 1) }
-    let named = viewerNames.lazy.map { name in others.filter { names[$0].contains(name) } }.first { !$0.isEmpty }
-    guard let named, named.count == 1 else {
-      throw InputError(
-        header.place, "it is not clear which column has the simultaneous viewers",
-        suggestion: "keep only the time and that column")
+  /// The start of an event, on the day of the table that gives it the most viewing.
+  private static func busiest(_ timeOfDayS: Double, lengthS: Double, in series: ViewerSeries) -> Double {
+    let first = series.span.lowerBound - secondOfDay(series.span.lowerBound - timeOfDayS)
+    let minutes = series.minutes(from: first, count: Int((series.span.upperBound - first) / 60))
+    let sums = stride(from: 0, to: minutes.count, by: 1_440).map {
+      minutes[$0...].prefix(Int(max(1, lengthS / 60))).reduce(0, +)
     }
-    return (time, named[0])
+    return first + dayS * Double(sums.firstIndex(of: sums.max() ?? 0) ?? 0)
   }
 
-  /// Seconds on the clock in which the time is written, and whether it lacks a date.
-  private static func time(in row: CSVRow, at column: Int) throws(InputError) -> (seconds: Double, isClock: Bool) {
-    let text = row[column]
-    if let number = Double(text), (1e9..<1e13).contains(number) {
-      return (number > 1e11 ? number / 1_000 : number, false)
-    }
-    // A scenario has local times, so a zone is ignored.
-    let local = text.replacing(/(:\d\d(?:\.\d+)?)\s*(?:Z|[A-Z]{3,4}|[+-]\d\d:?\d\d)$/) { $0.1 }
-    let bytes = Array(local.utf8)
-    if let clock = bytes.withUnsafeBytes(DateText.readTimeOfDay) { return (Double(clock) / 1e6, true) }
-    switch bytes.withUnsafeBytes({ DateText.read($0) }) {
-    case .time(let time): return (Double(time) / 1e6, false)
-    case .ambiguous:
-      // Either order has the same time of day.
-      guard case .time(let time) = bytes.withUnsafeBytes({ DateText.read($0, order: .dayFirst) }) else { break }
-      return ((Double(time) / 1e6).truncatingRemainder(dividingBy: dayS), true)
-    case .invalid: break
-    }
-    throw InputError(
-      row.place(column), "'\(text.shortened(to: 40))' is not a time", suggestion: "20:15, or 2026-01-31 20:15:00")
+  // The decoder reports values that these cannot read.
+
+  private static func text(_ node: JSONNode?) -> String? {
+    node.flatMap { $0.value == .null || $0.value == "" ? nil : $0.value.plainText }
+  }
+
+  private static func clock(_ node: JSONNode?) -> Double? {
+    text(node).flatMap { try? Quantity.clockNanoseconds($0) }.map { Double($0) / 1e9 }
+  }
+
+  private static func duration(_ node: JSONNode?) -> Double? {
+    text(node).flatMap { try? Quantity.nanoseconds($0) }.map { Double($0) / 1e9 }
+  }
+
+  private static func secondOfDay(_ seconds: Double) -> Double { seconds - (seconds / dayS).rounded(.down) * dayS }
+
+  private static func clockText(_ seconds: Double) -> String {
+    Quantity.text(baseUnits: Int64(secondOfDay(seconds)) * 1_000_000_000, .clockTime)
   }
 }

@@ -56,7 +56,7 @@ extension ScenarioFile {
   /// A channel with a time of day looks like an event, and costs hundreds of times as much without a length.
   private var warningOfEndlessEvent: RunWarning? {
     let number = scenario.live.firstIndex { channel in
-      channel.audience.viewers > 0 && !channel.isEvent && channel.audience.curve.isEmpty
+      channel.audience.viewers > 0 && !channel.isEvent && !channel.audience.hasCurve
         && (channel.start != nil || channel.audience.at != nil)
     }
     guard scenario.kind == .platform, let number else { return nil }

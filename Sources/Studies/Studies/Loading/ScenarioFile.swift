@@ -21,7 +21,7 @@ package struct ScenarioFile: Sendable {
   package let pattern: SegmentPattern
   /// The capacity trace that edge links follow, if it names one.
   package let edgeTrace: CapacityTrace?
-  /// How its trace was read, for the user.
+  /// How its traces and tables of viewers were read, for the user.
   package let notes: [String]
   /// Every file that was opened to make it, apart from the scenario itself.
   private(set) var openedFiles: [OpenedFile] = []
@@ -54,7 +54,15 @@ package struct ScenarioFile: Sendable {
   /// The text of a scenario file.
   package static func document(at path: String) throws -> JSONText {
     try OutputDirectory.recover(Self.path(of: ".", beside: path))
-    let document = try JSONText(readingFile: path, limit: InputLimits.scenarioBytes)
+    let bytes = try InputFile.text(path, limit: InputLimits.scenarioBytes)
+    let lines = String(decoding: bytes.prefix(8_192), as: UTF8.self).split(whereSeparator: \.isNewline)
+    let first = lines.lazy.map { $0.drop(while: \.isWhitespace) }.first { !$0.isEmpty && !$0.hasPrefix("#") }
+    if first?.first != "{", first?.prefixMatch(of: /---|%YAML|[A-Za-z_]+:(\s|$)/) != nil {
+      throw InputError(
+        InputPlace(source: path), "this is YAML, and a scenario is JSON, which may have // comments",
+        suggestion: "convert it: yq -o json FILE > scenario.json")
+    }
+    let document = try JSONText(lenient: bytes, source: path)
     try FormatVersion.scenario.check(document)
     return document
   }
@@ -88,6 +96,7 @@ package struct ScenarioFile: Sendable {
     }
     var file = loaded.value
     file.openedFiles = loaded.files
+    if base == nil { FitWarning.repeatStored(in: file.document, tables: loaded.files) }
     file.textChecksum = base?.textChecksum ?? RunInput.checksum(ofScenario: text)
     file.overrides = (base?.overrides ?? []) + overrides
     file.writtenPeriod = base?.writtenPeriod ?? WrittenPeriod(of: text, replacedBy: overrides)
@@ -127,7 +136,7 @@ package struct ScenarioFile: Sendable {
       sizeHashes = []
     }
     try tables.fill(&scenario)
-    var notes: [String] = []
+    var notes = tables.notes
     edgeTrace = try Self.edgeTrace(of: scenario, beside: path, in: document, inputs: inputs, notes: &notes)
     try Self.readLines(of: &scenario, beside: path, inputs: inputs, notes: &notes)
     inputCache = inputs

@@ -14,6 +14,7 @@ struct ScenarioTables {
 
   private let inputs: InputCache
   private let path: String
+  private var audiences: [AudienceTable] = []
   private var siteTable = ""
   /// Whether a table or packaged titles give the lengths; `counted` then has a placeholder for them.
   private var hasOwnLengths = false
@@ -51,7 +52,7 @@ struct ScenarioTables {
     try inlineAudiences(of: document)
   }
 
-  /// Replaces the name of each table of live viewers by its points, so that the resolved scenario says what was run.
+  /// Reads the tables of live viewers.
   private mutating func inlineAudiences(of document: JSONText) throws {
     guard case .array(let channels)? = document.root["live"]?.content else { return }
     for (number, audience) in channels.map({ $0["audience"] }).enumerated() {
@@ -60,11 +61,42 @@ struct ScenarioTables {
         throw InputError(node.place, "the audience has both a table and a curve", suggestion: "remove one of them")
       }
       let source = try source(of: name, askedForBy: node.place)
-      let curve = try ScenarioFile.reading(askedForBy: node.place) {
-        try inputs.value(of: [source]) { try AudienceTable.curve(TextInput(path: source)) }
+      let table = try ScenarioFile.reading(askedForBy: node.place) {
+        try AudienceTable(ofChannel: number, channels[number], source: source, in: &counted, inputs: inputs)
       }
-      try counted.set(path: "live.\(number).audience.curve", to: curve.text(), origin: source)
-      try counted.set(path: "live.\(number).audience.table", to: "\"\"", origin: source)
+      audiences.append(table)
+    }
+  }
+
+  /// What was read from the tables of live viewers; of many, only the largest.
+  var notes: [String] {
+    guard audiences.count > 3, let largest = audiences.max(by: { $0.peak < $1.peak }) else {
+      return audiences.map(\.note)
+    }
+    return ["\(largest.note); it is the largest of \(audiences.count) tables of viewers"]
+  }
+
+  /// Gives the channels their curves of several days, and warns of a curve that misses its event.
+  private func fillAudiences(_ scenario: inout Scenario) throws(InputError) {
+    for table in audiences {
+      scenario.live[table.number].audience.days = table.days
+      scenario.live[table.number].audience.hasTable = true
+      scenario.live[table.number].audience.isFitted = table.isFitted
+    }
+    let billed = scenario.duration + .day * Int64(scenario.liveCycleDays + 1)
+    for (number, channel) in scenario.live.enumerated() {
+      let place = InputPlace(source: path, path: "live[\(number)]")
+      if scenario.liveCycleDays > 1, !channel.audience.isFitted,
+        billed / channel.piece >= Double(SegmentKey.segmentLimit)
+      {
+        throw InputError(
+          place, "the channel would have more than \(SegmentKey.segmentLimit) segments or parts",
+          suggestion: "a shorter table")
+      }
+      guard channel.missesCurve(in: scenario) else { continue }
+      InputWarnings.post(
+        place, "the audience curve misses all or part of the event, so its viewers and its bill are probably wrong",
+        suggestion: LiveAudienceSettings.adviceOnMissedEvent)
     }
   }
 
@@ -118,6 +150,7 @@ struct ScenarioTables {
   /// Reads the tables that refer to sites and titles.
   mutating func fill(_ scenario: inout Scenario) throws {
     scenario.cdn.edge.siteTable = siteTable
+    try fillAudiences(&scenario)
     func place(_ keys: String...) -> InputPlace { place(keys) }
     func place(_ keys: [String]) -> InputPlace {
       let node = keys.reduce(counted.root as JSONNode?) { $0?[$1] }
@@ -150,6 +183,7 @@ struct ScenarioTables {
     }
     RecordedTableChecks(scenario: scenario, totals: recording.totals, path: path, document: counted).warn()
     scenario.use(recording)
+    scenario.postponeSkippedEvents()
     let conflicts = scenario.conflictsWithRecording.map { keys, message, suggestion in
       InputDiagnostic(place: place(keys), message: message, suggestion: suggestion)
     }

@@ -14,7 +14,7 @@ extension Scenario {
       // The days of a record cannot be chosen, so the run goes through them.
       let days = hasUnlikeWeekdays ? 7 : max(1, min(7, Int64((record.lengthS - record.run.lowerBound) / 86_400)))
       let restS = min(365 * 86_400, record.lengthS - record.run.lowerBound) - warmup.seconds
-      let length = max(calm.endOfEvents.sinceStart - warmup, .day * days, .seconds(restS))
+      let length = max(calm.endOfEvents.sinceStart - warmup, .day * max(days, Int64(liveCycleDays)), .seconds(restS))
       run = cacheRun(measuring: length, after: warmup, events: .unmoved(withFailures: false))
     } else {
       // A short run becomes the warm-up, so that its events recur whole a day later.
@@ -23,6 +23,7 @@ extension Scenario {
       // Events on several weekdays need a whole week of ordinary days, besides the day of their first occurrence.
       let changesWeekday = calm.events.contains { ($0.every ?? .week).remainder(of: .week) > .zero }
       if hasUnlikeWeekdays, changesWeekday || calm.hasDatedEvents { days = 8 }
+      days = max(days, Int64(liveCycleDays))
       let short = calm.hasDatedEvents ? duration : calm.endOfEvents.sinceStart
       run = cacheRun(
         measuring: max(measured, .day * days), after: measured < .day ? short : warmup,

@@ -20,6 +20,8 @@ package struct CacheRunAccounts: Sendable {
   private let endOfWarmup: Int?
   /// Whether the sites begin with what similar sessions would have left.
   private let hasRecordedContent: Bool
+  /// Whether the demand is recorded, so that the warm-up may hold its peak.
+  private let hasRecord: Bool
 
   /// - Parameter finished: it has the traffic of all links.
   init(_ finished: PlatformTraffic, tcp: TCPProfile) {
@@ -31,6 +33,7 @@ package struct CacheRunAccounts: Sendable {
     possibleBytes = visits.map(\.possibleBytes) + (visits.count...topology.origin).map(finished.possibleBytes)
     endOfWarmup = windows.snapshotTimes.endOfWarmup(finished.scenario.warmup)
     missingSpillShare = finished.missingSpillShare
+    hasRecord = finished.scenario.viewers.recording != nil
     hasRecordedContent = finished.scenario.startsWithRecordedContent
   }
 
@@ -57,7 +60,7 @@ package struct CacheRunAccounts: Sendable {
 
   /// The most viewers at some places together: the media time that they get in a window of the measured period.
   package func peakViewers(at places: [Int]) -> Double {
-    windowNumbers(in: measuredPeriod).reduce(0) { peak, window in
+    windowNumbers(in: hasRecord ? (nil, measuredPeriod.end) : measuredPeriod).reduce(0) { peak, window in
       max(peak, places.reduce(0) { $0 + visits[$1].served[window].mediaS } / windows[window].seconds)
     }.rounded()
   }

@@ -30,7 +30,20 @@ package struct LocalTime: Sendable {
   }
 
   /// The seconds by which the local time is ahead of UTC.
-  func offset(atUnixSeconds time: Int64) -> Int64 { fixedSeconds ?? offset(at: time) }
+  package func offset(atUnixSeconds time: Int64) -> Int64 { fixedSeconds ?? offset(at: time) }
+
+  var isFixed: Bool { fixedSeconds != nil }
+
+  /// The same for many times; it remembers each half hour, because the C library is slow.
+  package func offsets() -> (Double) -> Double {
+    if let fixedSeconds { return { _ in Double(fixedSeconds) } }
+    var known: [Int64: Double] = [:]
+    return { time in
+      let slot = Int64(time / 1_800)
+      if known[slot] == nil { known[slot] = Double(offset(at: slot * 1_800)) }
+      return known[slot] ?? 0
+    }
+  }
 
   private func offset(at time: Int64) -> Int64 {
     let earlier = getenv("TZ").map { String(cString: $0) }

@@ -1,0 +1,69 @@
+import TextFormats
+
+/// The concurrent viewers of one channel, in time order.
+package struct ViewerSeries: Sendable {
+  /// The name of its column, or the label of its rows.
+  package let name: String
+  /// In seconds, on the clock of its table.
+  package private(set) var times: [Double] = []
+  package private(set) var viewers: [Double] = []
+
+  private static let dayS = 86_400.0
+
+  /// `nil` if all of its cells are empty.
+  init?(_ name: String, rows: some Sequence<Int>, of column: ViewerColumn, in table: ViewerTable) throws(InputError) {
+    if let error = column.error { throw error }
+    if let doubt = column.doubt { InputWarnings.post(doubt.place, doubt.message, suggestion: doubt.suggestion) }
+    self.name = name
+    var points: [(time: Double, row: Int)] = []
+    for row in rows where !column.values[row].isNaN {
+      var time = table.times[row]
+      // A time of day that is much earlier than the one before it is after midnight.
+      if table.clock == .timesOfDay, let last = points.last?.time {
+        time += ((last - time) / Self.dayS + 0.25).rounded() * Self.dayS
+      }
+      points.append((time, row))
+    }
+    points.sort { $0.time < $1.time }
+    guard let first = points.first?.time, let last = points.last else { return nil }
+    guard last.time - first <= 366 * Self.dayS else {
+      throw InputError(table.place(ofRow: last.row), "the table covers more than 366 days, which is the limit")
+    }
+    for (index, point) in points.enumerated() {
+      let value = column.values[point.row]
+      guard point.time == times.last else {
+        times.append(point.time)
+        viewers.append(value)
+        continue
+      }
+      // One hour of a night comes twice when daylight saving time ends.
+      let isNight = (point.time + 3_600).truncatingRemainder(dividingBy: Self.dayS) < 5 * 3_600
+      guard table.clock == .dates, isNight, point.time > first else {
+        throw InputError(
+          table.place(ofRow: point.row), "line \(table.lines[points[index - 1].row]) has the same time",
+          suggestion: "one row for each time and channel")
+      }
+      viewers[viewers.count - 1] = max(value, viewers[viewers.count - 1])
+    }
+  }
+
+  package var span: ClosedRange<Double> { times[0]...times[times.count - 1] }
+
+  /// The mean viewers in successive minutes: linear between the rows, and zero outside them and in long gaps.
+  package func minutes(from start: Double, count: Int) -> [Double] {
+    let steps = zip(times, times.dropFirst()).map { $1 - $0 }.sorted()
+    let longestStep = steps.count < 10 ? .infinity : max(7_200, 10 * steps[steps.count / 2])
+    var means = [Double](repeating: 0, count: count)
+    for index in times.indices.dropLast() where times[index + 1] - times[index] <= longestStep {
+      let (from, to) = (times[index] - start, times[index + 1] - start)
+      let slope = (viewers[index + 1] - viewers[index]) / (to - from)
+      var minute = Int(max(0, from) / 60)
+      while minute < count, Double(minute) * 60 < to {
+        let (low, high) = (max(from, Double(minute) * 60), min(to, Double(minute + 1) * 60))
+        means[minute] += max(0, viewers[index] + slope * ((low + high) / 2 - from)) * (high - low) / 60
+        minute += 1
+      }
+    }
+    return means
+  }
+}

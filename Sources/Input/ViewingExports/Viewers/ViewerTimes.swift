@@ -1,0 +1,81 @@
+import TextFormats
+
+/// Finds and reads the times of a table of viewers.
+struct ViewerTimes {
+  let column: Int
+  /// The column of the time of day, if `column` has only the date.
+  private(set) var timeOfDay: Int?
+  let clock: ViewerTable.Clock
+  /// Whether the times say which zone they are in.
+  private(set) var hasZone: Bool
+  private(set) var dates: ExportTimes
+  /// The unit of a column of plain numbers, in seconds.
+  private let unitS: Double?
+  private let keepsZones: Bool
+
+  static func isName(_ key: String) -> Bool {
+    ColumnRole.meanings[key]?.role == .time || ["at", "minute", "hour", "interval", "label"].contains(key)
+  }
+
+  /// - Parameter keepsZones: whether times are returned in UTC, and not as they are written.
+  init(_ samples: [ColumnSample], order: DateOrder?, keepsZones: Bool) {
+    func isElapsed(_ sample: ColumnSample) -> Bool {
+      sample.words.contains(where: ["elapsed", "position", "offset", "since"].contains)
+    }
+    let named = samples.filter { Self.isName($0.key) }
+    let ordered = (named + samples).filter { $0.distinct > 1 } + named + samples
+    let date = ordered.first { $0.hasTimes && ($0.content == .date || $0.index == 0 || Self.isName($0.key)) }
+    let hour = ordered.first { $0.content == .clock && (Self.isName($0.key) || $0.index < 2) || $0.key == "hour" }
+    let time = date ?? hour ?? named.first ?? samples.first(where: isElapsed) ?? samples[0]
+    if let date, hour?.index != date.index, ExportTimes.step(of: date) == 86_400 { timeOfDay = hour?.index }
+    column = time.index
+    unitS = time.namedUnit?.factor ?? time.words.compactMap { ["second": 1, "minute": 60, "hour": 3_600][$0] }.first
+    if time.numbers.contains(where: { ExportTimes.seconds(number: $0) == nil && !$0.isNaN }) {
+      clock = time.key == "hour" ? .timesOfDay : .elapsed
+    } else if time.filled.first?.prefix(3).contains(":") == true {
+      clock = isElapsed(time) ? .elapsed : .timesOfDay
+    } else {
+      clock = .dates
+    }
+    (hasZone, dates, self.keepsZones) = (time.key.contains("utc"), ExportTimes(order: order), keepsZones)
+  }
+
+  /// Seconds if the day comes first, and if the month does; `nil` for a row of totals.
+  mutating func read(_ cells: ExportCells) throws(InputError) -> SIMD2<Double>? {
+    switch clock {
+    case .elapsed:
+      let seconds =
+        try cells.number(column).map { $0 * (unitS ?? .nan) } ?? cells.text(column).flatMap(ExportCells.seconds)
+      if let seconds, abs(seconds) < 1e9 { return SIMD2(repeating: seconds) }
+    case .timesOfDay:
+      if let seconds = secondOfDay(cells[column]) { return SIMD2(repeating: seconds) }
+    case .dates:
+      guard let cell = cells[column], !CellWords.isRounded(cell) || cell.count > 12 else { break }
+      let (text, number, column) = (written(cell), try cells.number(column), column)
+      guard let date = try dates.read(text, number: number, at: { cells.place(column) }) else { break }
+      hasZone = hasZone || dates.hasUnixTimes
+      guard let timeOfDay else { return date }
+      guard let seconds = secondOfDay(cells[timeOfDay]) else { throw cells.error(timeOfDay, isNo: "a time of day") }
+      return date + seconds
+    }
+    if cells.cells.indices.contains(where: { CellWords.isTotal(cells.text($0) ?? "") }) { return nil }
+    throw cells.error(
+      column, isNo: "a time", suggestion: "20:15, 2026-01-31 20:15:00, or a number in a column like elapsed_seconds")
+  }
+
+  private mutating func secondOfDay(_ cell: UnsafeRawBufferPointer?) -> Double? {
+    guard let cell else { return nil }
+    if let hour = PlainNumber.read(cell, allowsPoint: false), hour <= 24 { return hour * 3_600 }
+    return DateText.readTimeOfDay(written(cell)).map { Double($0) / 1e6 }
+  }
+
+  /// A time without its zone, unless zones are kept.
+  private mutating func written(_ cell: UnsafeRawBufferPointer) -> UnsafeRawBufferPointer {
+    guard var end = cell.firstIndex(of: UInt8(ascii: ":")) else { return cell }
+    func letter(_ index: Int) -> UInt8 { index < cell.count ? cell[index] | 0x20 : 0 }
+    while end < cell.count, cell[end] >= 0x80 || 0x30...0x3A ~= cell[end] || "., ".utf8.contains(cell[end]) { end += 1 }
+    if "ap".utf8.contains(letter(end)), "m.".utf8.contains(letter(end + 1)) { end += 2 }
+    hasZone = hasZone || end < cell.count
+    return keepsZones ? cell : UnsafeRawBufferPointer(rebasing: cell[..<end])
+  }
+}

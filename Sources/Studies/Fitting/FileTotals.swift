@@ -1,0 +1,74 @@
+import AccessLogs
+import Reporting
+import Studies
+import ViewingExports
+
+/// The hours, bytes and peak of the fitted period, counted from the rows without regard to titles, segments or channels.
+struct FileTotals {
+  let lengthS: Double
+  /// As far as the file has them.
+  var figures: [(kind: StatedFigure.Kind, value: Double)] = []
+  /// The number of independent sessions, which decides what chance can explain.
+  var sessions: Double
+  /// What was dropped on purpose.
+  var dropped: String?
+  /// The share by which a run may have more, because players fetch beyond what is watched.
+  var unwatchedShare = 0.0
+  /// The likely cause of a difference in the totals.
+  var cause = "a channel's curve does not cover its rows"
+
+  private static let windowS = 300.0
+}
+
+extension FileTotals {
+  /// - Parameter period: in microseconds since 1970.
+  init(_ log: ViewingLog.Content, period: Range<Int64>, sessions: Int) {
+    self.init(lengthS: Double(period.count) / 1e6, sessions: Double(sessions))
+    var windows = [Double](repeating: 0, count: Int(lengthS / Self.windowS) + 1)
+    var (other, unmatched) = (0.0, 0.0)
+    let mayBeMedia = log.objects.mayBeMedia
+    for request in log.requests where period.lowerBound - FitStudy.ragged..<period.upperBound ~= request.begin {
+      let (object, bytes) = (Int(request.object), Double(request.bytes))
+      guard request.isViewer, mayBeMedia[object] else {
+        other += bytes
+        continue
+      }
+      windows[Int(Double(max(0, request.begin - period.lowerBound)) / 1e6 / Self.windowS)] += bytes
+      if log.addresses.entries[object].segment < 0 { unmatched += bytes }
+    }
+    let bytes = windows.reduce(0, +)
+    figures = [(.traffic, bytes), (.peakTraffic, (windows.max() ?? 0) * 8e-9 / min(lengthS, Self.windowS))]
+    if other > 0.001 * bytes { dropped = "\(DisplayNumber.amount(other, "bytes")) of manifests, other files and bots" }
+    cause =
+      unmatched > 0.05 * bytes
+      ? "\(Int(100 * unmatched / bytes)) % of the bytes match no address pattern (--url)"
+      : "parts, renditions or viewers are misread (check them with simrun logs; --url, --columns)"
+  }
+
+  init(_ record: ExportRecord, lengthS: Double) {
+    self.init(lengthS: lengthS, sessions: 0)
+    var viewers = Concurrency(intervals: Int((lengthS / Self.windowS).rounded(.up)), ofS: Self.windowS)
+    var (unknown, seconds, ratedS, kilobits) = (0.0, 0.0, 0.0, 0.0)
+    record.forEachPlay { startS, plays, watchS, kbps in
+      sessions += plays
+      guard watchS > 0 else { return unknown += plays }
+      let endS = min(lengthS, startS + watchS)
+      viewers.add(from: startS, to: endS, weight: plays)
+      seconds += plays * (endS - startS)
+      guard let kbps else { return }
+      ratedS += plays * (endS - startS)
+      kilobits += plays * (endS - startS) * kbps
+    }
+    guard unknown <= 0.02 * sessions, seconds > 0 else { return }
+    figures = [(.hours, seconds / 3_600)]
+    if ratedS > 0.9 * seconds { figures.append((.traffic, 125 * kilobits * seconds / ratedS)) }
+    if record.period.stepS <= Self.windowS { figures.append((.peakViewers, viewers.means.max() ?? 0)) }
+    unwatchedShare = 20 * sessions / seconds
+    let droppedS = RowLedger.Reason.allCases.filter(\.dropsRow).reduce(0) { $0 + record.ledger[$1].watchedS }
+    if droppedS > 0 { dropped = "\(DisplayNumber.significant(droppedS / 3_600, digits: 3)) h of dropped rows" }
+    cause =
+      record.ledger[.longerThanTitle].watchedS > 0.1 * seconds
+      ? "watch times were cut to the lengths of their titles (check the units; --columns length=none)"
+      : "a column or its unit is misread (--columns)"
+  }
+}

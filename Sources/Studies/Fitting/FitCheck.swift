@@ -1,0 +1,94 @@
+import Platform
+import Reporting
+import Studies
+import TextFormats
+
+/// Compares a cache run of a fitted scenario with the totals of its source.
+struct FitCheck {
+  /// `nil` if there was no run.
+  private(set) var table: MarkedTable?
+  /// Why there was none, or what the table leaves out.
+  private(set) var remark: String?
+  private(set) var warning: String?
+
+  private static let tolerance = 0.1
+  /// More sessions are thinned to save time. Live viewers are drawn at random, so fewer of them are multiplied.
+  private static let simulatedSessions = 10_000.0...200_000
+
+  /// - Parameter path: that of the scenario, beside its tables.
+  init(_ scenario: JSONValue, at path: String, against totals: FileTotals) throws {
+    guard !totals.figures.isEmpty else {
+      remark = "not possible: the file has no watch times"
+      return
+    }
+    let (hasLive, sessions, range) = (scenario["live"] != nil, max(1, totals.sessions), Self.simulatedSessions)
+    let factor =
+      sessions > range.upperBound && scenario["viewers"]?["memberships"] != 0
+      ? range.upperBound / sessions : hasLive ? (range.lowerBound / sessions).rounded(.up) : 1
+    let usage: Usage
+    do { usage = try Self.run(scenario, at: path, lengthS: totals.lengthS, audience: factor) } catch {
+      try Interruption.check()
+      remark =
+        "not possible: "
+        + "\(error)".replacing(path.dropLast(path.reversed().prefix { $0 != "/" }.count), with: "").shortened(to: 300)
+      return
+    }
+    func simulated(_ kind: StatedFigure.Kind) -> Double? { kind.value(in: usage).map { $0 / factor } }
+    let filePeak = totals.figures.first { $0.kind == .peakViewers }?.value ?? 0
+    let atPeak = max(1, max(filePeak, usage.peakViewers / factor) * min(1, factor))
+    let figures = totals.figures.map { kind, value in
+      let chance = kind == .hours || kind == .traffic ? 1 / sessions.squareRoot() : 3 / atPeak.squareRoot()
+      let unwatched = simulated(kind) ?? 0 > value ? totals.unwatchedShare : 0
+      return StatedFigure(kind, value, tolerance: value * (max(Self.tolerance, chance) + unwatched))
+    }
+    let verdict = MeasuredVerdict(stated: figures, simulated: simulated)
+    table = verdict.table(calling: "in the file")
+    let remarks = [
+      totals.dropped.map { "without \($0)" },
+      totals.unwatchedShare > 0.05 ? "a run also counts what is buffered and never watched" : nil,
+      factor < 0.5 ? "from a sample of the sessions" : nil,
+    ].compactMap(\.self)
+    remark = remarks.isEmpty ? nil : remarks.joined(separator: "; ")
+    guard verdict.hasDifferences else { return }
+    var cause = totals.cause
+    if !verdict.differs(.hours), !verdict.differs(.traffic) {
+      cause = hasLive ? "a live crowd is spread out, or has another bit rate" : "sessions fetch at another pace"
+    } else if verdict.row(.hours) != nil, !verdict.differs(.hours) {
+      cause = "the ladder does not give the viewers their bit rates (ladder.json, viewers.devices)"
+    }
+    warning = "the fitted scenario differs from its source (\(verdict.differences)), probably because \(cause)"
+  }
+
+  /// Replays the whole record, without headers.
+  private static func run(_ fitted: JSONValue, at path: String, lengthS: Double, audience factor: Double) throws
+    -> Usage
+  {
+    var scenario = fitted
+    scenario["fidelity"] = "caches"
+    scenario["warmup"] = "0s"
+    scenario["duration"] = FittedRecord.duration(lengthS)
+    scenario["network"] = ["tcp": ["header_bytes": 0]]
+    scenario["output"] = ["interval": "1d"]
+    scenario["cdn"] = ["edge": ["sites": fitted["cdn"]?["edge"]?["sites"] ?? 1, "prefill": "empty"]]
+    scenario["viewers"]?["sessions"] = fitted["viewers"]?["like"] ?? fitted["viewers"]?["sessions"]
+    scenario["viewers"]?["like"] = nil
+    let written = fitted["viewers"]?["record"]?["audience"].flatMap { Double($0.plainText) } ?? 1
+    let audience = ScenarioOverride(path: "viewers.record.audience", value: "\(written * factor)", origin: "the check")
+    return try InputWarnings.handling(with: { _ in }) {
+      try OpenedFiles.ignoring {
+        Result { try ScenarioFile(JSONText(parsing: scenario.text(), source: path), overrides: [audience]).usage() }
+      }.get()
+    }
+  }
+
+  /// For the terminal: a line for each figure.
+  var lines: [String] {
+    let rows = (table?.rows ?? []).map { $0.map(\.text) }
+    let widths = (0..<3).map { column in rows.map(\.[column].count).max() ?? 0 }
+    let figures = rows.map { row in
+      let pads = (0..<3).map { String(repeating: " ", count: widths[$0] - row[$0].count) }
+      return "\(row[0])\(pads[0])  \(pads[1])\(row[1]) in the file, \(pads[2])\(row[2]) simulated (\(row[3]))"
+    }
+    return FitPage.labelled("check", figures + (remark?.split(separator: "; ").map(String.init) ?? []))
+  }
+}
