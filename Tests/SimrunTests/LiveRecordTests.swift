@@ -90,6 +90,10 @@ struct LiveRecordTests {
       "at,viewers\n20:00,0\n20:05,1200\n20:10,300\n", "20:00\t0\n20:05\t1200\n20:10\t300\n",
       "\u{FEFF}Time;Concurrent plays;Errors\r\n02.03.2026 20:10;300;1\r\n02.03.2026 20:07;;\r\n02.03.2026 20:05;1200;0\r\n02.03.2026 20:00;0;0\r\n",
       "timestamp,ccv\n2026-03-02T20:00:00+01:00,0\n2026-03-02T20:05:00+01:00,1200\n2026-03-02T20:10:00+01:00,300\n",
+      "Live stream position (seconds),Live concurrent viewers,Live chat messages\n0,0,0\n300,1200,9\n600,300,2\n",
+      "Id,m1\nMessages,\nLabel,ConcurrentViews\n2026/03/02 20:00:00,0\n2026/03/02 20:05:00,1.2 K\n2026/03/02 20:10:00,300\n",
+      "Date,Time,Plays,Active sessions\n3/2/2026,8:00 PM BST,0,0\n3/2/2026,8:05 PM BST,7,\"1,200\"\n3/2/2026,8:10 PM BST,2,300\n",
+      "time,viewers\n2026-03-02 20:00:00+01,0\n2026-03-02 20:05:00+01,1.200\n2026-03-02 20:07:00+01,NaN\n2026-03-02 20:10:00+01,300\n",
       "time,value\n1772481600000,0\n1772481900000,1200\n1772482200000,300\n",
     ])
   func table(text: String) throws {
@@ -108,8 +112,10 @@ struct LiveRecordTests {
     "a table that is no curve is refused with its line",
     arguments: [
       ("time,viewers\n20:00,5\nsoon,7\n", "ccv.csv:3"), ("time,viewers\n20:00,5\n20:00,7\n", "same time"),
-      ("time,viewers\n2026-03-02 20:00,5\n2026-03-04 20:05,7\n", "24 hours"), ("time,a,b\n20:00,5,6\n", "which column"),
+      ("time,viewers\n2026-03-02 20:00,5\n2028-03-04 20:05,7\n", "366 days"), ("time,a,b\n20:00,5,6\n", "which column"),
       ("time,viewers\n20:00,-5\n", "ccv.csv:2"),
+      ("time,total_views\n20:00,5\n20:01,8\n20:02,9\n20:03,20\n", "running total"),
+      ("time,channel,viewers\n20:00,a,5\n20:00,b,6\n", "audience.channel"),
     ])
   func wrongTable(text: String, message: String) throws {
     let scratch = try Scratch()

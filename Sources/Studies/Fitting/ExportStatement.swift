@@ -28,7 +28,8 @@ struct ExportStatement {
         columns.prefix(2).flatMap(Self.wrapped) + (columns.count > 2 ? ["and \(columns.count - 2) more layouts"] : [])
       ),
       ("period", period), ("plays", [plays]), ("hours", [hours]), ("titles", [titles]), ("most played", mostPlayed),
-      ("busiest", busiest), ("live", fitted.live?.findings ?? []), ("sites", sites),
+      ("busiest", busiest), ("live", fitted.live?.findings ?? []),
+      ("month", [fitted.live?.month ?? FittedLive.monthOnDemand]), ("sites", sites),
       ("ladder", [fitted.ladder.kbps.map { NumberText.shortest($0) }.joined(separator: ", ") + " kbit/s"]),
       ("dropped", reasons.filter(\.dropsRow).map(line)), ("changed", reasons.filter { !$0.dropsRow }.map(line)),
       ("assumed", assumptions),

@@ -10,6 +10,8 @@ struct FileTotals {
   var figures: [(kind: StatedFigure.Kind, value: Double)] = []
   /// The number of independent sessions, which decides what chance can explain.
   var sessions: Double
+  /// The time of the peak, from the start.
+  var peakS = 0.0
   /// What was dropped on purpose.
   var dropped: String?
   /// The share by which a run may have more, because players fetch beyond what is watched.
@@ -18,6 +20,10 @@ struct FileTotals {
   var cause = "a channel's curve does not cover its rows"
 
   private static let windowS = 300.0
+
+  private static func timeOfPeak(_ windows: [Double]) -> Double {
+    windowS * Double(windows.firstIndex(of: windows.max() ?? 0) ?? 0)
+  }
 }
 
 extension FileTotals {
@@ -38,6 +44,7 @@ extension FileTotals {
     }
     let bytes = windows.reduce(0, +)
     figures = [(.traffic, bytes), (.peakTraffic, (windows.max() ?? 0) * 8e-9 / min(lengthS, Self.windowS))]
+    peakS = Self.timeOfPeak(windows)
     if other > 0.001 * bytes { dropped = "\(DisplayNumber.amount(other, "bytes")) of manifests, other files and bots" }
     cause =
       unmatched > 0.05 * bytes
@@ -63,6 +70,7 @@ extension FileTotals {
     figures = [(.hours, seconds / 3_600)]
     if ratedS > 0.9 * seconds { figures.append((.traffic, 125 * kilobits * seconds / ratedS)) }
     if record.period.stepS <= Self.windowS { figures.append((.peakViewers, viewers.means.max() ?? 0)) }
+    peakS = Self.timeOfPeak(viewers.means)
     unwatchedShare = 20 * sessions / seconds
     let droppedS = RowLedger.Reason.allCases.filter(\.dropsRow).reduce(0) { $0 + record.ledger[$1].watchedS }
     if droppedS > 0 { dropped = "\(DisplayNumber.significant(droppedS / 3_600, digits: 3)) h of dropped rows" }

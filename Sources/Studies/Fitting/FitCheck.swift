@@ -13,7 +13,7 @@ struct FitCheck {
 
   private static let tolerance = 0.1
   /// More sessions are thinned to save time. Live viewers are drawn at random, so fewer of them are multiplied.
-  private static let simulatedSessions = 10_000.0...200_000
+  private static let simulatedSessions = 10_000.0...100_000
 
   /// - Parameter path: that of the scenario, beside its tables.
   init(_ scenario: JSONValue, at path: String, against totals: FileTotals) throws {
@@ -22,20 +22,33 @@ struct FitCheck {
       return
     }
     let (hasLive, sessions, range) = (scenario["live"] != nil, max(1, totals.sessions), Self.simulatedSessions)
-    let factor =
-      sessions > range.upperBound && scenario["viewers"]?["memberships"] != 0
-      ? range.upperBound / sessions : hasLive ? (range.lowerBound / sessions).rounded(.up) : 1
+    let isSampled = sessions > range.upperBound && scenario["viewers"]?["memberships"] != 0
+    let filePeak = totals.figures.first { $0.kind == .peakViewers }?.value ?? 0
+    let liveFactor =
+      filePeak > range.lowerBound ? range.lowerBound / filePeak : (range.lowerBound / sessions).rounded(.up)
+    let factor = isSampled ? range.upperBound / sessions : hasLive ? max(1e-4, liveFactor) : 1
+    // The highest of many sampled peaks would be too high, so the day of the file's peak is replayed in more detail.
+    let day = max(0, (totals.peakS / 86_400 - 0.5).rounded(.down)) * 86_400..<min(totals.lengthS, totals.peakS + 3_600)
+    let replaysDay = isSampled && totals.lengthS > 86_400
+    let peakFactor = replaysDay ? min(1, factor * totals.lengthS / (day.upperBound - day.lowerBound)) : factor
     let usage: Usage
-    do { usage = try Self.run(scenario, at: path, lengthS: totals.lengthS, audience: factor) } catch {
+    let peak: Usage
+    do {
+      let inputs = InputCache()
+      usage = try Self.run(scenario, at: path, in: 0..<totals.lengthS, audience: factor, inputs: inputs)
+      peak = replaysDay ? try Self.run(scenario, at: path, in: day, audience: peakFactor, inputs: inputs) : usage
+    } catch {
       try Interruption.check()
       remark =
         "not possible: "
         + "\(error)".replacing(path.dropLast(path.reversed().prefix { $0 != "/" }.count), with: "").shortened(to: 300)
       return
     }
-    func simulated(_ kind: StatedFigure.Kind) -> Double? { kind.value(in: usage).map { $0 / factor } }
-    let filePeak = totals.figures.first { $0.kind == .peakViewers }?.value ?? 0
-    let atPeak = max(1, max(filePeak, usage.peakViewers / factor) * min(1, factor))
+    func simulated(_ kind: StatedFigure.Kind) -> Double? {
+      kind == .hours || kind == .traffic
+        ? kind.value(in: usage).map { $0 / factor } : kind.value(in: peak).map { $0 / peakFactor }
+    }
+    let atPeak = max(1, max(filePeak, peak.peakViewers / peakFactor) * min(1, peakFactor))
     let figures = totals.figures.map { kind, value in
       let chance = kind == .hours || kind == .traffic ? 1 / sessions.squareRoot() : 3 / atPeak.squareRoot()
       let unwatched = simulated(kind) ?? 0 > value ? totals.unwatchedShare : 0
@@ -46,7 +59,7 @@ struct FitCheck {
     let remarks = [
       totals.dropped.map { "without \($0)" },
       totals.unwatchedShare > 0.05 ? "a run also counts what is buffered and never watched" : nil,
-      factor < 0.5 ? "from a sample of the sessions" : nil,
+      factor < 0.5 ? "simulated with a sample of the viewers" : nil,
     ].compactMap(\.self)
     remark = remarks.isEmpty ? nil : remarks.joined(separator: "; ")
     guard verdict.hasDifferences else { return }
@@ -59,14 +72,17 @@ struct FitCheck {
     warning = "the fitted scenario differs from its source (\(verdict.differences)), probably because \(cause)"
   }
 
-  /// Replays the whole record, without headers.
-  private static func run(_ fitted: JSONValue, at path: String, lengthS: Double, audience factor: Double) throws
+  /// Replays the record from the start of one of its days, without headers.
+  private static func run(
+    _ fitted: JSONValue, at path: String, in period: Range<Double>, audience factor: Double, inputs: InputCache
+  ) throws
     -> Usage
   {
     var scenario = fitted
     scenario["fidelity"] = "caches"
     scenario["warmup"] = "0s"
-    scenario["duration"] = FittedRecord.duration(lengthS)
+    scenario["duration"] = FittedRecord.duration(period.upperBound - period.lowerBound)
+    scenario["viewers"]?["record"]?["skip_days"] = .integer(Int64(period.lowerBound / 86_400))
     scenario["network"] = ["tcp": ["header_bytes": 0]]
     scenario["output"] = ["interval": "1d"]
     scenario["cdn"] = ["edge": ["sites": fitted["cdn"]?["edge"]?["sites"] ?? 1, "prefill": "empty"]]
@@ -76,7 +92,10 @@ struct FitCheck {
     let audience = ScenarioOverride(path: "viewers.record.audience", value: "\(written * factor)", origin: "the check")
     return try InputWarnings.handling(with: { _ in }) {
       try OpenedFiles.ignoring {
-        Result { try ScenarioFile(JSONText(parsing: scenario.text(), source: path), overrides: [audience]).usage() }
+        Result {
+          try ScenarioFile(JSONText(parsing: scenario.text(), source: path), overrides: [audience], inputs: inputs)
+            .usage()
+        }
       }.get()
     }
   }

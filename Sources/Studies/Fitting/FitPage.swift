@@ -14,6 +14,7 @@ struct FitPage {
   let titles: [(name: String, plays: Double)]
   /// What `fit` prints.
   let lines: [String]
+  var hasDates = true
 
   private static let shownTitles = 15
   /// A shorter record is drawn by hour.
@@ -62,7 +63,7 @@ struct FitPage {
     let warnings = WarningLog.all.map { ReportPage.Item.warning("Warning: \($0.text).") }
     let figures: [ReportPage.Item] = [.figure(playsOverTime), .figure(dailyCurve)]
     let sections: [ReportPage.Section] = [
-      .init("", [.lead("\(lead), \(period).")] + warnings + (titles.isEmpty ? [] : figures)),
+      .init("", [.lead(hasDates ? "\(lead), \(period)." : "\(lead).")] + warnings + (titles.isEmpty ? [] : figures)),
       .init("The file and a run of the scenario", compared.compactMap(\.self)),
       .init("The most played titles", titles.isEmpty ? [] : [.markedTable(mostPlayed)]),
       .init("What was dropped or changed", [omitted.isEmpty ? .paragraph("Nothing.") : .facts(omitted)]),

@@ -44,9 +44,7 @@ extension FitStudy {
         try report(0.45 * (Double(index) + share) / Double(logs.count))
       }
     }
-    let record = try ExportRecord(&reader) {
-      Double(timeZone.offset(atUnixSeconds: Int64($0)))
-    } progress: {
+    let record = try ExportRecord(&reader, zone: timeZone.offsets()) {
       try report(0.45 + 0.15 * $0)
     }
     let period = record.period

@@ -94,6 +94,12 @@ package struct FitStudy: Sendable {
   package func run(writing path: String, version: ToolVersion, arguments: [String]) throws -> [String] {
     let output = try FittedFolder(forScenario: path)
     let first = try openFirst()
+    if let first, logOptions.format == nil, exportOptions.rows == nil,
+      try viewersColumn != nil
+        || columns == nil && first.isViewingData && AudienceExport.recognises(first.input.sample().text)
+    {
+      return try fitViewers(first: first.input, into: output)
+    }
     if let first, first.isViewingData {
       let fitted = try fitExports(first: first.input)
       let lines = ExportStatement(fitted).lines
@@ -182,6 +188,7 @@ package struct FitStudy: Sendable {
       log.requests.removeAll { $0.begin < start - Self.ragged || $0.begin >= end }
     }
     var found = ViewingSessions(log)
+    try ViewingChecks.refuseWholeFiles(log, found, source: source)
     guard !found.sessions.isEmpty else {
       throw InputError(
         source, "the logs contain no viewing sessions",
@@ -190,9 +197,9 @@ package struct FitStudy: Sendable {
     let totals = FileTotals(whole, period: start..<end, sessions: found.sessions.count)
     let liveTitles = found.liveTitles(in: log)
     let liveSessions = found.sessions.filter { liveTitles.contains($0.title) }
-    let live = fitLive(liveSessions, of: log, segmentSeconds: found.segmentSeconds, in: start..<end)
     // Without other sessions, ladder and lines are those of the live ones.
     let isAllLive = liveSessions.count == found.sessions.count
+    let live = fitLive(liveSessions, of: log, segmentSeconds: found.segmentSeconds, in: start..<end, isAlone: isAllLive)
     let leftOut = isAllLive ? [] : liveTitles
     let segmentSeconds = found.segmentSeconds
     if !leftOut.isEmpty {
@@ -232,7 +239,8 @@ package struct FitStudy: Sendable {
   ///
   /// - Parameter period: in microseconds since 1970.
   private func fitLive(
-    _ sessions: [ViewingSession], of log: ViewingLog.Content, segmentSeconds: [Double], in period: Range<Int64>
+    _ sessions: [ViewingSession], of log: ViewingLog.Content, segmentSeconds: [Double], in period: Range<Int64>,
+    isAlone: Bool
   ) -> FittedLive? {
     let titles = Set(sessions.map(\.title))
     guard let first = sessions.first else { return nil }
@@ -243,15 +251,18 @@ package struct FitStudy: Sendable {
       bytes += Double(request.bytes)
       seconds += segmentSeconds[Int(entry.title)]
     }
-    let views = sessions.map { session in
-      FittedLive.View(
-        title: session.title, startS: Double(session.begin - period.lowerBound) / 1e6,
-        watchS: Double(session.lastNewSegment - session.begin) / 1e6 + segmentSeconds[session.title],
-        kbps: seconds > 0 ? bytes / 125 / seconds : nil)
-    }
-    let start = period.lowerBound / 1_000_000
+    let (start, offset) = (Double(period.lowerBound) / 1e6, timeZone.offsets())
+    let localStart = start + offset(start)
+    let end = Double(period.upperBound) / 1e6
     return FittedLive(
-      views, names: log.addresses.titles, startOfDayS: (start + timeZone.offset(atUnixSeconds: start)) % 86_400,
-      lengthS: Double(period.upperBound - period.lowerBound) / 1e6, segmentS: segmentSeconds[first.title])
+      names: log.addresses.titles, localStart: localStart, lengthS: end + offset(end) - localStart,
+      segmentS: segmentSeconds[first.title], isAlone: isAlone
+    ) { add in
+      for session in sessions {
+        let begin = Double(session.begin) / 1e6
+        let watchS = Double(session.lastNewSegment - session.begin) / 1e6 + segmentSeconds[session.title]
+        add(session.title, begin + offset(begin) - localStart, watchS, seconds > 0 ? bytes / 125 / seconds : nil)
+      }
+    }
   }
 }

@@ -22,16 +22,15 @@ struct FittedExport {
   ) {
     (self.record, self.ladder, self.sessions, self.options, self.disks) = (record, ladder, sessions, options, disks)
     live = FittedLive(
-      record.liveViews.filter { $0.time >= record.period.start }.map {
-        .init(title: $0.title, startS: $0.time - record.period.start, watchS: $0.watchS, kbps: $0.kbps)
-      },
       names: zip(record.titleLabels, record.titleNames).map { $0.isEmpty ? $1 : $0 },
-      startOfDayS: sessions.curves.secondOfDay, lengthS: record.period.lengthS, segmentS: Self.segmentS)
+      localStart: sessions.curves.localStart,
+      lengthS: record.period.lengthS, segmentS: Self.segmentS, isAlone: record.isAllLive, views: record.forEachLiveView)
   }
 
   private var period: ExportPeriod { record.period }
 
-  var durationS: Double { period.lengthS }
+  /// The period of the file's totals: live sessions are followed to their end, if there are no others.
+  var durationS: Double { record.isAllLive ? live?.lengthS ?? period.lengthS : period.lengthS }
 
   var keys: FittedRecord {
     FittedRecord(
@@ -77,7 +76,7 @@ struct FittedExport {
   }
 
   /// A link with three times the rate of the busiest hour, and at least 10 Gbit/s.
-  private func link(peakMegabits: Double) -> JSONValue {
+  static func link(peakMegabits: Double) -> JSONValue {
     .text(Quantity.text(baseUnits: Self.twoDigits(min(1e15, max(1e10, 3e6 * peakMegabits / 3_600))), .bitRate))
   }
 
@@ -124,6 +123,10 @@ struct FittedExport {
   @_optimize(none)
   func scenario(named name: String) -> JSONValue {
     let lengthS = period.lengthS
+    // Devices choose the rungs of live viewers by their heights, which must therefore differ.
+    let heights = ladder.kbps.reduce(into: [Int64]()) { heights, kbps in
+      heights.append(max(FittedScenario.usualHeight(kbps: kbps), live == nil ? 0 : (heights.last ?? 0) + 2))
+    }
     let kind = record.rowKind == .sessions ? "a session export" : "counts of plays"
     // A live crowd needs room for its bursts.
     let liveMegabits = 3.6 * (live?.peakViewers ?? 0) * (ladder.kbps.last ?? 0)
@@ -152,20 +155,21 @@ struct FittedExport {
       "warmup": FittedRecord.duration(lengthS - min(7 * 86_400, (lengthS / 2).rounded(.up))),
       "catalog": [
         "manifest": "ladder.json", "titles": "titles.csv",
-        "heights": .array(ladder.kbps.map { .integer(FittedScenario.usualHeight(kbps: $0)) }),
+        "heights": .array(heights.map { .integer($0) }),
       ],
       "viewers": viewers, "//player": "assumed", "player": ["abr": "throughput", "buffer": "20s"],
       "//network": "assumed: ample",
       "network": [
-        "edge_link": link(peakMegabits: peaks.max() ?? 0), "origin_link": link(peakMegabits: peaks.reduce(0, +)),
+        "edge_link": Self.link(peakMegabits: peaks.max() ?? 0),
+        "origin_link": Self.link(peakMegabits: peaks.reduce(0, +)),
       ],
       "cdn": FittedPrices.cdn(edge: [
         "sites": "sites.csv", "//disk": "assumed for sites without their own: 15 % of the played files",
         "disk": .text(disk), "policy": "lru", "prefill": "empty", "forecaster": "nightly",
       ]),
     ]
-    let rungs = ladder.isMeasured ? ladder.kbps.map { (kbps: $0, height: FittedScenario.usualHeight(kbps: $0)) } : []
-    live?.add(to: &scenario, ladder: rungs, isAlone: record.isAllLive)
+    let rungs = ladder.isMeasured ? zip(ladder.kbps, heights).map { (kbps: $0, height: $1) } : []
+    live?.add(to: &scenario, ladder: rungs)
     return scenario
   }
 }

@@ -2,171 +2,169 @@ import Reporting
 import Scenarios
 import TextFormats
 
-/// The live viewing of a record, as channels with their curves.
-///
-/// A stream that is watched on most days becomes a channel with its mean day. Of the others, the broadcast with the highest
-/// peak becomes an event. Everything else shares one channel, so that no viewing time is lost.
+/// The live viewing of a record: an event for each crowd that does not recur, and a channel for the rest of each stream.
 struct FittedLive {
-  /// One live session; its start counts from that of the record.
-  struct View {
-    let title: Int
-    let startS: Double
-    let watchS: Double
-    /// `nil` if the record does not say.
-    let kbps: Double?
-  }
+  /// Receives one live session; its start counts from that of the record.
+  typealias View = (_ title: Int, _ startS: Double, _ watchS: Double, _ kbps: Double?) -> Void
 
   private struct Channel {
-    let name: String
+    var name: String
     /// The mean viewers in successive minutes, from a minute of the record on.
     let firstMinute: Int
     let viewers: [Double]
     let isEvent: Bool
-    /// The sessions of one broadcast or one day.
     let sessions: Double
+
+    var peak: Double { viewers.max() ?? 0 }
   }
 
   private var channels: [Channel] = []
-  private let startOfDayS: Int64
+  /// The start of the record, in seconds since 1970 on the local clock, and its minutes.
+  private let localStart: Double
+  private let recorded: Int
   private let segmentS: Double
-  private let sessions: Int
-  private let hours: Double
-  private let meanKbps: Double?
+  /// Whether the record has nothing on demand.
+  private let isAlone: Bool
+  private var meanKbps: Double?
 
-  private static let mostChannels = 6
-  private static let minutesPerDay = 1_440
-  /// A longer time without viewers ends a broadcast, in minutes.
-  private static let longestBreak = 30
-  static let tables = (1...mostChannels + 2).map { "live-\($0).csv" }
+  /// A scenario has up to 100 channels and events.
+  private static let (mostStreams, mostChannels) = (84, 100)
+  private static let day = 1_440
+  static let tables = (1...mostChannels).map { "live-\($0).csv" }
+
+  private var startMinute: Int { Int(localStart / 60) % Self.day }
+  private var days: Int { (recorded + Self.day - 1) / Self.day }
+
+  /// The streams of some titles, the largest first; the smallest of too many share one, and those without viewing have -1.
+  static func streamNumbers(names: [String], sizes: [Double]) -> (names: [String], byTitle: [Int]) {
+    let order = sizes.indices.filter { sizes[$0] > 0 }.sorted { (sizes[$1], names[$0]) < (sizes[$0], names[$1]) }
+    var numbers = sizes.map { _ in -1 }
+    for (rank, title) in order.enumerated() { numbers[title] = min(rank, mostStreams - 1) }
+    var kept = order.prefix(mostStreams).map { names[$0] }
+    if order.count > mostStreams { kept[mostStreams - 1] = "other live" }
+    return (kept, numbers)
+  }
 
   /// `nil` without views.
   ///
-  /// - Parameter startOfDayS: the local time of day at which the record starts.
-  init?(_ all: [View], names: [String], startOfDayS: Int64, lengthS: Double, segmentS: Double) {
-    let views = all.filter { $0.watchS > 0 && $0.startS < lengthS && $0.startS + $0.watchS > 0 }
-    guard !views.isEmpty else { return nil }
-    (self.startOfDayS, self.segmentS, sessions) = (startOfDayS, segmentS, views.count)
-    hours = views.reduce(0) { $0 + $1.watchS } / 3_600
-    let rated = views.filter { $0.kbps != nil }
-    meanKbps =
-      rated.isEmpty ? nil : rated.reduce(0) { $0 + $1.watchS * ($1.kbps ?? 0) } / rated.reduce(0) { $0 + $1.watchS }
-    // The last sessions of a record of less than a day may outlast it.
-    let last = views.reduce(lengthS) { max($0, $1.startS + $1.watchS) }
-    let minutes = Int(((lengthS < 80_000 ? min(last, 82_800) : lengthS) / 60).rounded(.up))
-    let byTitle = Dictionary(grouping: views, by: \.title).map { (views: $1, watchS: $1.reduce(0) { $0 + $1.watchS }) }
-      .sorted { ($1.watchS, names[$0.views[0].title]) < ($0.watchS, names[$1.views[0].title]) }.map(\.views)
-    var event: (title: Int, minutes: Range<Int>, peak: Double)?
-    var daily: Set<Int> = []
-    // determinism: sorted by watch time and name.
-    for own in byTitle.prefix(200) {
-      let viewers = Self.viewers(of: own, minutes: minutes)
-      let broadcast = Self.largestBroadcast(in: viewers)
-      let days = Set(viewers.indices.lazy.filter { viewers[$0] > 0 }.map { $0 / Self.minutesPerDay }).count
-      let isOnMostDays =
-        days >= 2 && 2 * days * Self.minutesPerDay >= minutes
-        && viewers[broadcast].reduce(0, +) < 0.8 * viewers.reduce(0, +)
-      if isOnMostDays || broadcast.count >= Self.minutesPerDay - 60 {
-        guard daily.count < Self.mostChannels else { continue }
-        daily.insert(own[0].title)
-        addDaily(names[own[0].title], own, minutes: minutes)
-      } else if let peak = viewers.max(), peak > event?.peak ?? 0 {
-        event = (own[0].title, broadcast, peak)
+  /// - Parameter views: passes every session to its argument.
+  init?(names: [String], localStart: Double, lengthS: Double, segmentS: Double, isAlone: Bool, views: (View) -> Void) {
+    var (sizes, rated, lastS) = (names.map { _ in 0.0 }, SIMD2<Double>(), lengthS)
+    views { title, startS, watchS, kbps in
+      sizes[title] += watchS.rounded(.up)
+      lastS = max(lastS, startS + watchS)
+      if let kbps { rated += SIMD2(kbps, 1) * watchS.rounded(.up) }
+    }
+    let minutes = Int((max(60, min(lastS, lengthS + 86_400)) / 60).rounded(.up))
+    let numbers = Self.streamNumbers(names: names, sizes: sizes)
+    var viewers = numbers.names.map { _ in Concurrency(intervals: minutes, ofS: 60) }
+    var arrivals = viewers.map { _ in [Double](repeating: 0, count: minutes) }
+    views { title, startS, watchS, _ in
+      viewers[numbers.byTitle[title]].add(from: startS, to: startS + watchS)
+      arrivals[numbers.byTitle[title]][max(0, min(minutes - 1, Int(startS / 60)))] += 1
+    }
+    self.init(
+      viewers.indices.map {
+        RecordedStream(name: numbers.names[$0], viewers: viewers[$0].means, arrivals: arrivals[$0])
+      },
+      localStart: localStart, recorded: max(1, Int((lengthS / 60).rounded(.up))), segmentS: segmentS, isAlone: isAlone)
+    meanKbps = rated.y > 0 ? rated.x / rated.y : nil
+  }
+
+  /// `nil` without viewers.
+  init?(_ recordedStreams: [RecordedStream], localStart: Double, recorded: Int, segmentS: Double, isAlone: Bool) {
+    (self.localStart, self.recorded, self.segmentS, self.isAlone) = (localStart, recorded, segmentS, isAlone)
+    var (streams, events) = (recordedStreams, [Channel]())
+    // Of a longer record, a bill has the last days beside titles on demand, and else the mean of all days.
+    let billedFrom = days <= 31 ? 0 : isAlone ? .max : recorded - 30 * Self.day
+    var room = Self.mostChannels - streams.count
+    for crowd in LiveCrowds(streams, recorded: recorded, startMinute: startMinute).events
+    where room > 0 && crowd.minutes.lowerBound >= billedFrom {
+      var (viewers, sessions) = ([Double](), 0.0)
+      for minute in crowd.minutes {
+        let all = streams[crowd.stream].viewers[minute]
+        let arrivals = all > crowd.usual ? streams[crowd.stream].arrivals[minute] * (1 - crowd.usual / all) : 0
+        viewers.append(max(0, all - crowd.usual))
+        sessions += arrivals
+        streams[crowd.stream].viewers[minute] = min(all, crowd.usual)
+        streams[crowd.stream].arrivals[minute] -= arrivals
       }
-    }
-    var (others, broadcast) = ([View](), [View]())
-    for view in views where !daily.contains(view.title) {
-      let isInEvent = view.title == event?.title && event?.minutes.contains(Int(max(0, view.startS) / 60)) == true
-      if isInEvent { broadcast.append(view) } else { others.append(view) }
-    }
-    if let event {
-      channels.append(
+      events.append(
         Channel(
-          name: unique(names[event.title]), firstMinute: event.minutes.lowerBound,
-          viewers: Array(Self.viewers(of: broadcast, minutes: minutes)[event.minutes]), isEvent: true,
-          sessions: Double(broadcast.count)))
+          name: streams[crowd.stream].name, firstMinute: crowd.minutes.lowerBound, viewers: viewers, isEvent: true,
+          sessions: sessions))
+      if streams[crowd.stream].viewers.contains(where: { $0 > 0 }) { room -= 1 }
     }
-    if !others.isEmpty { addDaily("other live", others, minutes: minutes) }
-  }
-
-  private func unique(_ name: String) -> String {
-    let plain = name.isEmpty || name == "all" ? "live" : String(name.prefix(60))
-    return channels.contains { $0.name == plain } ? "\(plain) \(channels.count + 1)" : plain
-  }
-
-  private mutating func addDaily(_ name: String, _ views: [View], minutes: Int) {
-    var day = [Double](repeating: 0, count: Self.minutesPerDay)
-    for (minute, viewers) in Self.viewers(of: views, minutes: minutes).enumerated() {
-      let slot = minute % Self.minutesPerDay
-      day[slot] += viewers / Double((minutes - slot + Self.minutesPerDay - 1) / Self.minutesPerDay)
+    let continuous = streams.map {
+      Channel(
+        name: $0.name, firstMinute: 0, viewers: Array($0.viewers.prefix(days * Self.day)), isEvent: false,
+        sessions: $0.arrivals.reduce(0, +))
     }
-    let days = max(1, Double(minutes) / Double(Self.minutesPerDay))
-    channels.append(
-      Channel(name: unique(name), firstMinute: 0, viewers: day, isEvent: false, sessions: Double(views.count) / days))
-  }
-
-  /// The mean viewers in each minute of the record.
-  private static func viewers(of views: [View], minutes: Int) -> [Double] {
-    // Whole milliseconds, so that the order of the views is irrelevant.
-    var (partial, steps) = ([Int64](repeating: 0, count: minutes + 1), [Int64](repeating: 0, count: minutes + 2))
-    for view in views {
-      for (timeS, sign) in [(view.startS, Int64(1)), (view.startS + view.watchS, -1)] {
-        let time = Int64(min(Double(minutes) * 60, max(0, timeS)) * 1_000)
-        partial[Int(time / 60_000)] += sign * (60_000 - time % 60_000)
-        steps[Int(time / 60_000) + 1] += sign
-      }
+    for var channel in continuous + events where channel.peak > 0 {
+      channel.name = channel.name.isEmpty || channel.name == "all" ? "live" : channel.name.shortened(to: 60)
+      while channels.contains(where: { $0.name == channel.name }) { channel.name += " \(channels.count + 1)" }
+      channels.append(channel)
     }
-    var present: Int64 = 0
-    return (0..<minutes).map { minute in
-      present += steps[minute]
-      return Double(present * 60_000 + partial[minute]) / 60_000
+    if channels.isEmpty { return nil }
+  }
+
+  /// The time from the start of the record to its end, or to that of the last curve.
+  var lengthS: Double {
+    60 * Double(min(365 * Self.day, channels.reduce(recorded) { max($0, $1.firstMinute + $1.viewers.count) }))
+  }
+
+  /// The most viewers of all channels together.
+  var peakViewers: Double {
+    var sums = [Double](repeating: 0, count: recorded + 2 * Self.day)
+    for channel in channels {
+      for (minute, viewers) in channel.viewers.enumerated() { sums[channel.firstMinute + minute] += viewers }
     }
+    return sums.max() ?? 0
   }
-
-  /// The minutes of the broadcast with the highest peak.
-  private static func largestBroadcast(in viewers: [Double]) -> Range<Int> {
-    let peak = viewers.firstIndex(of: viewers.max() ?? 0) ?? 0
-    var (first, last) = (peak, peak)
-    while let earlier = viewers[max(0, first - longestBreak)..<first].firstIndex(where: { $0 > 0 }) { first = earlier }
-    while let later = viewers[(last + 1)...].prefix(longestBreak).lastIndex(where: { $0 > 0 }) { last = later }
-    return first..<last + 1
-  }
-
-  /// The sum of the channels' peaks.
-  var peakViewers: Double { channels.reduce(0) { $0 + ($1.viewers.max() ?? 0) } }
 
   // MARK: - Files
 
-  private func clock(minute: Int, second: Int64 = 0) -> String {
-    Quantity.text(baseUnits: (startOfDayS + Int64(minute) * 60 + second) % 86_400 * 1_000_000_000, .clockTime)
+  /// `2026-03-02 20:00`
+  private func time(ofMinute minute: Int) -> String {
+    let text = DateText.isoText(microseconds: (Int64(localStart / 60) + Int64(minute)) * 60_000_000)
+    return "\(text.prefix(10)) \(text.dropFirst(11).prefix(5))"
   }
 
   func writeTables(to output: OutputDirectory) throws {
+    var times = [String?](repeating: nil, count: recorded + 2 * Self.day)
     for (name, channel) in zip(Self.tables, channels) {
-      var table = Table(["at", "viewers"], text: ["at"])
-      let viewers = channel.viewers.map { ($0 * 1e4).rounded(.up) / 1e4 }
-      if channel.isEvent { table.append([.text(clock(minute: channel.firstMinute)), 0]) }
+      let viewers = channel.viewers.map { ($0 * 1e4).rounded() / 1e4 }
+      // The first row also shows a reader that the points are decimal marks.
+      let first = channel.isEvent && channel.firstMinute > 0 ? 0 : viewers[0].rounded()
+      var text = "at,viewers\n\(time(ofMinute: channel.firstMinute)):00,\(first)\n"
       for (index, value) in viewers.enumerated() {
         let isLevel =
           index > 0 && index + 1 < viewers.count && viewers[index - 1] == value && viewers[index + 1] == value
-        if !isLevel { table.append([.text(clock(minute: channel.firstMinute + index, second: 30)), .number(value)]) }
+        // Hours without a row would be read as a time off air.
+        guard !isLevel || value > 0 && index.isMultiple(of: 60) else { continue }
+        let minute = channel.firstMinute + index
+        if times[minute] == nil { times[minute] = time(ofMinute: minute) + ":30," }
+        text += times[minute] ?? ""
+        text += "\(max(value, channel.viewers[index] > 0 ? 0.000_1 : 0))\n"
       }
-      try output.write(table, to: name)
+      try output.write(text, to: name)
     }
   }
 
   /// Adds the channels to a fitted scenario.
   ///
-  /// - Parameters:
-  ///   - ladder: the rungs of the scenario, of which devices limit live viewers to their measured bit rate.
-  ///   - isAlone: whether the record has nothing on demand.
-  func add(to scenario: inout JSONValue, ladder: [(kbps: Double, height: Int64)], isAlone: Bool) {
+  /// - Parameter ladder: the rungs of the scenario, of which devices limit live viewers to their measured bit rate.
+  func add(to scenario: inout JSONValue, ladder: [(kbps: Double, height: Int64)]) {
     let segmentMs = Int64(min(20, max(1, segmentS)) * 1_000)
     scenario["//live"] = "the curves are measured; the latency is assumed"
     scenario["live"] = .array(
       zip(Self.tables, channels).map { table, channel in
         var json: JSONValue = ["name": .text(channel.name)]
         if channel.isEvent {
-          json["start"] = .text(clock(minute: channel.firstMinute))
+          json["start"] = .text(String(time(ofMinute: channel.firstMinute).suffix(5)))
+          if days > 1 || channel.firstMinute >= recorded {
+            json["day"] = .integer(Int64(1 + (startMinute + channel.firstMinute) / Self.day))
+          }
           json["length"] = .text("\(channel.viewers.count)min")
         }
         json["segment"] = .text("\(segmentMs)ms")
@@ -174,8 +172,7 @@ struct FittedLive {
         json["window"] = "2min"
         json["audience"] = ["table": .text(table)]
         let rises = zip([0] + channel.viewers, channel.viewers).reduce(0) { $0 + max(0, $1.1 - $1.0) }
-        let turnover =
-          channel.sessions - rises + (channel.isEvent ? 0 : min(channel.viewers[0], channel.viewers.last ?? 0))
+        let turnover = channel.sessions - rises
         if turnover > 0.05 * channel.sessions {
           let stayS = min(30 * 86_400, max(10, 60 * channel.viewers.reduce(0, +) / turnover))
           json["audience"]?["stay"] = FittedRecord.duration(stayS)
@@ -195,14 +192,17 @@ struct FittedLive {
       scenario["cdn"]?["edge"]?[key] = nil
       scenario["cdn"]?["edge"]?["//" + key] = nil
     }
-    for key in ["warmup", "//warmup", "weekday"] { scenario[key] = nil }
+    for key in ["warmup", "//warmup"] { scenario[key] = nil }
+    scenario["viewers"]?["//record"] = "audience scales the curves, for a sample or for growth"
+    scenario["viewers"]?["record"] = ["audience": 1]
     scenario["viewers"]?["memberships"] = 0
     scenario["catalog"]?["//titles"] = "nobody watches on demand"
     scenario["catalog"]?["titles"] = 1
     scenario["catalog"]?["lengths"] = [["share": 1, "mean": "10min"]]
-    if let event = channels.first(where: \.isEvent), channels.count == 1, event.firstMinute < Self.minutesPerDay {
-      scenario["duration"] = .text("\(event.firstMinute + event.viewers.count + 1)min")
-    }
+    // With whole days of its channels, a cache run needs no other for its bill.
+    let hasWholeDays = scenario["fidelity"] == "caches" && !channels[0].isEvent
+    scenario["duration"] = FittedRecord.duration(
+      min(365 * 86_400, hasWholeDays ? max(lengthS, Double(days) * 86_400) : lengthS + 60))
   }
 
   /// Two classes of devices whose top rungs have a mean bit rate; `nil` if the top of the ladder does not exceed it.
@@ -223,16 +223,34 @@ struct FittedLive {
   // MARK: - In words
 
   var findings: [String] {
+    let sessions = channels.reduce(0) { $0 + $1.sessions }.rounded()
+    let hours = channels.reduce(0) { $0 + $1.viewers.reduce(0, +) } / 60
     let total =
-      "\(DisplayNumber.count(Double(sessions))) session\(sessions == 1 ? "" : "s"), \(DisplayNumber.significant(hours, digits: 3)) h"
+      (sessions > 0 ? "\(DisplayNumber.count(sessions)) session\(sessions == 1 ? "" : "s"), " : "")
+      + "\(hours < 100 ? DisplayNumber.significant(hours, digits: 3) : DisplayNumber.count(hours.rounded())) h"
       + (meanKbps.map { ", at \(Int($0)) kbit/s" } ?? "")
-    return [total]
-      + channels.map { channel in
-        let peak = DisplayNumber.significant(channel.viewers.max() ?? 0, digits: 3)
-        let name = channel.name.shortened(to: 30)
-        return channel.isEvent
-          ? "\(name): an event with up to \(peak) viewers, billed once a month (live[].every)"
-          : "\(name): a channel with up to \(peak) viewers on a mean day"
-      }
+    let largest = channels.map { ($0, $0.peak) }.sorted { $0.1 > $1.1 }.prefix(3).map { channel, peak in
+      let viewers = peak < 100 ? DisplayNumber.significant(peak, digits: 3) : DisplayNumber.count(peak.rounded())
+      let start = time(ofMinute: channel.firstMinute).suffix(days > 1 ? 16 : 5)
+      return
+        "\(channel.name.shortened(to: 26)): \(channel.isEvent ? "an event" : "a channel") with up to \(viewers) viewers"
+        + (channel.isEvent ? ", from \(start)" : "")
+    }
+    return [total] + largest + (channels.count > 3 ? ["and \(channels.count - 3) more"] : [])
+  }
+
+  static let monthOnDemand = "the plays recur, and fill 30 days"
+
+  /// How the record becomes a month.
+  var month: String {
+    let events = channels.count(where: \.isEvent)
+    let others = channels.count - events
+    let recurring = (others > 0 ? ["\(others) channel\(others == 1 ? "" : "s")"] : []) + (isAlone ? [] : ["the plays"])
+    let parts = [
+      events == 0
+        ? nil : (events == 1 ? "1 event, billed once" : "\(events) events, each billed once") + " (live[].every)",
+      recurring.isEmpty ? nil : "30 days of " + recurring.joined(separator: " and of "),
+    ]
+    return parts.compactMap(\.self).joined(separator: "; ")
   }
 }

@@ -123,7 +123,7 @@ struct FittedScenario {
     return catalog.ladder.map { rung in
       let named = rung.name.matches(of: #/(?:^|[^0-9])([0-9]{3,4})(?:[pP]|$|[^0-9kKmM.])/#).last
         .flatMap { Int64($0.output.1) }.flatMap { Self.usualHeights.map(\.lines).contains($0) ? $0 : nil }
-      last = max(last, named ?? Self.usualHeight(kbps: rung.bitsPerSecond / 1000))
+      last = max(last + (live == nil ? 0 : 2), named ?? Self.usualHeight(kbps: rung.bitsPerSecond / 1000))
       return last
     }
   }
@@ -227,7 +227,7 @@ struct FittedScenario {
     scenario["cdn"] = FittedPrices.cdn(edge: edge, hasLinks: false)
     scenario["output"] = ["interval": seconds > 300 * 86_400 ? "600s" : "300s"]
     let rungs = zip(catalog.ladder, heights).map { (kbps: $0.bitsPerSecond / 1_000, height: $1) }
-    live?.add(to: &scenario, ladder: rungs, isAlone: isAllLive)
+    live?.add(to: &scenario, ladder: rungs)
     return scenario
   }
 
@@ -266,7 +266,9 @@ struct FittedScenario {
       "ladder      " + catalog.ladderText,
     ]
     if isAllLive { lines.removeAll { $0.hasPrefix("titles") } }
-    lines += (live?.findings ?? []).enumerated().map { ($0 == 0 ? "live        " : "            ") + $1 }
+    lines +=
+      FitPage.labelled("live", live?.findings ?? [])
+      + FitPage.labelled("month", [live?.month ?? FittedLive.monthOnDemand])
     if let audio = catalog.audio { lines.append("audio       " + audio.text) }
     if measured.tellsHits {
       lines.append(

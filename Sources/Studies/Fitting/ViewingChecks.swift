@@ -26,6 +26,26 @@ enum ViewingChecks {
     }
   }
 
+  /// Refuses a log of progressive downloads, in which a play is one response, or one for each seek.
+  static func refuseWholeFiles(_ log: ViewingLog.Content, _ found: ViewingSessions, source: InputPlace)
+    throws(InputError)
+  {
+    guard found.sessions.count(where: { $0.fetchedSegments > 4 }) * 10 <= found.sessions.count else { return }
+    var (files, all) = (0.0, 0.0)
+    for request in log.requests.prefix(100_000) where request.isViewer {
+      all += Double(request.bytes)
+      let object = Int(request.object)
+      let isWhole =
+        log.addresses.entries[object].segment < 0 || log.objects.starts[object] >= 0 || request.bytes > 20_000_000
+      if isWhole, request.bytes > 2_000_000, log.objects.isPlayableFile(object) { files += Double(request.bytes) }
+    }
+    guard files > all / 2 else { return }
+    throw InputError(
+      source,
+      "the log has downloads of whole MP4 files, not HLS or DASH segments, so it does not show what was watched",
+      suggestion: "size a cache with simrun cache, or fit a session export of your player")
+  }
+
   static func warn(_ log: ViewingLog.Content, _ found: ViewingSessions, _ catalog: FittedCatalog, source: InputPlace) {
     SessionChecks(log, found).warn(source: source)
     let patterns = log.addresses.patterns.map(\.text).joined(separator: ", ").shortened(to: 200)

@@ -5,13 +5,24 @@
 /// parts that differ between the tracks of one title are the rendition.
 struct AddressLearning {
   /// A track: its address in parts between slashes, the segment's number replaced by `mark`.
-  private typealias Track = [[UInt8]]
-  private static let mark: UInt8 = 0
+  typealias Track = [[UInt8]]
+  static let mark: UInt8 = 0
+  /// These stand for the number of a part, and for a time beside the segment's number.
+  static let (partMark, timeMark): (UInt8, UInt8) = (2, 3)
+
+  /// The objects of a track by their numbers, and the sum of their sizes.
+  struct Segments {
+    var objects: [Int64: Int32] = [:]
+    var bytes = 0.0
+  }
+
   /// Tracks that are kept: enough to learn from, whatever the size of the log.
   private static let mostTracks = 20_000
 
   /// The objects of each track.
-  private var tracks: [[UInt8]: Set<Int32>] = [:]
+  private var tracks: [[UInt8]: Segments] = [:]
+  /// The playlists like `stream_0.m3u8`, without their ending: ffmpeg appends the segment's number to that digit.
+  private var playlists: Set<ArraySlice<UInt8>> = []
   private var order: [[UInt8]] = []
   private var recent: [Int32: [Int32]] = [:]
   private var requests = 0
@@ -30,17 +41,30 @@ struct AddressLearning {
     var last = recent[client] ?? []
     if last.contains(object) { return }
     let name = objects.names.name(Int(object))
-    if name.count > AddressPattern.longestAddress || name.contains(where: { $0 <= Self.titleMark }) { return }
+    if name.count > AddressPattern.longestAddress || name.contains(where: { $0 <= Self.timeMark }) { return }
+    if FileEnding.manifests.contains(FileEnding(name.withoutQuery)) {
+      if case let stem = name.withoutQuery.dropLast(5), stem.last.map(Self.isDigit) == true { playlists.insert(stem) }
+      return
+    }
+    let bytes = objects.bytes[Int(object)]
     if objects.starts[Int(object)] >= 0 {
       // A range of a file: the whole address names the track.
-      add(Array(name), object)
+      add(Array(name), object, number: Int64(object), bytes: bytes)
     } else {
       // Sound and pictures of one position differ by one number too; the segment's stands behind it.
-      let candidates = last.compactMap { Self.track(name, objects.names.name(Int($0))) }
+      let candidates = last.compactMap { track(name, objects.names.name(Int($0))) }
       let latest = candidates.max { ($0.firstIndex(of: Self.mark) ?? 0) < ($1.firstIndex(of: Self.mark) ?? 0) }
       if let latest {
-        add(latest, object)
-        noteSwitch(client, to: latest, name: name)
+        let digits = name.dropFirst(latest.firstIndex(of: Self.mark) ?? 0).prefix(while: Self.isDigit)
+        let number = digits.withUnsafeBytes(DecimalText.whole)
+        add(latest, object, number: number ?? Int64(object), bytes: bytes)
+        if let number { noteSwitch(client, to: latest, number: number) }
+      }
+      let (own, names) = (Array(name), last.map { objects.names.name(Int($0)) })
+      for other in names.suffix(3) {
+        guard let (track, value) = Self.compoundTrack(own, after: Array(other), isRecent: { names.contains($0[...]) })
+        else { continue }
+        add(track, object, number: value, bytes: bytes)
       }
     }
     last.append(object)
@@ -48,9 +72,7 @@ struct AddressLearning {
     recent[client] = last
   }
 
-  private mutating func noteSwitch(_ client: Int32, to track: [UInt8], name: ArraySlice<UInt8>) {
-    let digits = name.dropFirst(track.firstIndex(of: Self.mark) ?? 0).prefix(while: Self.isDigit)
-    guard let number = digits.withUnsafeBytes(DecimalText.whole) else { return }
+  private mutating func noteSwitch(_ client: Int32, to track: [UInt8], number: Int64) {
     // The first segment of a track is not known as one, so the number may have gone on by two.
     guard let before = positions.updateValue((track, number), forKey: client), before.track != track,
       (0...2).contains(number - before.number), number > 3
@@ -74,37 +96,45 @@ struct AddressLearning {
     )
   }
 
-  private mutating func add(_ track: [UInt8], _ object: Int32) {
+  private mutating func add(_ track: [UInt8], _ object: Int32, number: Int64, bytes: Int64) {
     if tracks[track] == nil {
       if order.count >= Self.mostTracks { return }
       order.append(track)
     }
-    tracks[track, default: []].insert(object)
+    if tracks[track, default: Segments()].objects.updateValue(object, forKey: number) == nil {
+      tracks[track]?.bytes += Double(bytes)
+    }
   }
 
   /// The address with the one number marked in which it differs from another; nil if they differ in anything else.
-  private static func track(_ name: ArraySlice<UInt8>, _ other: ArraySlice<UInt8>) -> [UInt8]? {
+  private func track(_ name: ArraySlice<UInt8>, _ other: ArraySlice<UInt8>) -> [UInt8]? {
     let name = Array(name)
     let other = Array(other)
     var start = 0
     while start < name.count && start < other.count && name[start] == other[start] { start += 1 }
-    while start > 0 && isDigit(name[start - 1]) { start -= 1 }
+    let differs = start
+    while start > 0 && Self.isDigit(name[start - 1]) { start -= 1 }
+    if !playlists.isEmpty, start + 1 < name.count, Self.isDigit(name[start + 1]), playlists.contains(name[...start]) {
+      guard differs > start else { return nil }
+      start += 1
+    }
     func end(_ bytes: [UInt8]) -> Int {
       var end = start
-      while end < bytes.count && isDigit(bytes[end]) { end += 1 }
+      while end < bytes.count && Self.isDigit(bytes[end]) { end += 1 }
       return end
     }
     let (stop, otherStop) = (end(name), end(other))
     if stop == start || otherStop == start || !name[stop...].elementsEqual(other[otherStop...]) { return nil }
-    return Array(name[..<start]) + [mark] + Array(name[stop...])
+    return Array(name[..<start]) + [Self.mark] + Array(name[stop...])
   }
 
-  private static func isDigit(_ byte: UInt8) -> Bool { byte &- 0x30 <= 9 }
+  static func isDigit(_ byte: UInt8) -> Bool { byte &- 0x30 <= 9 }
 
   /// Tracks that are written in the same way.
   private struct Group {
     var separators: [UInt8]
     var tracks: [Track] = []
+    var segments: [Segments] = []
     var requests = 0
     /// Tracks that a player changed to by another last directory.
     var switches = 0
@@ -122,11 +152,21 @@ struct AddressLearning {
 
   /// The patterns that the addresses follow, most used first.
   func patterns() -> [AddressPattern] {
+    func isCompound(_ track: [UInt8]) -> Bool { track.contains(Self.partMark) || track.contains(Self.timeMark) }
+    // A ladder has a dozen rungs at most: where a number takes more values it is the segment's.
+    let long = order.filter { tracks[$0]?.objects.count ?? 0 > 12 }
+    let compound = patterns(of: long.filter(isCompound))
+    // The first parts of all segments look like a track of their own.
+    let plain = (long.isEmpty ? order : long).filter { track in
+      !isCompound(track) && !compound.contains { $0.match(track.map { $0 == Self.mark ? 0x31 : $0 }[...]) != nil }
+    }
+    return compound + patterns(of: plain)
+  }
+
+  private func patterns(of chosen: [[UInt8]]) -> [AddressPattern] {
     var groups: [String: Group] = [:]
     var names: [String] = []
-    // A ladder has a dozen rungs at most: where a number takes more values it is the segment's.
-    let long = order.filter { tracks[$0]?.count ?? 0 > 12 }
-    for track in long.isEmpty ? order : long {
+    for track in chosen {
       let (parts, separators) = Self.split(track)
       let file = parts[separators.count { $0 == UInt8(ascii: "/") }]
       guard Self.isMedia(file) else { continue }
@@ -134,14 +174,22 @@ struct AddressLearning {
       let name = "\(separators) \(String(decoding: Self.ending(file), as: UTF8.self)) \(file.contains(Self.mark))"
       if groups[name] == nil { names.append(name) }
       groups[name, default: Group(separators: separators)].tracks.append(parts)
-      groups[name]?.requests += tracks[track]?.count ?? 0
+      groups[name]?.requests += tracks[track]?.objects.count ?? 0
+      groups[name]?.segments.append(tracks[track] ?? Segments())
       if switchedTo.contains(track) { groups[name]?.switches += 1 }
     }
     let found = names.compactMap { groups[$0] }.sorted { $0.requests > $1.requests }
     guard let most = found.first?.requests else { return [] }
     var patterns: [AddressPattern] = []
     for group in found where group.requests * 50 >= most {
-      for pattern in Self.patterns(of: group) where !patterns.contains(pattern) { patterns.append(pattern) }
+      var own = Self.patterns(of: group)
+      let hasRenditions = own.contains { $0.parts.contains(.rendition) }
+      if own.isEmpty && group.tracks.count == 1 || !hasRenditions && Self.areRenditions(group.segments),
+        let one = Self.pattern(ofOneStream: group.tracks, separators: group.separators)
+      {
+        own = [one]
+      }
+      for pattern in own where !patterns.contains(pattern) { patterns.append(pattern) }
     }
     return patterns
   }
@@ -253,10 +301,10 @@ struct AddressLearning {
     guard let file = files.first, let markAt = file.firstIndex(of: mark) else {
       return [AddressPattern(parts: [.text(directory + [UInt8(ascii: "/")]), .title, .text(Array(ending(files[0])))])]
     }
-    let tail = Array(file[(markAt + 1)...])
+    let tail = fields(Array(file[(markAt + 1)...]))
     var before = Array(file[..<markAt])
     var separator: [UInt8] = []
-    while let byte = before.last, isSeparator(byte) {
+    while let byte = before.last, isSeparator(byte) || byte == timeMark {
       separator.insert(byte, at: 0)
       before.removeLast()
     }
@@ -271,15 +319,15 @@ struct AddressLearning {
         })
       if renditions.count <= 16 && files.count > renditions.count {
         return [
-          AddressPattern(parts: start + [.text([before[cut]]), .rendition, .text(separator), .segment, .text(tail)])
+          AddressPattern(parts: start + [.text([before[cut]]), .rendition] + fields(separator) + [.segment] + tail)
         ]
       }
     }
     if separator.isEmpty { return [] }
-    return [AddressPattern(parts: start + [.text(separator), .segment, .text(tail)])]
+    return [AddressPattern(parts: start + fields(separator) + [.segment] + tail)]
   }
 
-  private static func append(_ new: [AddressPattern.Part], to parts: inout [AddressPattern.Part]) {
+  static func append(_ new: [AddressPattern.Part], to parts: inout [AddressPattern.Part]) {
     for part in new {
       if case .text(let text) = part, text.isEmpty { continue }
       if case .text(let text) = part, case .text(let before) = parts.last {
@@ -331,11 +379,11 @@ struct AddressLearning {
 
   private static func isSeparator(_ byte: UInt8) -> Bool {
     let lower = byte | 0x20
-    return !(lower >= 0x61 && lower <= 0x7A || isDigit(byte) || byte == mark || byte == titleMark)
+    return !(lower >= 0x61 && lower <= 0x7A || isDigit(byte) || byte <= timeMark)
   }
 
   /// What all values of a part have in common, with a field for what differs.
-  private static func parts(of values: [[UInt8]], isRendition: Bool) -> [AddressPattern.Part] {
+  static func parts(of values: [[UInt8]], isRendition: Bool) -> [AddressPattern.Part] {
     let first = values[0]
     var prefix = first.count
     var suffix = first.count
@@ -344,9 +392,13 @@ struct AddressLearning {
       suffix = min(suffix, zip(value.reversed(), first.reversed()).prefix { $0 == $1 }.count)
     }
     if prefix == first.count { return fields(first) }
-    // Back to whole words.
-    while prefix > 0 && !isSeparator(first[prefix - 1]) && first[prefix - 1] > 1 { prefix -= 1 }
-    while suffix > 0 && !isSeparator(first[first.count - suffix]) && first[first.count - suffix] > 1 { suffix -= 1 }
+    // Back to whole words, unless a single digit stands directly before the segment's number.
+    let isDigitAlone =
+      prefix + suffix + 1 == first.count && isDigit(first[prefix]) && first.suffix(suffix).first == mark
+    while !isDigitAlone && prefix > 0 && !isSeparator(first[prefix - 1]) && first[prefix - 1] > timeMark { prefix -= 1 }
+    while suffix > 0 && !isSeparator(first[first.count - suffix]) && first[first.count - suffix] > timeMark {
+      suffix -= 1
+    }
     suffix = min(suffix, first.count - prefix)
     return fields(Array(first[..<prefix])) + [isRendition ? .rendition : .anything]
       + fields(Array(first.suffix(suffix)))
@@ -357,13 +409,13 @@ struct AddressLearning {
     var parts: [AddressPattern.Part] = []
     var literal: [UInt8] = []
     for byte in text {
-      if byte > 1 {
+      if byte > timeMark {
         literal.append(byte)
         continue
       }
       if !literal.isEmpty { parts.append(.text(literal)) }
       literal = []
-      parts.append(byte == mark ? .segment : .title)
+      parts.append([.segment, .title, .part, .anything][Int(byte)])
     }
     return literal.isEmpty ? parts : parts + [.text(literal)]
   }

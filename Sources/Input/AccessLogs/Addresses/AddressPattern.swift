@@ -2,14 +2,16 @@ public import TextFormats
 
 /// How an address names title, rendition and segment: `/vod/{title}/{rendition}/seg-{segment}.m4s`.
 ///
-/// `{title}` may hold slashes; where it stands twice, both must be equal. `{segment}` is a number, `{}` anything without a
-/// slash. The rest is compared as it is. A pattern that begins with `//` includes the host, one with `?` the query.
+/// `{title}` may hold slashes; where it stands twice, both must be equal. `{segment}` is a number, as is `{part}` in
+/// low-latency HLS, and `{}` is anything without a slash.
+/// The rest is compared as it is. A pattern that begins with `//` includes the host, one with `?` the query.
 public struct AddressPattern: Sendable, Equatable {
   enum Part: Sendable, Equatable {
     case text([UInt8])
     case title
     case rendition
     case segment
+    case part
     case anything
   }
 
@@ -39,9 +41,12 @@ public struct AddressPattern: Sendable, Equatable {
       if open > rest.startIndex { parts.append(.text(Array(rest[..<open]))) }
       guard let close = rest[open...].firstIndex(of: UInt8(ascii: "}")) else { throw wrong("a brace is not closed") }
       let name = String(decoding: rest[(open + 1)..<close], as: UTF8.self)
-      let fields: [String: Part] = ["title": .title, "rendition": .rendition, "segment": .segment, "": .anything]
+      let fields: [String: Part] = [
+        "title": .title, "rendition": .rendition, "segment": .segment, "part": .part, "": .anything,
+      ]
       guard let field = fields[name] else { throw wrong("there is no field '{\(name)}'") }
-      if case .text = parts.last ?? .text([]) {} else { throw wrong("two fields are adjacent") }
+      let endsRendition = parts.last == .rendition && field == .segment
+      if case .text = parts.last ?? .text([]) {} else if !endsRendition { throw wrong("two fields are adjacent") }
       parts.append(field)
       rest = rest[(close + 1)...]
     }
@@ -58,6 +63,7 @@ public struct AddressPattern: Sendable, Equatable {
       case .title: "{title}"
       case .rendition: "{rendition}"
       case .segment: "{segment}"
+      case .part: "{part}"
       case .anything: "{}"
       }
     }.joined()
@@ -100,19 +106,20 @@ public struct AddressPattern: Sendable, Equatable {
       return match(bytes, part + 1, end, &found)
     }
     let before = found
+    let isNumber = parts[part] == .segment || parts[part] == .part
     var end = start
     while end < bytes.count {
       let byte = bytes[end]
       if byte == UInt8(ascii: "/") && parts[part] != .title { return false }
-      if parts[part] == .segment && byte &- 0x30 > 9 { return false }
+      if isNumber && byte &- 0x30 > 9 { return false }
       end += 1
       // Digits belong to one number.
-      if parts[part] == .segment && end < bytes.count && bytes[end] &- 0x30 <= 9 { continue }
+      if isNumber && end < bytes.count && bytes[end] &- 0x30 <= 9 { continue }
       switch parts[part] {
       case .title: found.title = start..<end
       case .rendition: (found.earlierRendition, found.rendition) = (before.rendition, start..<end)
       case .segment: found.segment = DecimalText.whole(UnsafeRawBufferPointer(rebasing: bytes[start..<end]))
-      case .text, .anything: break
+      case .text, .anything, .part: break
       }
       if match(bytes, part + 1, end, &found) { return true }
       found = before

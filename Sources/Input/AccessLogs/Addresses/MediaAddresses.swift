@@ -34,6 +34,8 @@ public struct MediaAddresses: Sendable {
   public private(set) var renditions: [String] = []
   /// The parts of the path that name each rendition, before any are merged.
   private var renditionParts: [[String]] = []
+  /// The objects that are parts of a segment.
+  private(set) var parts: [Int] = []
   /// Patterns that the addresses follow.
   public let patterns: [AddressPattern]
 
@@ -76,6 +78,7 @@ public struct MediaAddresses: Sendable {
           }
         }
         numbers[object] = match.segment ?? -1
+        if pattern.parts.contains(.part) { parts.append(object) }
         break
       }
       let entry = entries[object]
@@ -190,6 +193,7 @@ public struct MediaAddresses: Sendable {
       }
       return (numbers[left], objects.starts[left], left) < (numbers[right], objects.starts[right], right)
     }
+    var running: [SIMD2<Int>: [Int]] = [:]
     var start = 0
     while start < sorted.count {
       let first = entries[sorted[start]]
@@ -201,8 +205,38 @@ public struct MediaAddresses: Sendable {
       }
       let track = sorted[start..<end]
       if numbers[sorted[start]] >= 0 { numberByStep(track, numbers) } else { numberByPlace(track, objects) }
+      if numbers[sorted[start]] >= 100_000, entries[sorted[start]].segment >= 20_000 {
+        // Audio may have a timescale of its own.
+        let scale = first.kind == .video ? 0 : 1 + Int(first.rendition)
+        running[
+          SIMD2(Int(first.title), numbers[sorted[end - 1]] - numbers[sorted[start]] < 10 * track.count ? 0 : scale),
+          default: []] += track
+      }
       start = end
     }
+    // determinism: the groups are disjoint.
+    for objects in running.values { numberFromFirst(objects, numbers) }
+  }
+
+  /// Counts from 1 the segments of a stream whose numbers are large, such as Unix times, and whose steps may vary.
+  private mutating func numberFromFirst(_ objects: [Int], _ numbers: [Int64]) {
+    let written = Set(objects.map { numbers[$0] }).sorted()
+    // Numbers like 20260314200004 end in hours, minutes and seconds.
+    let isClock = written.allSatisfy { $0 % 100 < 60 && $0 % 10_000 < 6_000 } && Set(written.map { $0 % 100 }).count > 5
+    let times = written.map { number -> Int64 in
+      guard isClock else { return number }
+      let hours: Int64 = number / 1_000_000 * 24 + number / 10_000 % 100
+      return hours * 3_600 + number / 100 % 100 * 60 + number % 100
+    }
+    let steps = zip(times, times.dropFirst()).map { Double(max(1, $1 - $0)) }
+    // The renditions of one segment may be a few ticks apart.
+    let usual = steps.sorted().dropFirst(steps.count * 9 / 10).first ?? 1
+    var (positions, position) = ([written[0]: Int32(1)], 1.0)
+    for (number, step) in zip(written.dropFirst(), steps) {
+      position += min(1e5, (step / usual).rounded())
+      positions[number] = Int32(min(1e9, position))
+    }
+    for object in objects { entries[object].segment = positions[numbers[object]] ?? 0 }
   }
 
   /// Numbers that run by one stay; media times are divided by the smallest step between neighbours.
@@ -297,6 +331,11 @@ private struct TitleFolders {
 }
 
 extension LoggedObjects {
+  /// Whether an object has the ending of a file that a browser can play.
+  package func isPlayableFile(_ object: Int) -> Bool {
+    [".mp4", ".m4v", ".mov", ".webm", ".mkv"].map(FileEnding.init).contains(FileEnding(names.name(object).withoutQuery))
+  }
+
   /// By object: whether its name is not that of a manifest, a picture or a page.
   package var mayBeMedia: [Bool] {
     (0..<count).map { ![.manifest, .other].contains(MediaAddresses.kind(names.name($0))) }

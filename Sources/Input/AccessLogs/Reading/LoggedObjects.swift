@@ -76,6 +76,8 @@ public struct LoggedObjects: Sendable {
     if size > bytes[index] { bytes[index] = size }
   }
 
+  mutating func setBytes(_ size: Int64, of object: Int) { bytes[object] = size }
+
   /// For each object the one that it is a part of, itself for most.
   ///
   /// Where segments are ranges of a file, a client may ask for half of one: it lies within the range of another client.

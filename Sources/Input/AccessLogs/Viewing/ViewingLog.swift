@@ -252,6 +252,7 @@ public struct ViewingLog: ~Copyable {
         content.skipped.add(.notMedia, example: objects.names.text(object).shortened(to: 80))
       }
     }
+    content.joinParts()
     content.leftOut = content.skipped.texts
     content.report.notes += notes
     return content

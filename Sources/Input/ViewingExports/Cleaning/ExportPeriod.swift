@@ -29,10 +29,11 @@ package struct ExportPeriod {
   init(_ rows: RowStore, of reader: ExportReader, zone: (Double) -> Double) throws(InputError) {
     var counts: [Int: Int] = [:]
     var first: Double?
+    let hasCounts = reader.hasCounts
     var step = 7 * Self.dayS
     rows.forEach { row in
       // A count of 0 still shows how far apart the rows are.
-      guard row.omission == nil else { return }
+      guard row.omission == nil || row.isLiveView && !hasCounts else { return }
       if row.plays > 0 { counts[Int((row.time / Self.slotS).rounded(.down)), default: 0] += 1 }
       first = first ?? row.time
       // The greatest common divisor of the distances between rows, if that is a minute or more.

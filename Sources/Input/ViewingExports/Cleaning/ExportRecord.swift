@@ -39,9 +39,7 @@ package struct ExportRecord {
   package private(set) var plays = 0.0
   package private(set) var watchedS = 0.0
   package private(set) var hasPhones = false
-  /// The live sessions that have a watch time; their times are on the clock of the export.
-  package private(set) var liveViews: [(title: Int, time: Double, watchS: Double, kbps: Double?)] = []
-  /// Whether there are no others, so that period, sites and ladder are those of the live sessions.
+  /// Whether all sessions are live, so that sites and ladder are theirs.
   package private(set) var isAllLive = false
   let options: ExportOptions
   private var columns: [ExportColumns]
@@ -84,16 +82,22 @@ package struct ExportRecord {
     }
     try progress(0.4)
     if rowKind == .sessions {
-      var (views, hasOthers) = (liveViews, false)
-      store.forEach { row in
-        hasOthers = hasOthers || row.omission == nil
-        if row.isLiveView { views.append((Int(row.title), row.time, row.watchedS, row.kbps)) }
-      }
-      (liveViews, isAllLive) = (views, !hasOthers && !views.isEmpty)
+      var (hasLive, hasOthers) = (false, false)
+      store.forEach { (hasLive, hasOthers) = (hasLive || $0.isLiveView, hasOthers || $0.omission == nil) }
+      isAllLive = hasLive && !hasOthers
       if isAllLive { store = try store.changed { if $0.isLiveView { $0.omission = nil } } }
     }
     try Self.tallyOmissions(store, keepsLive: rowKind == .sessions, ledger: &ledger, source: source)
-    period = try ExportPeriod(store, of: reader, zone: zone)
+    var period = try ExportPeriod(store, of: reader, zone: zone)
+    let (zoneS, endS) = (period.zoneS, period.start + period.lengthS)
+    if period.isConverted, period.stepS < 86_400,
+      (stride(from: period.start, to: endS, by: 86_400) + [endS]).contains(where: { zone($0) != zoneS })
+    {
+      // After a change of the clocks, rows keep their local time of day.
+      store = try store.changed { $0.time += zone($0.time) - zoneS }
+      period = try ExportPeriod(store, of: reader) { _ in zoneS }
+    }
+    self.period = period
     rows = PlayedRows(store: store, period: period)
     lengths = TitleLengths(rows, titles: titleNames.count, hasSessions: !reader.hasCounts, given: options.lengthS)
     self.ledger = ledger
@@ -139,13 +143,22 @@ package struct ExportRecord {
     }
   }
 
+  /// Calls `body` with each live session of the period that has a watch time.
+  package func forEachLiveView(_ body: (_ title: Int, _ startS: Double, _ watchS: Double, _ kbps: Double?) -> Void) {
+    guard rowKind == .sessions, has(.live) else { return }
+    rows.store.forEach { row in
+      guard isAllLive ? row.omission == nil : row.isLiveView, row.time >= period.start, period.contains(row.time) else {
+        return
+      }
+      body(Int(row.title), row.time - period.start, row.watchedS, row.kbps)
+    }
+  }
+
   /// Calls `body` with the plays that are kept, live or not, before the length of a title or a ladder limits them.
   ///
   /// The plays of a period come in several parts. A missing watch time is the title's mean, or NaN.
   package func forEachPlay(_ body: (_ startS: Double, _ plays: Double, _ watchS: Double, _ kbps: Double?) -> Void) {
-    for view in liveViews where view.time >= period.start && period.contains(view.time) {
-      body(view.time - period.start, 1, view.watchS, view.kbps)
-    }
+    forEachLiveView { _, startS, watchS, kbps in body(startS, 1, watchS, kbps) }
     guard !isAllLive else { return }
     let parts = period.stepS == 0 ? 1.0 : 16
     forEach { row in

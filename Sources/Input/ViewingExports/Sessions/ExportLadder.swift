@@ -27,6 +27,12 @@ package struct ExportLadder {
       histogram[Int(Float(scaled).bitPattern >> 20)].kilobits += row.weight * scaled
     }
     kbps = Self.ladder(histogram.filter { $0.seconds > 0 })
+    // Live viewers share the ladder, so it has to reach their mean bit rate.
+    var live = SIMD2<Double>()
+    record.forEachLiveView { _, _, watchS, kbps in live += kbps.map { SIMD2($0, 1) * watchS.rounded() } ?? .zero }
+    if case let mean = (live.x / live.y).rounded(), mean < 0.97 * kbps[0] || mean > 1.03 * kbps[kbps.count - 1] {
+      kbps = (kbps + [mean]).sorted()
+    }
     fitRates(record)
   }
 

@@ -19,7 +19,7 @@ struct Law: Sendable {
     self.check = check
   }
 
-  static let all = ofBills + ofVendors + ofEvents + ofLiveAudiences + ofPurchases + ofChoices
+  static let all = ofBills + ofVendors + ofEvents + ofLiveAudiences + ofPurchases + ofChoices + ofFits
 }
 
 /// `simrun swarm --laws`: checks the bill, the purchase and the winner of a random platform.

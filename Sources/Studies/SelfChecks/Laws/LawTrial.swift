@@ -49,15 +49,26 @@ final class LawTrial {
     return folder.path(of: name)
   }
 
+  /// Fits an export, and returns the path of the scenario and what was printed.
+  func fit(_ export: String) throws -> (scenario: String, output: String) {
+    let scenario = folder.path(of: "fitted/service.json")
+    let arguments = try ["fit", file(export, suffix: "csv"), "--no-html", "--force", "-o", scenario]
+    commands.append(ArgumentLine.text(["simrun"] + arguments))
+    let (text, status) = try execute(arguments)
+    guard status == 0 else { throw CommandResults.Failure(description: "simrun fit fails: \(text.shortened(to: 300))") }
+    return (scenario, text.split(whereSeparator: \.isWhitespace).joined(separator: " "))
+  }
+
   /// Runs `simrun VERB` on a variant of the platform, or on the platform itself.
   ///
   /// - Parameter days: the value of `--days`; `nil` for none.
   func simrun(
-    _ verb: String, _ variant: LawPlatform? = nil, days: Int? = 2, set settings: [String] = [],
+    _ verb: String, _ variant: LawPlatform? = nil, file path: String? = nil, days: Int? = 2,
+    set settings: [String] = [],
     with options: [String] = []
   ) throws -> CommandResults {
     let arguments =
-      try [verb, file(variant ?? platform), "--seed", "\(seed)"] + (days.map { ["--days", "\($0)"] } ?? [])
+      try [verb, path ?? file(variant ?? platform), "--seed", "\(seed)"] + (days.map { ["--days", "\($0)"] } ?? [])
       + settings.flatMap { ["--set", $0] } + options
     if case let command = ArgumentLine.text(["simrun"] + arguments), !commands.contains(command) {
       commands.append(command)

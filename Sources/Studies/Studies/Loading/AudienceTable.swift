@@ -90,7 +90,7 @@ struct AudienceTable {
   }
 
   private static func read(_ source: String, for audience: JSONNode?, key: String, inputs: InputCache) throws
-    -> (series: ViewerSeries, clock: ViewerTable.Clock, column: String)
+    -> (series: AudienceSeries, clock: AudienceExport.Clock, column: String)
   {
     let zone = text(audience?["time_zone"]).flatMap(LocalTime.init)
     if zone == nil, let node = audience?["time_zone"], let name = text(node) {
@@ -99,7 +99,7 @@ struct AudienceTable {
         suggestion: "+02:00, or Europe/Berlin with the package tzdata")
     }
     let table = try inputs.value(of: [source, zone?.name ?? ""]) {
-      try ViewerTable(TextInput(path: source), zone: zone)
+      try AudienceExport(TextInput(path: source), zone: zone)
     }
     let (series, columns) = try table.channels(
       column: text(audience?["column"]), option: key + ".column", label: text(audience?["channel"]))
@@ -107,14 +107,14 @@ struct AudienceTable {
       let choice = columns.count > 1 ? "column" : "channel"
       throw InputError(
         table.source, "it is not clear which \(choice) has the concurrent viewers",
-        suggestion: "set \(key).\(choice) to one of \(ViewerTable.list(series.map(\.name)))")
+        suggestion: "set \(key).\(choice) to one of \(AudienceExport.list(series.map(\.name)))")
     }
     let names = columns.contains(series[0].name) ? [series[0].name] : [columns[0], series[0].name]
     return (series[0], table.clock, "the column " + names.map { "'\($0.shortened(to: 60))'" }.joined(separator: " of "))
   }
 
   /// The points as the JSON of `curve`, averaged down to as many as that may have.
-  private static func curve(_ series: ViewerSeries, midnightS: Double, factor: Double) -> JSONValue {
+  private static func curve(_ series: AudienceSeries, midnightS: Double, factor: Double) -> JSONValue {
     let (times, viewers) = (series.times.map { $0.rounded(.down) }, series.viewers)
     // The last row of a whole day may repeat the first time.
     let rows = times.indices.filter { times[$0] < times[0] + dayS && ($0 == 0 || times[$0] > times[$0 - 1]) }
@@ -130,7 +130,7 @@ struct AudienceTable {
   }
 
   /// The start of an event, on the day of the table that gives it the most viewing.
-  private static func busiest(_ timeOfDayS: Double, lengthS: Double, in series: ViewerSeries) -> Double {
+  private static func busiest(_ timeOfDayS: Double, lengthS: Double, in series: AudienceSeries) -> Double {
     let first = series.span.lowerBound - secondOfDay(series.span.lowerBound - timeOfDayS)
     let minutes = series.minutes(from: first, count: Int((series.span.upperBound - first) / 60))
     let sums = stride(from: 0, to: minutes.count, by: 1_440).map {

@@ -1,7 +1,7 @@
 import TextFormats
 
 /// A column of numbers in a table of viewers, and how likely it is to hold the concurrent ones.
-struct ViewerColumn: Sendable {
+struct AudienceColumn: Sendable {
   /// What a name says; an earlier case is preferred.
   enum Rank: Comparable {
     case concurrent, active, viewers, sessions, plays, unknown
@@ -34,7 +34,7 @@ struct ViewerColumn: Sendable {
         || has("active", "current", "online") && (sample.isNamedAsCount || has("viewers", "users"))
       {
         .active
-      } else if sample.key.contains("viewer") || has("audience", "zuschauer") {
+      } else if sample.key.contains("viewers") || sample.key.contains("viewercount") || has("audience", "zuschauer") {
         .viewers
       } else if has("sessions", "users", "value") {
         .sessions

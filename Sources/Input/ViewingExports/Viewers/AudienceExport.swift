@@ -2,7 +2,7 @@ import AccessLogs
 package import TextFormats
 
 /// Concurrent viewers over time, as dashboards export them: one channel, or a column or rows for each of several.
-package struct ViewerTable: Sendable {
+package struct AudienceExport: Sendable {
   /// What its times count from: 1970 on the local clock, midnight, or the start of the stream.
   package enum Clock: Sendable {
     case dates, timesOfDay, elapsed
@@ -14,7 +14,7 @@ package struct ViewerTable: Sendable {
   package var columnNames: [String] { columns.map(\.name) }
   private(set) var times: [Double] = []
   private(set) var lines: [Int] = []
-  private var columns: [ViewerColumn]
+  private var columns: [AudienceColumn]
   /// The rows of each channel; a single one if no time repeats.
   private var groups: [(label: String, rows: [Int])] = []
 
@@ -23,7 +23,7 @@ package struct ViewerTable: Sendable {
   private static func rows(of input: TextInput) throws -> any ExportRows {
     let words = ["concurren", "simultan", "ccv", "viewers", "audience", "plays", "views", "value"]
     let hints = TableLayout.Hints(allowsBareData: true) { key in
-      ViewerTimes.isName(key) || words.contains { key.contains($0) }
+      AudienceTimes.isName(key) || words.contains { key.contains($0) }
     }
     return try input.exportRows(givenNames: [], hints: hints)
   }
@@ -34,10 +34,10 @@ package struct ViewerTable: Sendable {
       return false
     }
     let samples = ColumnSample.all(of: rows)
-    let time = ViewerTimes(samples, order: nil, keepsZones: false)
+    let time = AudienceTimes(samples, order: nil, keepsZones: false)
     let others = samples.filter { $0.index != time.column && $0.index != time.timeOfDay }
     let roles = Set(others.compactMap(\.meaning?.role))
-    let ranks = others.filter { $0.meaning?.role != .viewer }.compactMap { ViewerColumn($0)?.rank }
+    let ranks = others.filter { $0.content != .empty }.compactMap { AudienceColumn($0)?.rank }
     guard let best = ranks.min(), roles.isDisjoint(with: [.view, .viewer, .endTime]) else { return false }
     let stepS = time.timeOfDay == nil ? ExportTimes.step(of: samples[time.column]) : 0
     let hasPlays = !roles.isDisjoint(with: [.watch, .meanWatch, .plays])
@@ -49,7 +49,8 @@ package struct ViewerTable: Sendable {
       $0 ?? ExportCells.seconds(ofClock: $1)
     }
     let steps = zip(seconds, seconds.dropFirst()).map { $1 - $0 }
-    return !hasPlays && ranks.count == others.count && steps.count >= 3 && steps[0] != 0
+    return !hasPlays && ranks.count == others.count(where: { $0.content != .empty }) && steps.count >= 3
+      && steps[0] != 0
       && steps.count { $0 == steps[0] } * 10 >= steps.count * 8
   }
 
@@ -59,11 +60,11 @@ package struct ViewerTable: Sendable {
     let samples = ColumnSample.all(of: rows)
     source = InputPlace(source: input.source)
     guard !rows.sample.isEmpty else { throw InputError(source, "the table has no rows") }
-    var time = ViewerTimes(samples, order: dateOrder, keepsZones: zone != nil)
+    var time = AudienceTimes(samples, order: dateOrder, keepsZones: zone != nil)
     clock = time.clock
     let others = samples.filter { $0.index != time.column && $0.index != time.timeOfDay }
-    columns = others.compactMap(ViewerColumn.init)
-    let texts = others.filter { ViewerColumn($0) == nil && !$0.hasTimes }
+    columns = others.compactMap(AudienceColumn.init)
+    let texts = others.filter { AudienceColumn($0) == nil && !$0.hasTimes }
     let label = (texts.first { $0.key.contains("channel") } ?? texts.first { $0.distinct > 1 } ?? texts.first)?.index
     var (numbers, monthFirst) = ([UInt64: Int](), [Double]())
     let hasPlainNumbers = rows.marks.isPlain
@@ -131,7 +132,7 @@ package struct ViewerTable: Sendable {
   ///   - option: how the user names it, for messages.
   ///   - label: that of the only channel to return.
   package func channels(column name: String?, option: String, label: String? = nil) throws(InputError)
-    -> (series: [ViewerSeries], columns: [String])
+    -> (series: [AudienceSeries], columns: [String])
   {
     var chosen = name == nil ? likeliestColumns : columns.filter { $0.name == name?.shortened(to: 60) }
     if let name, chosen.isEmpty {
@@ -145,12 +146,12 @@ package struct ViewerTable: Sendable {
           : "it is not clear which column has the concurrent viewers")
       throw InputError(source, problem, suggestion: "set \(option) to one of \(Self.list(columnNames))")
     }
-    var series: [ViewerSeries] = []
+    var series: [AudienceSeries] = []
     for (group, column) in groups.flatMap({ group in chosen.map { (group, $0) } }) {
       let name = chosen.count > 1 || group.label.isEmpty ? column.name : group.label
       let isSum = groups.count * chosen.count > 1 && (CellWords.isTotal(name) || TableLayout.key(name) == "all")
       guard label.map({ $0 == name }) ?? !isSum else { continue }
-      if let own = try ViewerSeries(name, rows: group.rows, of: column, in: self) { series.append(own) }
+      if let own = try AudienceSeries(name, rows: group.rows, of: column, in: self) { series.append(own) }
     }
     guard !series.isEmpty else {
       throw InputError(
@@ -166,7 +167,7 @@ package struct ViewerTable: Sendable {
   }
 
   /// The columns with the best name, apart from running totals; several are channels.
-  private var likeliestColumns: [ViewerColumn] {
+  private var likeliestColumns: [AudienceColumn] {
     var rows = groups.max { $0.rows.count < $1.rows.count }?.rows ?? []
     if clock != .timesOfDay { rows.sort { times[$0] < times[$1] } }
     let growing = columns.filter { $0.rank > .active && $0.accumulates(in: rows) }.map(\.index)

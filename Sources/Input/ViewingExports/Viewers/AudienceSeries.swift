@@ -1,7 +1,7 @@
 import TextFormats
 
 /// The concurrent viewers of one channel, in time order.
-package struct ViewerSeries: Sendable {
+package struct AudienceSeries: Sendable {
   /// The name of its column, or the label of its rows.
   package let name: String
   /// In seconds, on the clock of its table.
@@ -11,7 +11,9 @@ package struct ViewerSeries: Sendable {
   private static let dayS = 86_400.0
 
   /// `nil` if all of its cells are empty.
-  init?(_ name: String, rows: some Sequence<Int>, of column: ViewerColumn, in table: ViewerTable) throws(InputError) {
+  init?(_ name: String, rows: some Sequence<Int>, of column: AudienceColumn, in table: AudienceExport)
+    throws(InputError)
+  {
     if let error = column.error { throw error }
     if let doubt = column.doubt { InputWarnings.post(doubt.place, doubt.message, suggestion: doubt.suggestion) }
     self.name = name

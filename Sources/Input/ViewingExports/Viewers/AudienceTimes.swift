@@ -1,11 +1,11 @@
 import TextFormats
 
 /// Finds and reads the times of a table of viewers.
-struct ViewerTimes {
+struct AudienceTimes {
   let column: Int
   /// The column of the time of day, if `column` has only the date.
   private(set) var timeOfDay: Int?
-  let clock: ViewerTable.Clock
+  let clock: AudienceExport.Clock
   /// Whether the times say which zone they are in.
   private(set) var hasZone: Bool
   private(set) var dates: ExportTimes
