@@ -94,20 +94,29 @@ package struct FitStudy: Sendable {
   package func run(writing path: String, version: ToolVersion, arguments: [String]) throws -> [String] {
     let output = try FittedFolder(forScenario: path)
     let first = try openFirst()
+    if let first, logOptions.format == nil, exportOptions.rows == nil,
+      try viewersColumn != nil
+        || columns == nil && first.isViewingData && AudienceExport.recognises(first.input.sample().text)
+    {
+      return try fitViewers(first: first.input, into: output)
+    }
     if let first, first.isViewingData {
       let fitted = try fitExports(first: first.input)
       let lines = ExportStatement(fitted).lines
       let page = writesPage ? FitPage(name: output.name, record: fitted.keys, titles: fitted.plays, lines: lines) : nil
       return try lines
-        + output.store(scenario: fitted.scenario(named: output.name), page: page) { folder in
+        + output.store(
+          scenario: fitted.scenario(named: output.name), totals: FileTotals(fitted.record, lengthS: fitted.durationS),
+          page: page
+        ) { folder in
           try fitted.writeTables(to: folder) { try report(0.8 + 0.2 * $0) }
         }
     }
-    let scenario = try fitLogs(first: first?.input, name: output.name)
+    let (scenario, totals) = try fitLogs(first: first?.input, name: output.name)
     let lines = scenario.findings
     let page =
       writesPage ? FitPage(name: output.name, record: scenario.record, titles: scenario.plays, lines: lines) : nil
-    let notes = try output.store(scenario: scenario.json, page: page) { folder in
+    let notes = try output.store(scenario: scenario.json, totals: totals, page: page) { folder in
       try scenario.writeTables(to: folder)
       try scenario.measured.write(to: folder, name: scenario.name, version: version, arguments: arguments)
     }
@@ -124,7 +133,7 @@ package struct FitStudy: Sendable {
   }
 
   @_optimize(none)
-  private func fitLogs(first opened: TextInput?, name: String) throws -> FittedScenario {
+  private func fitLogs(first opened: TextInput?, name: String) throws -> (FittedScenario, FileTotals) {
     if let logColumnsError { throw logColumnsError }
     if exportOptions.dateOrder != nil || exportOptions.lengthS != nil || exportOptions.kbps != nil {
       throw InputError(
@@ -179,16 +188,18 @@ package struct FitStudy: Sendable {
       log.requests.removeAll { $0.begin < start - Self.ragged || $0.begin >= end }
     }
     var found = ViewingSessions(log)
+    try ViewingChecks.refuseWholeFiles(log, found, source: source)
     guard !found.sessions.isEmpty else {
       throw InputError(
         source, "the logs contain no viewing sessions",
         suggestion: "give the URL pattern: --url '/vod/{title}/{rendition}/seg-{segment}.m4s'")
     }
+    let totals = FileTotals(whole, period: start..<end, sessions: found.sessions.count)
     let liveTitles = found.liveTitles(in: log)
     let liveSessions = found.sessions.filter { liveTitles.contains($0.title) }
-    let live = fitLive(liveSessions, of: log, segmentSeconds: found.segmentSeconds, in: start..<end)
     // Without other sessions, ladder and lines are those of the live ones.
     let isAllLive = liveSessions.count == found.sessions.count
+    let live = fitLive(liveSessions, of: log, segmentSeconds: found.segmentSeconds, in: start..<end, isAlone: isAllLive)
     let leftOut = isAllLive ? [] : liveTitles
     let segmentSeconds = found.segmentSeconds
     if !leftOut.isEmpty {
@@ -216,18 +227,20 @@ package struct FitStudy: Sendable {
     }
     let measured = MeasuredFigures(
       whole, segmentSeconds, all, from: start, hours: run.warmup...run.length)
-    return FittedScenario(
+    let scenario = FittedScenario(
       name: name, log: log, catalog: catalog,
       sessions: sessions, content: FittedContent(log, catalog, from: start),
       measured: measured, disks: FittedDisks(log, given: disks), foretold: foretold, start: start, timeZone: timeZone,
       hours: run, live: live, isAllLive: isAllLive)
+    return (scenario, totals)
   }
 
   /// The live sessions of a log as channels.
   ///
   /// - Parameter period: in microseconds since 1970.
   private func fitLive(
-    _ sessions: [ViewingSession], of log: ViewingLog.Content, segmentSeconds: [Double], in period: Range<Int64>
+    _ sessions: [ViewingSession], of log: ViewingLog.Content, segmentSeconds: [Double], in period: Range<Int64>,
+    isAlone: Bool
   ) -> FittedLive? {
     let titles = Set(sessions.map(\.title))
     guard let first = sessions.first else { return nil }
@@ -238,15 +251,18 @@ package struct FitStudy: Sendable {
       bytes += Double(request.bytes)
       seconds += segmentSeconds[Int(entry.title)]
     }
-    let views = sessions.map { session in
-      FittedLive.View(
-        title: session.title, startS: Double(session.begin - period.lowerBound) / 1e6,
-        watchS: Double(session.lastNewSegment - session.begin) / 1e6 + segmentSeconds[session.title],
-        kbps: seconds > 0 ? bytes / 125 / seconds : nil)
-    }
-    let start = period.lowerBound / 1_000_000
+    let (start, offset) = (Double(period.lowerBound) / 1e6, timeZone.offsets())
+    let localStart = start + offset(start)
+    let end = Double(period.upperBound) / 1e6
     return FittedLive(
-      views, names: log.addresses.titles, startOfDayS: (start + timeZone.offset(atUnixSeconds: start)) % 86_400,
-      lengthS: Double(period.upperBound - period.lowerBound) / 1e6, segmentS: segmentSeconds[first.title])
+      names: log.addresses.titles, localStart: localStart, lengthS: end + offset(end) - localStart,
+      segmentS: segmentSeconds[first.title], isAlone: isAlone
+    ) { add in
+      for session in sessions {
+        let begin = Double(session.begin) / 1e6
+        let watchS = Double(session.lastNewSegment - session.begin) / 1e6 + segmentSeconds[session.title]
+        add(session.title, begin + offset(begin) - localStart, watchS, seconds > 0 ? bytes / 125 / seconds : nil)
+      }
+    }
   }
 }

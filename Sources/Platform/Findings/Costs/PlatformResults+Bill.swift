@@ -15,8 +15,6 @@ extension PlatformResults {
       keptShare: scale.keptShare)
   }
 
-  func inCurrency(_ row: MetricRow) -> MetricRow { row.inCurrency(scenario.cdn.prices.currency) }
-
   /// The monthly cost of the same platform with a multiple of all its traffic.
   package func monthlyCost(audience: Double) -> Double {
     var grown = billing

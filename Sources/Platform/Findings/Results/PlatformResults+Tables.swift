@@ -125,7 +125,7 @@ extension PlatformResults {
         diversionRows,
         objectionRows, usageRows,
       ]
-      .joined().map(inCurrency))
+      .joined().map { $0.inCurrency(scenario.cdn.prices.currency) })
   }
 
   /// The middle tiers, the back end and cold caches.

@@ -77,6 +77,7 @@ struct LawPlatform {
   private(set) var choice = ""
   /// A value of that choice as `PATH=VALUE`, which is written into the scenario.
   var applied: String?
+  let seed: Int
   private let policy: String
   private let diskGB: Int
   private var stream: RandomStream
@@ -92,6 +93,7 @@ struct LawPlatform {
     diskGB = [400, 1_000][stream.below(2)]
     (checksGrowth, checksSearch) = (stream.chance(0.4), stream.chance(0.25))
     self.stream = stream
+    self.seed = seed
     drawDelivery()
     drawDemand()
     routesByTitle = !sites.isEmpty && self.stream.chance(0.2)
