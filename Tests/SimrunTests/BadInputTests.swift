@@ -107,7 +107,7 @@ struct BadInputTests {
     #expect(try Tool.call("--hlep").errors.contains("did you mean '--help'"))
     #expect(try Tool.call(smoke, "--until", "2min").errors.contains("the warm-up lasts 300 s"))
     #expect(try Tool.call(smoke, "--until", "3h").errors.contains("the scenario ends after 20 min"))
-    #expect(try Tool.call("compare", smoke).status == 2)
+    #expect(try Tool.call("compare").status == 2)
     let counts = try Tool.call("compare", smoke, "--vary", "replications=1,2")
     #expect(counts.status == 2 && counts.errors.contains("--replications"))
     #expect(try Tool.call("run", smoke, "--replications", "0").status == 2)

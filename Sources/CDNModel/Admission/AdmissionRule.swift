@@ -27,6 +27,7 @@ public struct AdmissionSetup: Sendable {
   public var arguments: PolicyArguments
   /// Seed of the random choices.
   public var seed: UInt64
+  var sample = NameSample()
 
   /// A set-up.
   public init(capacity: Int64, arguments: PolicyArguments, seed: UInt64 = 0) {
@@ -85,6 +86,7 @@ public struct AdmissionRegistry: Sendable {
     AdmissionEntry(SizeAdmission.self),
     AdmissionEntry(ProbabilisticAdmission.self),
     AdmissionEntry(AdaptSizeAdmission.self),
+    AdmissionEntry(PromoteAdmission.self),
   ])
 
   /// Reads `none`, `name` or `name:parameter=value,...`.

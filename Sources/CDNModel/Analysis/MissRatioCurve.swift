@@ -62,7 +62,7 @@ public enum MissRatioCurve {
     var points = [MissRatioPoint](
       repeating: MissRatioPoint(capacity: 0, objectMissRatio: 0, byteMissRatio: 0), count: whole.count)
     for (rank, index) in order.enumerated() {
-      let counts = trace.scaledToWholeIfSampled(hits[rank], ignoringSizes)
+      let counts = trace.reported(hits[rank], ignoringSizes: ignoringSizes)
       points[index] = MissRatioPoint(
         capacity: whole[index], objectMissRatio: counts.objectMissRatio, byteMissRatio: counts.byteMissRatio)
     }
@@ -124,11 +124,5 @@ public enum MissRatioCurve {
     for (index, rank) in outside.enumerated() {
       if let exact = simulated[index] { counts[rank] = exact }
     }
-  }
-}
-
-extension RequestTrace {
-  fileprivate func scaledToWholeIfSampled(_ counts: ReplayCounts, _ ignoresSizes: Bool) -> ReplayCounts {
-    sampleRate < 1 ? scaledToWhole(counts, ignoringSizes: ignoresSizes) : counts
   }
 }

@@ -25,9 +25,17 @@ extension RequestTrace {
     }
     kept.unsampledCount = unsampledCount
     kept.unsampledBytes = unsampledBytes
+    kept.sentBytes = sentBytes
     kept.skippedZeroSizes = skippedZeroSizes
     kept.sampleRate = sampleRate * rate
     return kept
+  }
+
+  /// The counts of a replay as tables show them: for the whole trace, and with the bytes that were sent.
+  func reported(_ counts: ReplayCounts, ignoringSizes: Bool) -> ReplayCounts {
+    var whole = sampleRate < 1 ? scaledToWhole(counts, ignoringSizes: ignoringSizes) : counts
+    if let sentBytes, !ignoringSizes { whole.requestBytes = sentBytes }
+    return whole
   }
 
   /// Counts of a run over a sample as estimates for the whole trace.
@@ -41,6 +49,8 @@ extension RequestTrace {
     scaled.misses = min(scaled.requests, Int64((Double(counts.misses) / sampleRate).rounded()))
     scaled.missBytes = min(scaled.requestBytes, Int64((Double(counts.missBytes) / sampleRate).rounded()))
     scaled.admittedBytes = Int64((Double(counts.admittedBytes) / sampleRate).rounded())
+    scaled.overheadBytes = Int64((Double(counts.overheadBytes) / sampleRate).rounded())
+    scaled.keyZoneUse = counts.keyZoneUse
     return scaled
   }
 }

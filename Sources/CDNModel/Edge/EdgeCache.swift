@@ -143,8 +143,9 @@ public struct EdgeCache: ~Copyable, Sendable {
       setup.audio = load.audio
       store = try choice.entry.makeStore(setup)
       if let entry = admission.entry {
-        let setup = AdmissionSetup(capacity: reactiveBytes, arguments: admission.arguments, seed: seed)
-        rule = EdgeAdmission(try entry.make(setup))
+        var ruleSetup = AdmissionSetup(capacity: reactiveBytes, arguments: admission.arguments, seed: seed)
+        ruleSetup.sample = setup.nameSample
+        rule = EdgeAdmission(try entry.make(ruleSetup))
       }
     } else {
       store = makeLRU(reactiveBytes)
@@ -214,7 +215,11 @@ public struct EdgeCache: ~Copyable, Sendable {
   func wouldStore(_ key: SegmentKey, bytes: Int64, earlierMisses: Int) -> Bool {
     storesOnMiss && bytes <= reactiveCapacityBytes
       && admission?.wouldAdmit(dense(key), bytes: bytes, earlierMisses: earlierMisses) ?? true
+      && nginx?.wouldAdmit(dense(key), earlierMisses: earlierMisses) ?? true
   }
+
+  /// The reactive share if it is nginx, which does its own admission.
+  var nginx: PolicyStore<NginxPolicy>? { other.flatMap { $0 as AnyObject as? PolicyStore<NginxPolicy> } }
 
   /// Counts a request that the site could not serve because of a failure, whatever it stores.
   @inlinable
@@ -230,8 +235,13 @@ public struct EdgeCache: ~Copyable, Sendable {
     offer(key, bytes: bytes, through: admission, now: now)
   }
 
-  /// Stores initial content, which the admission rule does not apply to.
-  package mutating func prefill(_ key: SegmentKey, bytes: Int64) { _ = offer(key, bytes: bytes, through: nil, now: 0) }
+  /// Stores initial content, which neither the admission rule nor nginx's `min-uses` applies to.
+  package mutating func prefill(_ key: SegmentKey, bytes: Int64) {
+    let nginx = nginx
+    nginx?.setPrefilling(true)
+    _ = offer(key, bytes: bytes, through: nil, now: 0)
+    nginx?.setPrefilling(false)
+  }
 
   @inlinable @inline(__always)
   mutating func offer(_ key: SegmentKey, bytes: Int64, through admission: EdgeAdmission?, now: Int64) -> Bool {

@@ -65,7 +65,7 @@ public struct PlacedTitles: Sendable {
   }
 
   /// The placed files, by title and representation.
-  var files: [SegmentKey] {
+  package var files: [SegmentKey] {
     var files: [SegmentKey] = []
     files.reserveCapacity(fileCount)
     for (title, var bits) in representations.enumerated() {

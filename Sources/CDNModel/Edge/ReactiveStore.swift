@@ -37,7 +37,7 @@ public protocol ReactiveStore: AnyObject, Sendable {
 }
 
 /// A number for an object, as `PolicyStore` gives it.
-private struct NumberRecord: KeyedRecord {
+struct NumberRecord: KeyedRecord {
   var keyWord: UInt64
   var chain: Int32
 }
@@ -165,5 +165,15 @@ final class PolicyStore<Policy: EvictionPolicy & ~Copyable>: ReactiveStore, Pref
   func validate() throws(InvariantViolation) {
     try numbers.validate()
     try policy.validate()
+  }
+}
+
+extension PolicyStore where Policy == NginxPolicy {
+  var keyZoneUse: KeyZoneUse { policy.keyZoneUse }
+
+  func setPrefilling(_ isPrefilling: Bool) { policy.isPrefilling = isPrefilling }
+
+  func wouldAdmit(_ key: SegmentKey, earlierMisses: Int) -> Bool {
+    policy.wouldAdmit(numbers.find(key), after: earlierMisses + 1)
   }
 }

@@ -7,7 +7,10 @@ internal import TextFormats
 /// more, 100 at a time with 50 ms between, and sleeps until the next object becomes inactive, at most 10 s. Files take
 /// whole blocks of the disk. A minute after its start nginx reads what lies on the disk and takes each file for just
 /// used: once, the order is that of the directories.
-struct NginxPolicy: EvictionPolicy, ~Copyable {
+///
+/// Stored files and names that are only counted share one list. Once they have overflowed `keys-zone`, the manager keeps
+/// 7/8 of the names that fit.
+struct NginxPolicy: CopyablePolicy, ~Copyable {
   static let description = PolicyDescription(
     "nginx", "nginx's proxy_cache: LRU that evicts up to 10 s late and drops what is inactive",
     source:
@@ -16,7 +19,9 @@ struct NginxPolicy: EvictionPolicy, ~Copyable {
       PolicyParameter("inactive", .duration, default: "10min", "how long an object is kept without a request"),
       PolicyParameter("min-uses", .integer(1...100), default: "1", "requests after which an object is stored"),
       PolicyParameter("loader-delay", .duration, default: "1min", "when the cache loader runs after the start"),
-    ])
+      PolicyParameter("keys-zone", .bytes, default: "", "size of keys_zone; unlimited if omitted"),
+    ]
+  ).with(writeOverhead: ObjectOverhead(header: 600))
   static var readsTime: Bool { true }
 
   /// Files that the manager deletes before it pauses (`manager_files`), and the pause (`manager_sleep`).
@@ -33,14 +38,27 @@ struct NginxPolicy: EvictionPolicy, ~Copyable {
   /// Known objects; those that are stored have a size, all others none.
   private var objects: ObjectTable<ObjectRecord>
   private var queue = ObjectQueue(number: 1)
-  /// Second of the last request, by object.
-  private var lastUse: ObjectTable<Int32>
+  /// By object: the second of its last request, and the names that it stands for.
+  private var lastUse: ObjectTable<(second: Int32, names: Int32)>
+  private let sample: NameSample
+  /// Names in the list, the most so far, those that fit, and those at which the manager evicts; all of the sample.
+  private var names = 0
+  private var mostNames = 0
+  private let nameLimit: Int
+  private var watermark = Int.max
+  private var evictions = KeyZoneUse()
+  /// Whether `admit` gets initial content, which `min-uses` does not apply to.
+  var isPrefilling = false
   private var storedCount = 0
   /// When the manager wakes, in microseconds; nil before the first request.
   private var wake: Int64?
   private var loadsAt: Int64
 
   init(_ setup: PolicySetup) throws(PolicyFailure) {
+    let zone = setup.arguments.isGiven("keys-zone") ? setup.arguments.bytes("keys-zone") : nil
+    if let zone, zone < 32_768 { throw PolicyFailure("nginx: keys-zone should be at least 32KiB") }
+    sample = setup.nameSample
+    nameLimit = zone.map { max(2, Int(KeyZoneUse.names(inZoneOf: $0) / setup.requestWeight)) } ?? .max
     maxSize = setup.capacity
     block = setup.countsObjects ? 1 : 4096
     header = setup.countsObjects ? 0 : 600
@@ -63,12 +81,26 @@ struct NginxPolicy: EvictionPolicy, ~Copyable {
   mutating func admit(_ request: CacheRequest) -> Bool {
     advance(to: request.time)
     if !remembers(request.id) { note(request) }
-    if objects[request.id].marks < minUses { return false }
+    if objects[request.id].marks < minUses, !isPrefilling { return false }
     let size = (request.bytes + header + block - 1) / block * block
     objects[request.id].bytes = size
     queue.bytes += size
     storedCount += 1
     return true
+  }
+
+  /// Whether an object would be stored after so many more requests; -1 stands for one without a number.
+  func wouldAdmit(_ id: Int32, after requests: Int) -> Bool {
+    (id < 0 ? 0 : Int(objects[id].marks)) + requests >= Int(minUses)
+  }
+
+  var keyZoneUse: KeyZoneUse {
+    // Until something is evicted, the names grow with the stored bytes and with the time, or more slowly.
+    let elapsed = Double(max(Self.second, wake ?? 0)) / Double(Self.second)
+    let growth = min(Double(maxSize) / Double(max(1, queue.bytes)), Double(inactive) / elapsed)
+    var use = evictions
+    use.names = Double(mostNames) * sample.rate * (use.evictions > 0 ? 1 : max(1, growth))
+    return use
   }
 
   /// Counts a use and makes the object the newest.
@@ -78,9 +110,17 @@ struct NginxPolicy: EvictionPolicy, ~Copyable {
       queue.renew(id, in: objects)
       if objects[id].marks < .max { objects[id].marks += 1 }
     } else {
+      let added = sample.names(of: request)
+      while names + added > nameLimit, queue.oldest >= 0 {
+        watermark = nameLimit - nameLimit / 8
+        evictions.byZone += dropOldest()
+      }
       queue.insert(id, bytes: 0, marks: 1, in: objects)
+      lastUse[id].names = Int32(added)
+      names += added
+      mostNames = max(mostNames, names)
     }
-    lastUse[id] = Int32(truncatingIfNeeded: request.time / Self.second)
+    lastUse[id].second = Int32(truncatingIfNeeded: request.time / Self.second)
   }
 
   /// Lets the manager, and once the loader, do what they did until a moment.
@@ -106,26 +146,30 @@ struct NginxPolicy: EvictionPolicy, ~Copyable {
     var deleted = 0
     var sleep = Self.longestSleep
     while queue.oldest >= 0 {
-      let left = Int64(lastUse[queue.oldest]) + inactive - moment / Self.second
+      let left = Int64(lastUse[queue.oldest].second) + inactive - moment / Self.second
       if left > 0 {
         sleep = min(left, Self.longestSleep)
         break
       }
-      drop(queue.oldest)
+      evictions.byInactive += dropOldest()
       deleted += 1
       if deleted == Self.filesAtOnce { return Self.pause }
     }
-    while queue.bytes >= maxSize && queue.oldest >= 0 {
-      drop(queue.oldest)
+    while queue.bytes >= maxSize || names >= watermark, queue.oldest >= 0 {
+      if queue.bytes >= maxSize { evictions.byDisk += dropOldest() } else { evictions.byZone += dropOldest() }
       deleted += 1
       if deleted >= Self.filesAtOnce { return Self.pause }
     }
     return sleep * Self.second
   }
 
-  private mutating func drop(_ id: Int32) {
+  /// Returns the number of names that have gone.
+  private mutating func dropOldest() -> Int {
+    let id = queue.oldest
     if objects[id].bytes > 0 { storedCount -= 1 }
     queue.remove(id, in: objects)
+    names -= Int(lastUse[id].names)
+    return Int(lastUse[id].names)
   }
 
   /// Directories are named by the digest of the key, so their order is as good as any.
@@ -133,7 +177,7 @@ struct NginxPolicy: EvictionPolicy, ~Copyable {
     let stored = queue.members(in: objects).filter { objects[$0].bytes > 0 }
     for id in stored.sorted(by: { (XXH3.hash(UInt64($0)), $0) < (XXH3.hash(UInt64($1)), $1) }) {
       queue.renew(id, in: objects)
-      lastUse[id] = Int32(truncatingIfNeeded: moment / Self.second)
+      lastUse[id].second = Int32(truncatingIfNeeded: moment / Self.second)
     }
   }
 
@@ -148,6 +192,13 @@ struct NginxPolicy: EvictionPolicy, ~Copyable {
   mutating func reserve(objects count: Int) {
     objects.reserve(objects: count)
     lastUse.reserve(objects: count)
+  }
+
+  mutating func copyState(of other: borrowing Self) {
+    objects = other.objects.copy()
+    lastUse = other.lastUse.copy()
+    (queue, storedCount, wake, loadsAt) = (other.queue, other.storedCount, other.wake, other.loadsAt)
+    (names, mostNames, watermark, evictions) = (other.names, other.mostNames, other.watermark, other.evictions)
   }
 
   func validate() throws(InvariantViolation) {

@@ -58,6 +58,7 @@ public struct PolicyDescription: Sendable, Equatable {
   package private(set) var samplingRisk = SamplingRisk.none
   /// Evicted objects that the policy remembers at most, for each resident one; the memory estimate counts them.
   package private(set) var ghostsPerResident = 0.0
+  private(set) var writeOverhead = ObjectOverhead()
 
   /// A description.
   public init(_ name: String, _ summary: String, source: String, parameters: [PolicyParameter] = []) {
@@ -79,7 +80,24 @@ package enum SamplingRisk: Sendable {
   case always
 }
 
+/// What a server writes beside the content of an object.
+struct ObjectOverhead: Sendable, Equatable {
+  var header: Int64 = 0
+  /// A power of two.
+  var block: Int64 = 1
+
+  @inline(__always)
+  func added(to bytes: Int64) -> Int64 { (bytes &+ header &+ block &- 1) & (0 &- block) }
+}
+
 extension PolicyDescription {
+  /// The same policy, which writes more than the content.
+  func with(writeOverhead: ObjectOverhead) -> PolicyDescription {
+    var description = self
+    description.writeOverhead = writeOverhead
+    return description
+  }
+
   /// The same policy, which does not scale under sampling.
   func with(samplingRisk: SamplingRisk) -> PolicyDescription {
     var description = self

@@ -26,8 +26,9 @@ public struct PolicyEntry: Sendable {
     self.init(policy, copy: { $0.copyState(of: $1) }, demand: { $0.demand })
   }
 
-  private init<Policy: EvictionPolicy & ~Copyable>(
-    _ policy: Policy.Type, copy: PolicyStore<Policy>.Copy?, demand: PolicyStore<Policy>.Demand? = nil
+  fileprivate init<Policy: EvictionPolicy & ~Copyable>(
+    _ policy: Policy.Type, copy: PolicyStore<Policy>.Copy?, demand: PolicyStore<Policy>.Demand? = nil,
+    keyZoneUse: (@Sendable (borrowing Policy) -> KeyZoneUse)? = nil
   ) {
     description = Policy.description
     seesFuture = Policy.seesFuture
@@ -36,7 +37,9 @@ public struct PolicyEntry: Sendable {
     readsVideo = Policy.readsVideo
     replay = { (input) throws(PolicyFailure) -> ReplayCounts in
       var policy = try Policy(input.setup)
-      return try CDNModel.replay(input, through: &policy)
+      var counts = try CDNModel.replay(input, through: &policy)
+      counts.keyZoneUse = keyZoneUse?(policy)
+      return counts
     }
     makeStore = { (setup) throws(PolicyFailure) -> any ReactiveStore in
       try PolicyStore<Policy>(setup, copy: copy, demand: demand)
@@ -125,8 +128,9 @@ public struct PolicyRegistry: Sendable {
     PolicyEntry(LeCaRPolicy.self),
     PolicyEntry(RandomPolicy.self),
     PolicyEntry(LargestFirstPolicy.self),
-    PolicyEntry(NginxPolicy.self),
+    PolicyEntry(NginxPolicy.self, copy: { $0.copyState(of: $1) }, keyZoneUse: { $0.keyZoneUse }),
     PolicyEntry(VarnishPolicy.self),
+    PolicyEntry(TrafficServerPolicy.self),
     PolicyEntry(VideoAwarePolicy.self),
     PolicyEntry(BeladyPolicy.self),
     PolicyEntry(BeladySizePolicy.self),

@@ -12,6 +12,13 @@ public struct ReplayCounts: Sendable, Equatable {
   public var admittedBytes: Int64 = 0
   /// Bytes that placement has filled.
   package var filledBytes: Int64 = 0
+  /// Headers and padding that a server has written beside the admitted objects.
+  var overheadBytes: Int64 = 0
+  /// Of the whole trace; `nil` unless the policy is nginx.
+  package var keyZoneUse: KeyZoneUse?
+
+  /// All that was written to the disk.
+  package var writtenBytes: Int64 { admittedBytes + overheadBytes + filledBytes }
 
   /// Missed share of the requests; 0 for an empty trace.
   public var objectMissRatio: Double { requests == 0 ? 0 : Double(misses) / Double(requests) }
@@ -131,6 +138,8 @@ private func replay<Policy: EvictionPolicy & ~Copyable>(
   var requestBytes: Int64 = 0
   var missBytes: Int64 = 0
   var admittedBytes: Int64 = 0
+  var writtenBytes: Int64 = 0
+  let overhead = ignoresSizes ? ObjectOverhead() : Policy.description.writeOverhead
   trace.ids.withUnsafeBufferPointer { ids in
     trace.bytes.withReader(ignoringSizes: ignoresSizes) { sizes in
       trace.nextRequests.withUnsafeBufferPointer { nexts in
@@ -154,7 +163,10 @@ private func replay<Policy: EvictionPolicy & ~Copyable>(
               misses += 1
               missBytes += bytes
               if let recorder { recorder.indices.append(Int32(truncatingIfNeeded: index)) }
-              if admission?.admits(request) ?? true, policy.admit(request) { admittedBytes += bytes }
+              if admission?.admits(request) ?? true, policy.admit(request) {
+                admittedBytes += bytes
+                writtenBytes &+= overhead.added(to: bytes)
+              }
             }
           }
         }
@@ -166,4 +178,5 @@ private func replay<Policy: EvictionPolicy & ~Copyable>(
   counts.requestBytes += requestBytes
   counts.missBytes += missBytes
   counts.admittedBytes += admittedBytes
+  counts.overheadBytes += writtenBytes - admittedBytes
 }

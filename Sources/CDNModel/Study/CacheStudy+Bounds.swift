@@ -15,7 +15,7 @@ package struct TraceBounds: Sendable {
       func row(_ name: String, _ counts: ReplayCounts) -> CacheStudyRow {
         var row = lru
         (row.policy, row.cpuNanosecondsPerRequest, row.hitRatioRise) = (name, nil, nil)
-        row.counts = trace.sampleRate < 1 ? trace.scaledToWhole(counts, ignoringSizes: lru.ignoresSizes) : counts
+        row.counts = trace.reported(counts, ignoringSizes: lru.ignoresSizes)
         return row
       }
       let counts = trace.boundCounts(capacity: capacity, ignoringSizes: lru.ignoresSizes)

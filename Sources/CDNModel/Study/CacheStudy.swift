@@ -133,6 +133,19 @@ public enum CacheStudy {
       counts: counts, status: "ok")
   }
 
+  /// The numbers of the requests that miss in one cache; a sampled trace gets its share of the capacity.
+  package static func misses(in trace: RequestTrace, policy: String, admission: String, capacity: Int64)
+    throws(PolicyFailure) -> [Int32]
+  {
+    let (choice, recorder) = (try PolicyRegistry.standard.choice(policy), MissRecorder())
+    var options = CacheStudyOptions(policies: [choice], capacities: [])
+    (options.admission, options.missRecorder) = (try AdmissionRegistry.standard.choice(admission), recorder)
+    let ledger = ProgressLedger(runs: 1, report: nil)
+    let row = row(PreparedTrace(trace, options), choice, capacity, options, ledger, objection: nil)
+    guard row.status == "ok" else { throw PolicyFailure(row.status) }
+    return recorder.indices
+  }
+
   /// What all runs share.
   private struct PreparedTrace: Sendable {
     let trace: RequestTrace
@@ -176,16 +189,17 @@ public enum CacheStudy {
     input.dayRecorder = DayRecorder(ends: prepared.endsOfDays)
     input.progress = { _ in ledger.advance(1_000_000) }
     if let entry = options.admission.entry {
-      let admission = AdmissionSetup(
+      var admission = AdmissionSetup(
         capacity: scaled, arguments: options.admission.arguments, seed: options.seed)
-      input.makeAdmission = { () throws(PolicyFailure) -> any AdmissionRule in try entry.make(admission) }
+      admission.sample = setup.nameSample
+      input.makeAdmission = { [admission] () throws(PolicyFailure) -> any AdmissionRule in try entry.make(admission) }
     }
     let start = threadNanoseconds()
     do {
       row.counts = try choice.entry.replay(input)
       row.cpuNanosecondsPerRequest = Double(threadNanoseconds() - start) / Double(max(trace.count, 1))
       row.hitRatioRise = HitRatioTrend.rise(ofDays: input.dayRecorder?.ratios ?? [])
-      if trace.sampleRate < 1 { row.counts = trace.scaledToWhole(row.counts, ignoringSizes: options.ignoresSizes) }
+      row.counts = trace.reported(row.counts, ignoringSizes: options.ignoresSizes)
     } catch {
       row.status = "failed: \(error)"
     }

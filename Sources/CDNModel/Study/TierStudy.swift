@@ -98,6 +98,8 @@ public enum TierStudy {
         nanoseconds += (row.cpuNanosecondsPerRequest ?? 0) * Double(part.count)
         missed += recorded.missRecorder?.indices.map { part[Int($0)] } ?? []
       }
+      // The tiers behind the first are asked for whole objects.
+      if number == 0, !options.ignoresSizes, let sent = trace.sentBytes { whole.counts.requestBytes = sent }
       let served = Double(whole.counts.requests - whole.counts.misses) / Double(max(trace.count - trace.warmUpCount, 1))
       if whole.status == "ok" { whole.cpuNanosecondsPerRequest = nanoseconds / Double(max(arriving.count, 1)) }
       rows.append(CacheTierRow(tier: number + 1, caches: tier.caches, run: whole, servedShare: served))
@@ -158,5 +160,7 @@ extension ReplayCounts {
     requestBytes += other.requestBytes
     missBytes += other.missBytes
     admittedBytes += other.admittedBytes
+    overheadBytes += other.overheadBytes
+    keyZoneUse = .total([keyZoneUse, other.keyZoneUse].compactMap(\.self))
   }
 }

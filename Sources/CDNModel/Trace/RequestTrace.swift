@@ -20,6 +20,10 @@ public struct RequestTrace: Sendable {
   public package(set) var answers: [LoggedAnswer] = []
   /// The title, rendition and position of each object; empty unless asked for, or if the trace has no titles.
   package var videos: [VideoSegment] = []
+  /// The requests for a part of their object, in order; `bytes` has the size of the whole object.
+  package internal(set) var parts: [RequestedPart] = []
+  /// The bytes that were sent after the warm-up, before sampling; `nil` without parts.
+  var sentBytes: Int64?
   /// Requests at the beginning that fill caches and are not counted.
   public package(set) var warmUpCount = 0
   /// Requests of size zero that were left out.
@@ -71,6 +75,7 @@ public struct RequestTrace: Sendable {
     warmUpCount = times.firstIndex { $0 >= nanoseconds / 1000 } ?? count
     unsampledCount = count - warmUpCount
     unsampledBytes = bytes[warmUpCount...].reduce(0, +)
+    countSentBytes()
   }
 
   /// Replaces the times by equal distances: so many requests a second.
@@ -78,7 +83,7 @@ public struct RequestTrace: Sendable {
     times = (0..<count).map { Int64(Double($0) / rate * 1_000_000) }
   }
 
-  /// What the cache that wrote the log counted, sizes taken as those of whole objects; nil where the log does not say.
+  /// What the cache that wrote the log counted, if each miss fetched a whole object; nil where the log does not say.
   public func measuredCounts(ignoringSizes: Bool) -> ReplayCounts? {
     if answers.count != count || !answers.contains(.hit) { return nil }
     var counts = ReplayCounts()
@@ -91,7 +96,7 @@ public struct RequestTrace: Sendable {
         counts.missBytes += size
       }
     }
-    return counts
+    return reported(counts, ignoringSizes: ignoringSizes)
   }
 
   /// Requests and first size of each object.

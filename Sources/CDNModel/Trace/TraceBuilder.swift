@@ -9,7 +9,10 @@ package struct TraceBuilder: ~Copyable, @unchecked Sendable {
   private var numbers = ObjectNumbers()
   private(set) var trace: RequestTrace
   private let limit: Int
-  private var taken = 0
+  private(set) var taken = 0
+  /// The requests for a part of their object, and the rows that were skipped for an unknown size.
+  var parts: [RequestedPart] = []
+  var unknownSizes = 0
   package private(set) var lastTime = -Double.infinity
   private var firstTime: Double?
   private let keepsTimes: Bool

@@ -12,6 +12,8 @@ struct FittedDisks: Sendable {
   let given: [Int64?]
   /// By site, in bytes; `nil` where it is given or the log does not tell it.
   let estimated: [Int64?]
+  /// The recognised cache; unless it is an LRU, its replays give the estimates.
+  let policy: FittedPolicy
 
   /// The disk of a site that nothing tells.
   static let assumed = CacheSettings().diskBytes
@@ -22,12 +24,13 @@ struct FittedDisks: Sendable {
     let known = log.sites.map { site in given.first { $0.site == site }?.bytes }
     self.given = known
     var requests = [[Int]](repeating: [], count: log.sites.count)
-    for (index, request) in log.requests.enumerated()
-    where request.answer != .unknown && known[Int(request.site)] == nil {
+    for (index, request) in log.requests.enumerated() where request.answer != .unknown {
       requests[Int(request.site)].append(index)
     }
     var numbers = [Int32](repeating: -1, count: log.objects.bytes.count)
-    estimated = requests.map { Self.estimate(log, $0, &numbers) }
+    let ofLRU = zip(known, requests).map { $0 ?? Self.estimate(log, $1, &numbers) }
+    policy = FittedPolicy(log, requests: requests, given: known, ofLRU: ofLRU)
+    estimated = zip(known, policy.disks).map { $0 == nil ? $1 : nil }
   }
 
   /// The disk of a site, `nil` where nothing tells it.
@@ -62,9 +65,13 @@ struct FittedDisks: Sendable {
       if against <= best.against { best = (against, request.bytes + (next - request.bytes) / 2) }
     }
     if against - best.against < leastMisses { return nil }
-    // Three digits; more would pretend to be known.
+    return rounded(best.bytes)
+  }
+
+  /// Three digits; more would pretend to be known.
+  static func rounded(_ bytes: Int64) -> Int64 {
     var unit: Int64 = 1
-    while best.bytes / unit >= 1000 { unit *= 10 }
-    return best.bytes / unit * unit
+    while bytes / unit >= 1000 { unit *= 10 }
+    return bytes / unit * unit
   }
 }

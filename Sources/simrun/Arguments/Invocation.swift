@@ -13,7 +13,7 @@ struct Invocation: Sendable {
   private let options: [Option]
   /// The names of the flags on the command line.
   let givenFlags: Set<String>
-  private let values: [String: [String]]
+  private var values: [String: [String]]
   private let operands: [String: [String]]
   private let help: String
 
@@ -27,6 +27,13 @@ struct Invocation: Sendable {
     self.values = values
     self.operands = operands
     self.help = help
+  }
+
+  /// The same command line with one more value of an option.
+  func adding(_ name: String, _ value: String) -> Invocation {
+    var longer = self
+    longer.values[option(name).name, default: []].append(value)
+    return longer
   }
 
   // MARK: Presence and text

@@ -12,7 +12,8 @@ enum CacheVerb {
       With --tiers there is one row per tier: served_share is the share of all requests that it served, and sizes are \
       per cache. Policies: \(PolicyRegistry.withPlacement.names.joined(separator: ", ")). Parameters follow a colon: \
       s3fifo:small-ratio=0.1,threshold=2. For an access log, the row "measured" shows the log's own cache results, \
-      and each request has the size of the whole object. hot-title-placement needs times and titles: an access log, a \
+      and written_bytes is what a policy writes to its disk. A byte range counts the bytes that were sent, and its miss \
+      fetches the whole file, or with --slice the slices that it touches. hot-title-placement needs times and titles: an access log, a \
       trace of simrun's own, or columns called title and rendition. It adds the column fill_bytes. \
       video-aware uses titles where there are any. Your own policy is score:FORMULA, score:FILE or plugin:NAME.
       """,
@@ -24,8 +25,11 @@ enum CacheVerb {
     options: [
       .repeated("policy", "P[,P...]", "Policies; lru by default."),
       .repeated("size", "S[,S...]", "Cache sizes: bytes, with a unit, or a % of the footprint."),
+      .value("slice", "SIZE", "Cache slices of this size instead of whole files; each counts as a request."),
       .flag("ignore-object-size", "Every object counts as 1; sizes count objects."),
-      .value("admission", "A", standard: "none", "none, second-hit, size:max=Q, adaptsize, probabilistic:p=X."),
+      .value(
+        "admission", "A", standard: "none",
+        "none, second-hit, promote:hits=N,buckets=N, size:max=Q, adaptsize, probabilistic:p=X."),
       .choice(
         "format", TraceFormat.allCases.map(\.rawValue) + LineFormat.names, standard: TraceFormat.auto.rawValue,
         "Format of the trace."),
@@ -130,6 +134,7 @@ enum CacheVerb {
         complain("simrun: warning: \(warning)")
       }
     }
+    warnOfOtherLimits(rows)
     try draw(invocation) { CachePlot.chart(trace: $0, rows: rows, ignoresSizes: ignoresSizes) }
     let measured = CacheStudy.measured(trace: trace, ignoringSizes: ignoresSizes)
     let bounds = invocation.flag("bounds") ? TraceBounds.all(trace: trace, options: options) : []
@@ -144,14 +149,50 @@ enum CacheVerb {
   {
     let header =
       CacheStudyRow.header(withRegret: withRegret) + (withFills ? ["fill_bytes"] : [])
-      + (bounds.isEmpty ? [] : ["gap_closed_share"])
+      + (bounds.isEmpty ? [] : ["gap_closed_share"]) + ["written_bytes"]
     let texts = (rows + bounds.map(\.offline) + bounds.map(\.infinite)).map { row in
       let isRun = row.cpuNanosecondsPerRequest != nil
       let share = isRun ? bounds.first { $0.offline.capacity == row.capacity }?.closedShare(of: row) : nil
       return row.fields(withRegret: withRegret) + (withFills ? [isRun ? "\(row.counts.filledBytes)" : ""] : [])
-        + (bounds.isEmpty ? [] : [share.map { "\($0)" } ?? ""])
+        + (bounds.isEmpty ? [] : [share.map { "\($0)" } ?? ""]) + [writtenBytes(row)]
     }
     return Table(header, texts: texts, named: ["trace"])
+  }
+
+  private static func writtenBytes(_ row: CacheStudyRow) -> String {
+    row.status == "ok" && row.cpuNanosecondsPerRequest != nil ? "\(row.counts.writtenBytes)" : ""
+  }
+
+  /// Says where nginx evicts although its disk has room; the smallest such size stands for the larger ones.
+  private static func warnOfOtherLimits(_ rows: [CacheStudyRow]) {
+    var said: Set<[String]> = []
+    for row in rows.sorted(by: { $0.capacity < $1.capacity }) {
+      guard let use = row.counts.keyZoneUse else { continue }
+      for (limit, share) in [("inactive", use.inactiveShare), ("keys-zone", use.zoneShare)]
+      where share > KeyZoneUse.notableShare && said.insert([row.parameters, limit]).inserted {
+        complain(
+          "simrun: warning: \(limit), not the disk, causes \(Int((share * 100).rounded())) % of the evictions of nginx "
+            + "(\(row.parameters)) at \(ColdCacheWarnings.size(row))")
+      }
+    }
+  }
+
+  /// Applies `--slice`, and says how partial responses count.
+  private static func applySlices(to trace: inout RequestTrace, _ invocation: Invocation) throws {
+    guard let length = try invocation.quantity("slice", .byteSize, in: 1_024...1 << 40) else {
+      guard trace.parts.count * 100 > trace.count else { return }
+      return complain(
+        "simrun: \(trace.parts.count) responses are parts of files; a miss fetches the whole file unless --slice is given"
+      )
+    }
+    if case let unplaced = trace.parts.count(where: { $0.offset < 0 }), unplaced > 0 {
+      complain(
+        "simrun: warning: \(unplaced) partial responses have no offset and are taken to start at byte 0, so slices hit "
+          + "too often; log $http_range")
+    }
+    do { trace = try trace.sliced(into: length) } catch {
+      throw invocation.error("slice", error.description, suggestion: "larger slices, or --limit")
+    }
   }
 
   /// A plug-in that has failed makes the command fail, after all rows have been printed.
@@ -197,7 +238,9 @@ enum CacheVerb {
     -> ExitStatus
   {
     let rows = TierStudy.rows(trace: trace, tiers: tiers, options: try options(invocation))
-    try OutputFormat.show(Table(CacheTierRow.header, texts: rows.map(\.fields)), invocation, option: "print")
+    warnOfOtherLimits(rows.map(\.run))
+    let texts = rows.map { $0.fields + [writtenBytes($0.run)] }
+    try OutputFormat.show(Table(CacheTierRow.header + ["written_bytes"], texts: texts), invocation, option: "print")
     return status(after: rows.map(\.run))
   }
 
@@ -244,6 +287,7 @@ enum CacheVerb {
         throw invocation.error("warmup", "nothing would be counted, the trace lasts \(length) s")
       }
     }
+    try applySlices(to: &trace, invocation)
     guard invocation.flag("mrc"), let rate = try invocation.number("sample", in: 1e-6...1) else { return trace }
     return trace.sampled(rate: rate)
   }

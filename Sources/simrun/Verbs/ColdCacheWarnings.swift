@@ -47,7 +47,7 @@ enum ColdCacheWarnings {
     return "it is full with --warmup \(trace.times[requests - 1] / 60_000_000 + 1)min"
   }
 
-  private static func size(_ row: CacheStudyRow) -> String {
+  static func size(_ row: CacheStudyRow) -> String {
     row.ignoresSizes ? "\(row.capacity) objects" : "\(DisplayNumber.scaled(Double(row.capacity)))B"
   }
 

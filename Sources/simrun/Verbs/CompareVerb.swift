@@ -7,13 +7,16 @@ import TextFormats
 /// `simrun compare SCENARIO --vary ...`: configurations over the same viewers.
 enum CompareVerb {
   static let verb = Verb(
-    "compare", "Compare designs or whole scenarios with the same viewers, and recommend one.",
+    "compare", "Compare cache policies, other designs or whole scenarios, and recommend one.",
     discussion: """
+      Without --vary, it takes the scenario's own vary, or else ranks the scenario's cache policy, LRU, a tuned nginx, \
+      S3-FIFO, video-aware and nightly placement by cache runs. \
       Every configuration gets the same viewers (common random numbers). Differences from the baseline are paired by \
       replication, with 95 % Student intervals and Holm-corrected p-values. Where viewers.sample_rate is above 1, a \
       single replication is enough: the intervals then come from its subsamples. The saving is against the unchanged \
       scenario. Writes recommendation.csv, break_even.csv, ranking.csv, compare.csv, the \
-      tables of all runs, run.json and report.html. Finished replications of the same build in the output folder are reused.
+      tables of all runs, run.json and report.html, and for cache policies the server directives and placement.csv. \
+      Finished replications of the same build in the output folder are reused.
       """,
     operands: [
       Operand("SCENARIO", "A scenario file; of several, the first is the reference.", count: 1...100, completion: .file)
@@ -39,7 +42,7 @@ enum CompareVerb {
         "stress",
         "Repeat the finalists with half and twice the audience and the catalog, and with slower and faster changes of "
           + "popularity. A finalist over a limit pays for the capacity that it lacks. Writes stress.csv."),
-      rankOption, .repeated("metric", "M", "Show only this metric; the main ones by default."),
+      planOption, rankOption, .repeated("metric", "M", "Show only this metric; the main ones by default."),
       .repeated("fail-if", "EXPR", "Exit with status 3 if a configuration meets METRIC.FIELD < > <= >= NUMBER."),
       .value("out", "DIR", short: "o", completion: .folder, "Output folder; reports/NAME-compare by default."),
       ForceOption.folder,
@@ -48,6 +51,7 @@ enum CompareVerb {
       .flag("quiet", short: "q", "No progress and no summary."), SummaryOption.verbose,
     ],
     examples: [
+      Example("simrun init national && simrun compare national.json", "Rank the CDN's cache policies."),
       Example(
         "simrun init peak && simrun compare peak.json --vary cdn.edge.policy=lru,s3fifo",
         "Two cache policies on the whole platform."),
@@ -78,33 +82,51 @@ enum CompareVerb {
       + "failures, losses, writes, reshard or gossip. By default the first that applies; settings of ingest or the services "
       + "are ranked by their time to publish or their latency.")
 
+  static let planOption = Option.flag(
+    PlacementPlan.option, "Write placement.csv, the coming night of hot-title placement, even for a large platform.")
+
+  /// Whether the plan is requested; refuses that if no scenario has one.
+  static func requestsPlan(_ invocation: Invocation, of files: [ScenarioFile]) throws(UsageError) -> Bool {
+    guard invocation.flag(PlacementPlan.option) else { return false }
+    guard files.contains(where: PlacementPlan.exists) else {
+      throw invocation.error(
+        PlacementPlan.option, "no site is filled with titles each night",
+        suggestion: "--set cdn.edge.policy=hot-title-placement --set cdn.edge.forecaster=nightly")
+    }
+    return true
+  }
+
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     try SummaryOption.begin(invocation)
     try PluginOptions.register(invocation)
     let paths = invocation.operands("SCENARIO")
     guard Set(paths).count == paths.count else { throw invocation.error("the same scenario is given twice") }
-    let files = try paths.map {
+    func read(_ path: String, _ invocation: Invocation) throws -> ScenarioFile {
       try ScenarioOptions.file(
-        invocation, path: $0, isVaried: true, varying: variations(invocation, allowsRanges: true),
+        invocation, path: path, isVaried: true, varying: variations(invocation, allowsRanges: true),
         with: ScenarioOptions.capacityOverrides(invocation))
     }
-    let study = try study(of: files, invocation)
+    let isBare = paths.count == 1 && !invocation.isGiven("vary")
+    let implied = try isBare ? ImpliedOptions(invocation) { try read(paths[0], $0) } : nil
+    let invocation = implied?.invocation ?? invocation
+    let files = try implied.map { [$0.file] } ?? paths.map { try read($0, invocation) }
+    let study = try study(of: files, varying: implied?.variations, invocation)
     let file = files.first { $0.path == study.configurations[study.baseline].file.path } ?? files[0]
     try PluginOptions.checkUse(invocation, by: study.configurations.flatMap(\.file.scenario.cachePolicies))
     let thresholds = try RunVerb.thresholds(invocation)
     _ = try metrics(invocation)
     let directory = invocation.text("out") ?? "reports/\(file.scenario.name)-compare"
     let format = invocation.text("format").flatMap(TableFormat.init(rawValue:))
-    guard let results = try compare(study, of: file, into: directory, format: format, invocation) else {
-      return .interrupted
-    }
+    let results = try compare(
+      study, of: file, into: directory, format: format, remarks: implied?.remarks ?? [], invocation)
+    guard let results else { return .interrupted }
     return try judge(thresholds, results, of: study, invocation)
   }
 
   /// Runs a comparison, leaves its tables in a folder and prints a verdict; `nil` if it was interrupted.
   static func compare(
     _ study: CompareStudy, of file: ScenarioFile, into directory: String, format: TableFormat? = nil,
-    _ invocation: Invocation
+    remarks: [String] = [], _ invocation: Invocation
   ) throws -> ComparisonResults? {
     var study = study
     study.announcesCost = !invocation.flag("quiet")
@@ -113,6 +135,7 @@ enum CompareVerb {
     ScenarioOptions.warnOfUnusedOverrides(in: study.configurations.map(\.file))
     let shown = try metrics(invocation) ?? []
     let rank = try rank(invocation)
+    let isPlanRequested = try requestsPlan(invocation, of: study.configurations.map(\.file))
     study.metrics = shown
     study.rankedBy = rank
     study.mayRepeat = !invocation.isGiven("replications")
@@ -129,17 +152,22 @@ enum CompareVerb {
     }
     let results: ComparisonResults
     var savedRuns = 0
+    var deployment = Deployment()
     do {
       results = try study.run(
         in: output, arguments: Array(CommandLine.arguments.dropFirst()), version: Simrun.version,
         finished: { [progress] in progress.finished($0) },
         interrupted: { savedRuns = $0 },
-        writePage: { results, folder in
+        writePage: { [study] results, folder in
           // With a wrong metric the tables are kept, so that the corrected command reuses the runs.
           guard asked.allSatisfy({ results.contains($0.0 == "metric" ? $0.1 : results.metric(standingFor: $0.1)) })
           else { return }
           let choices = RankedChoices(results, metrics: shown, rankedBy: rank)
           try choices.write(to: folder)
+          if results.replications == study.replications {
+            deployment = try Deployment(choices, of: study, isPlanRequested: isPlanRequested)
+            try deployment.write(to: folder)
+          }
           guard !invocation.flag("no-html") else { return }
           try CompareReport(
             results, choices: choices, name: file.scenario.name,
@@ -161,9 +189,11 @@ enum CompareVerb {
     let warnings = results.warnings.filter { $0.code != RunWarning.failedPlugin }
     let metrics = shown.isEmpty ? results.firstMetrics : shown
     if let format {
+      for remark in remarks where !isQuiet { complain("simrun: \(remark)") }
       try OutputFormat.show(results.table(metrics: metrics), as: format)
     } else if !isQuiet {
-      let choices = RankedChoices(results, metrics: shown, rankedBy: rank)
+      var choices = RankedChoices(results, metrics: shown, rankedBy: rank)
+      (choices.deployment, choices.remarks) = (deployment, remarks)
       let screen = choices.screen(name: file.scenario.name, isVerbose: invocation.flag("verbose"))
       SummaryOption.show(screen, folder: output.path, invocation)
     }
@@ -190,10 +220,12 @@ enum CompareVerb {
     return variations
   }
 
-  private static func study(of files: [ScenarioFile], _ invocation: Invocation) throws -> CompareStudy {
+  private static func study(
+    of files: [ScenarioFile], varying implied: [ExperimentDesign.Variation]?, _ invocation: Invocation
+  ) throws -> CompareStudy {
     let file = files[0]
     let isOneScenario = files.count == 1
-    let variations = try variations(invocation, allowsRanges: !isOneScenario)
+    let variations = try implied ?? variations(invocation, allowsRanges: !isOneScenario)
     if !isOneScenario, invocation.flag("shadow") {
       throw invocation.error("shadow", "each scenario needs its own simulation", suggestion: "remove --shadow")
     }

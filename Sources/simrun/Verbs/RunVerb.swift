@@ -50,7 +50,7 @@ enum RunVerb {
           + "--against |muc1.hit_ratio.difference| > 0.05."
       ),
     ] + FindOptions.options + PluginOptions.options + [
-      CompareVerb.rankOption,
+      CompareVerb.planOption, CompareVerb.rankOption,
       .choice(
         "queue", QueueBacking.allCases.map(\.rawValue), standard: QueueBacking.radix.rawValue,
         "Event queue implementation; results do not depend on it."),
@@ -171,6 +171,7 @@ enum RunVerb {
     run.appendsToDatabase = invocation.flag("sqlite")
     run.writesPage = !invocation.flag("no-html")
     run.testsRecord = !invocation.isGiven("replication")
+    run.isPlanRequested = try CompareVerb.requestsPlan(invocation, of: [file])
     Interruption.startPolling()
     let outcome: RunStudy.Outcome
     do {
@@ -185,7 +186,8 @@ enum RunVerb {
       return .interrupted
     }
     if !isQuiet {
-      let screen = outcome.summary.screen(isVerbose: invocation.flag("verbose"))
+      var screen = outcome.summary.screen(isVerbose: invocation.flag("verbose"))
+      if let note = outcome.planNote { screen.paragraph(note) }
       if measured == nil || outcome.interruption != nil {
         SummaryOption.show(screen, folder: run.directory, invocation)
       } else {

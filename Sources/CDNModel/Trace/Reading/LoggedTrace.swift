@@ -5,7 +5,7 @@ internal import TextFormats
 ///
 /// Servers write a line when an answer ends, and in blocks; a cache is asked when the request begins. So requests are
 /// sorted by their beginning. Every request has the size of the whole object, because that is what
-/// a cache fetches and keeps, however much of it a viewer took.
+/// a cache fetches and keeps, however much of it a viewer took. What a partial response has sent is kept beside it.
 struct LoggedTrace {
   private struct Waiting {
     var begin: Int64
@@ -14,6 +14,8 @@ struct LoggedTrace {
     var bytes: UInt32
     var answer: LoggedAnswer
     var missesIfCached: Bool
+    /// Its place in `parts`; -1 for a whole object.
+    var part: Int32
   }
 
   private(set) var leftOut = LeftOutLines()
@@ -25,6 +27,7 @@ struct LoggedTrace {
   private let limit: Int
   private let keepsTimes: Bool
   private var waiting: [Waiting] = []
+  private var parts: [(offset: Int64, bytes: Int64)] = []
 
   init(name: String, limit: Int, keepsTimes: Bool) {
     trace = RequestTrace(name: name)
@@ -38,11 +41,14 @@ struct LoggedTrace {
       leftOut.add(.failed, example: "status \(request.status)")
       return
     }
+    let isPart = request.status == 206 || request.rangeStart >= 0 && request.status != 304
+    if isPart { parts.append((request.rangeStart, request.bytes)) }
     waiting.append(
       Waiting(
         begin: request.begin, object: request.object,
         bytes: request.status == 200 && request.rangeStart < 0 ? UInt32(clamping: request.bytes) : 0,
-        answer: request.cache, missesIfCached: request.missesIfCached))
+        answer: request.cache, missesIfCached: request.missesIfCached,
+        part: isPart ? Int32(clamping: parts.count - 1) : -1))
     if waiting.count == 2 * limit + 1 << 16 { keepEarliest() }
   }
 
@@ -76,11 +82,14 @@ struct LoggedTrace {
     }
     var newContent = versions.starts[...]
     changes = versions.changes
+    let partNumbers = parts.isEmpty ? [] : waiting.map(\.part)
     waiting = []
-    let wholes = objects.wholes()
+    let files = objects.filesOfFreeRanges()
+    let wholes = zip(objects.wholes(), files).map { $1 < 0 ? $0 : $1 }
     var sizes = [Int64](repeating: 0, count: objects.count)
     for object in 0..<objects.count {
-      sizes[Int(wholes[object])] = max(sizes[Int(wholes[object])], objects.bytes[object])
+      let size = files[object] < 0 ? objects.bytes[object] : objects.leastFileBytes(of: object)
+      sizes[Int(wholes[object])] = max(sizes[Int(wholes[object])], min(size, ObjectWord.largestBytes))
     }
     let tells = trace.answers.contains { $0 != .unknown }
     if !tells { trace.answers = [] }
@@ -110,6 +119,12 @@ struct LoggedTrace {
         trace.keys.append(objects.key(of: object) &+ (generations[object] ?? 0) &* 0x9E37_79B9_7F4A_7C15)
         if let addresses { entries.append(addresses.entries[Int(trace.ids[index])]) }
       }
+      // A segment that is a fixed range of its file is a whole object.
+      if !parts.isEmpty, partNumbers[index] >= 0, objects.starts[object] < 0 || files[object] >= 0,
+        case let part = parts[Int(partNumbers[index])], part.bytes < sizes[object]
+      {
+        trace.parts.append(RequestedPart(request: kept, offset: part.offset, bytes: part.bytes))
+      }
       trace.ids[kept] = numbers[object]
       trace.bytes.append(sizes[object])
       trace.unsampledBytes += sizes[object]
@@ -121,6 +136,7 @@ struct LoggedTrace {
     if tells { trace.answers.removeLast(trace.answers.count - kept) }
     if keepsTimes { trace.times.removeLast(trace.times.count - kept) }
     trace.unsampledCount = kept
+    trace.countSentBytes()
     guard addresses != nil else { return trace }
     // The manifests of a title have no rendition, and are one more file.
     trace.setVideos {

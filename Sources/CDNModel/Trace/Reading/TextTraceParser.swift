@@ -26,6 +26,7 @@ struct TextTraceParser {
       throw InputError(InputPlace(source: table.source), "columns are counted from 1")
     }
     let unitsPerSecond = layout.unitsPerSecond
+    let hasRanges = layout.ranges != nil
     var (rows, firstTime) = (0, 0.0)
     while !builder.isFull, let cells = try table.nextCells() {
       if cells.count < lastColumn {
@@ -44,6 +45,21 @@ struct TextTraceParser {
       if sizeColumn > 0 {
         let cell = cells[sizeColumn - 1]
         size = try DecimalDigits.unsigned(cell).flatMap { Int64(exactly: $0) } ?? bytes(cell, sizeColumn - 1)
+      }
+      if hasRanges, let ranges = layout.ranges {
+        // Meta's CDN traces write -1 where the size is not known.
+        if size == -1 {
+          builder.unknownSizes += 1
+          continue
+        }
+        let header = ranges.header.flatMap { $0 <= cells.count ? cells[$0 - 1] : nil }
+        let part = try ranges.part(size: max(0, size), header: header) {
+          $0 <= cells.count ? try rangeNumber(cells[$0 - 1], $0 - 1) : nil
+        }
+        if let part, size > 0, part.size > 0 {
+          builder.parts.append(RequestedPart(request: builder.taken, offset: part.offset, bytes: part.bytes))
+          size = part.size
+        }
       }
       let key = DecimalDigits.unsigned(id) ?? NameTable.hash(id)
       if let title = videoColumns.first, !cells[title - 1].isEmpty, videos[key] == nil {
@@ -88,13 +104,23 @@ struct TextTraceParser {
 
   /// A size that is more than digits.
   @inline(never)
-  private func bytes(_ cell: UnsafeRawBufferPointer, _ column: Int) throws(InputError) -> Int64 {
+  private func bytes(_ cell: UnsafeRawBufferPointer, _ column: Int, called name: String = "size") throws(InputError)
+    -> Int64
+  {
     guard
       case .plain(let plain) = table.layout.marks.read(
         String(decoding: cell, as: UTF8.self), column: column, isWhole: true),
       let value = Double(plain).flatMap({ Int64(exactly: $0) })
-    else { throw wrong("size", cell, expected: "whole numbers of bytes") }
+    else { throw wrong(name, cell, expected: "whole numbers of bytes") }
     return value
+  }
+
+  /// A cell of `RangeColumns`; `nil` if it has no digits, or is negative.
+  private func rangeNumber(_ cell: UnsafeRawBufferPointer, _ column: Int) throws(InputError) -> Int64? {
+    guard cell.first != UInt8(ascii: "-"), cell.contains(where: { (0x30...0x39).contains($0) }) else { return nil }
+    if let number = DecimalDigits.unsigned(cell) { return min(Int64(clamping: number), ObjectWord.largestBytes) }
+    let number = try bytes(cell, column, called: table.header.names[column].shortened(to: 30))
+    return number < 0 ? nil : min(number, ObjectWord.largestBytes)
   }
 
   /// The hash of a title or rendition, in which a no-break space counts as a space.

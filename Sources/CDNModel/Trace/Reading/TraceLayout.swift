@@ -7,6 +7,7 @@ struct TraceLayout {
   private(set) var dateOrder: DateOrder?
   /// The columns of the title, the rendition and the segment, with 0 for none; empty without a title, or unless asked for.
   private(set) var videoColumns: [Int] = []
+  private(set) var ranges: RangeColumns?
   /// For the user, with every guess marked.
   private(set) var summary = ""
 
@@ -84,8 +85,10 @@ struct TraceLayout {
     if findsFiles, let title = find(Self.titleNames) {
       videoColumns = [title, find(Self.renditionNames) ?? 0, find(Self.segmentNames) ?? 0]
     }
-    let files = videoColumns
-    let fileTexts = zip(["title", "rendition", "segment"], files).filter { $1 > 0 }.map { "\($0)=\($1)" }
+    ranges = RangeColumns(size: columns.size, find: find)
+    let further = Array(zip(["title", "rendition", "segment"], videoColumns)) + (ranges?.named ?? []).map { ($0, $1) }
+    let files = further.map(\.1)
+    let fileTexts = further.filter { $1 > 0 }.map { "\($0)=\($1)" }
     let texts = roles.indices.compactMap { index in
       chosen[index].map { "\(roles[index])=\($0)\(index == 0 ? unit : "")\(isGuess[index] ? "?" : "")" }
     }

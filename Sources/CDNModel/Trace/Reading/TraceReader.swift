@@ -74,6 +74,8 @@ public struct TraceReader: Sendable {
       summary?([parser.layout.summary])
     }
     var trace = builder.finish()
+    do { try trace.setParts(builder.parts) } catch { throw InputError(InputPlace(source: path), error.description) }
+    if builder.unknownSizes > 0 { leftOut?(["skipped \(builder.unknownSizes) requests of unknown size (-1)"]) }
     let keys = trace.keys
     if !videos.isEmpty {
       trace.setVideos { videos[keys[$0]] ?? VideoSegment() }

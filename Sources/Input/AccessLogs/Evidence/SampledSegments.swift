@@ -118,8 +118,9 @@ extension SampledSegments.Request {
     if let point = file.lastIndex(of: 0x2E), file.endIndex - point <= 5 { file = file[..<point] }
     let key = NameTable.hash(of: name, part: logged.rangeStart) &+ NameTable.mix(logged.rangeEnd, Int(host))
     self.init(
-      begin: logged.begin, cache: logged.cache, hasSize: logged.status != 206 || logged.rangeStart >= 0, key: key,
-      path: 0,
+      begin: logged.begin, cache: logged.cache,
+      hasSize: logged.status != 206 || min(logged.rangeStart, logged.rangeEnd) >= 0,
+      key: key, path: 0,
       line: line)
     var (start, count) = (0, 0)
     for end in 0..<slash where address[end] == 0x2F {

@@ -188,7 +188,7 @@ public struct AccessLogReader: ~Copyable {
     if isFirst {
       var (parts, answers) = (0, 0)
       forEachAnswer(in: head) {
-        (parts, answers) = (parts + (request.rangeStart > 0 ? 1 : 0), answers + 1)
+        (parts, answers) = (parts + (request.rangeStart > 0 && request.rangeEnd >= 0 ? 1 : 0), answers + 1)
         report.addExample(request, probe, reading.cutter.slices)
       }
       objects.rangesAreObjects = parts * 3 > answers

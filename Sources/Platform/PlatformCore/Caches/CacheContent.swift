@@ -252,6 +252,7 @@ final class CacheContent: @unchecked Sendable {
     (observation.fills, observation.history) = (fills.totals + (planner?.totals(at: now) ?? FillTotals()), history)
     observation.hitsByRank = hitsByRank
     observation.version = version
+    observation.keyZoneUse = servers.keyZoneUse
     observation.counted.add(sampled, times: Int64(sample.rate))
     if servers.count > 1 {
       observation.serverBytes = allServers.map { servers.requestedBytes(of: $0) * Int64(sample.rate) }

@@ -23,6 +23,7 @@ struct CacheObservation: Sendable {
   var history: [CacheMark] = []
   /// Shared by all observations of a cache, and complete at the end of the run.
   var hitsByRank: RankedHits?
+  var keyZoneUse: KeyZoneUse?
 }
 
 /// Turns the observations of a sampled cache into curves that add up to its counted totals.

@@ -64,7 +64,7 @@ final class CachePlan: @unchecked Sendable {
       middle: links.compactMap { middle[$0] })
   }
 
-  private func edgeCache(_ site: Int, parent: CacheContent?) throws(PolicyFailure) -> CacheContent {
+  func edgeCache(_ site: Int, parent: CacheContent?) throws(PolicyFailure) -> CacheContent {
     let settings = scenario.cdn.edge.cache(ofSite: site)
     let placesDaily = scenario.placesDaily && settings.serverBytes.pinned > 0
     let placement =

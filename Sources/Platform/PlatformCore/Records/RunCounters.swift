@@ -1,4 +1,4 @@
-import CDNModel
+package import CDNModel
 import Scenarios
 package import SimEngine
 
@@ -24,6 +24,8 @@ package protocol RunCounters: Sendable {
   /// The plays of a site or a provider, and the hits of a site, by popularity.
   func titles(of link: Int) -> RankedPlays
   func hitsByRank(of link: Int) -> RankedHits?
+  /// `nil` unless the cache is an nginx.
+  func keyZoneUse(of link: Int) -> KeyZoneUse?
 }
 
 extension RunRecord {
@@ -87,4 +89,8 @@ private struct SnapshotCounters: RunCounters {
 
   func titles(of link: Int) -> RankedPlays { places[link].titles }
   func hitsByRank(of link: Int) -> RankedHits? { places[link].observations.last?.hitsByRank }
+
+  func keyZoneUse(of link: Int) -> KeyZoneUse? {
+    (link < places.count ? places[link].observations : tiers[link - places.count].observations).last?.keyZoneUse
+  }
 }

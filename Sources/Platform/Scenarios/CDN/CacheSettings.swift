@@ -91,7 +91,8 @@ public struct CacheSettings: SettingsGroup, Equatable {
       )
       .marked(.called("{} cache policy"))
       .text(
-        "admission", \.admission, "Admission filter for missed segments: none, second-hit, size:max=Q, ..."
+        "admission", \.admission,
+        "Admission filter for missed segments: none, second-hit, promote:hits=N,buckets=N, size:max=Q, ..."
       )
       .choice(
         "prefill", \.prefill,

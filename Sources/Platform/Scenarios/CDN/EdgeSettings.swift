@@ -27,6 +27,8 @@ public struct EdgeSettings: SettingsGroup, Equatable {
   public var contentTable = ""
   /// What stands in the table.
   public var content: [ListedContent] = []
+  /// The share of a log's hits and misses that the policy does not reproduce, where no known cache agrees with the log.
+  package var logMismatch = 0.0
   /// The cache of one site.
   public var cache = CacheSettings()
   /// Factor on the disk of every site.
@@ -69,6 +71,12 @@ public struct EdgeSettings: SettingsGroup, Equatable {
       .text(
         "content", \.contentTable,
         "Table of the initial cache content, as simrun fit writes it; requires a table of sessions."
+      )
+      .marked(.assumption)
+      .fraction(
+        "log_mismatch", \.logMismatch,
+        "Share of the logged hits and misses that 'policy' does not reproduce. simrun fit writes it if it does not "
+          + "recognise the logged cache, and results then carry a warning."
       )
       .marked(.assumption)
       .including(\.cache)

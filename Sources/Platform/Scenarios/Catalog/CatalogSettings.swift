@@ -24,6 +24,8 @@ public struct CatalogSettings: SettingsGroup, Equatable {
   public var rungs: [RungSettings] = []
   /// Lines of each video rendition, lowest first; empty keeps the files' own resolutions.
   public var heights: [Int] = []
+  /// What the placement plan calls the video renditions, lowest first, and then the audio languages.
+  package var renditionNames: [String] = []
   /// Codecs that titles are encoded with; empty for H.264 alone.
   public var codecs: [CodecSettings] = []
   /// Coefficient of variation of the titles' complexity, which scales a title's bit rates (lognormal, mean 1).
@@ -98,6 +100,11 @@ public struct CatalogSettings: SettingsGroup, Equatable {
         "Height in pixels of each video rendition, lowest first; if omitted, the manifest's heights apply."
       )
       .marked(.choice)
+      .texts(
+        "rendition_names", \.renditionNames, 0...64,
+        "Names in placement.csv: the video renditions, lowest first, and then the audio languages. If omitted, bit rates "
+          + "stand for them."
+      )
       .list("codecs", \.codecs, 0...8, "Codecs that titles are encoded with; if omitted, H.264 alone.")
       .marked(.choice, .prefix("codec"))
       .number(

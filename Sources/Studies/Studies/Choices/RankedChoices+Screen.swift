@@ -33,6 +33,7 @@ extension RankedChoices {
     let doubts = (isVerbose ? [] : objectionSummary(of: marked)) + [legend("*")].compactMap(\.self) + doubts
     if !doubts.isEmpty { screen.paragraph(doubts.joined(separator: " ")) }
     if isVerbose { for note in notes { screen.paragraph(note, hanging: 2) } }
+    for remark in remarks { screen.paragraph(remark, hanging: 2) }
     // The caller reports failed plug-ins as errors.
     let warnings = warnings.filter { $0.code != RunWarning.failedPlugin }
     for line in warnings.lines(isComplete: isVerbose, naming: subject) { screen.paragraph(line, hanging: 2) }
@@ -43,7 +44,7 @@ extension RankedChoices {
     let all = recommendations
     if all.isEmpty, !decisions.isEmpty { screen.paragraph(Self.noChoice, hanging: 2) }
     // With one decision, the assumptions are aligned with its other facts.
-    let assumed = (results.backTest.map { [$0.fact] } ?? []) + assumed
+    let assumed = deployment.facts + (results.backTest.map { [$0.fact] } ?? []) + assumed
     defer { if all.count != 1 { screen.facts(assumed) } }
     for advice in all.prefix(isVerbose ? all.count : Self.mostDecisions) {
       let condition = decisions.count > 1 ? "With \(advice.assumptionWords). " : ""

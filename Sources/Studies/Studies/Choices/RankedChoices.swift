@@ -33,6 +33,9 @@ package struct RankedChoices {
   /// One for each combination of the varied assumptions.
   let decisions: [Decision]
   let rows: [Row]
+  /// For the screen: how to get the designs, and lines on how the comparison was set up.
+  package var deployment = Deployment()
+  package var remarks: [String] = []
 
   /// Columns that explain the others.
   static let hitRatios = [Metrics.edge.byteHitRatio, Metrics.regional.byteHitRatio]

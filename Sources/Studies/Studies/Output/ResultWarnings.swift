@@ -16,6 +16,8 @@ extension MetricSummary {
     ("mispredicted", [Metrics.engine.hastyEvictions, Metrics.engine.misjudgedShare]),
     ("assumed-popularity", [Metrics.record.assumedChanges]),
     ("nothing-placed-yet", [Metrics.record.unplaced]),
+    ("nginx-inactive", [Metrics.nginx.inactive]), ("nginx-keys-zone", [Metrics.nginx.zone]),
+    ("unknown-logged-cache", [Metrics.loggedCache.mismatch]),
     (RunWarning.coldCache, Metrics.coldCaches.all),
   ]
 

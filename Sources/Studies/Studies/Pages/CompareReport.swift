@@ -76,7 +76,8 @@ package struct CompareReport {
       opening = decision?.summary ?? [.facts(advice.facts)]
       details = decision?.sections { figure($0, "stress", data: AdviceFiles.stress) } ?? []
     }
-    opening.append(.facts((results.backTest.map { [$0.fact] } ?? []) + choices.assumed()))
+    let deployment = (try? Deployment.facts(storedIn: folder)) ?? []
+    opening.append(.facts(deployment + (results.backTest.map { [$0.fact] } ?? []) + choices.assumed()))
     if !choices.doubts.isEmpty { opening.append(.remark(choices.doubts.joined(separator: " "))) }
     opening += (stored + choices.warnings).withoutRepeats.pageItems(naming: choices.subject)
     var ranking: [ReportPage.Item] = [.markedTable(choices.table())]

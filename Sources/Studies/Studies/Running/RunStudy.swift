@@ -23,6 +23,8 @@ package struct RunStudy {
   package var writesPage = true
   /// Whether a run that extends its record makes a `RecordBackTest`; the lines of a sweep do not.
   package var testsRecord = true
+  /// Whether a large platform, or a line of a sweep, writes its `PlacementPlan` too.
+  package var isPlanRequested = false
 
   /// A run of a study into a folder.
   package init(
@@ -50,6 +52,8 @@ package struct RunStudy {
     package let savedRuns: Int
     /// The warnings that follow from the results.
     package let warnings: [RunWarning]
+    /// Where the placement plan is, if the scenario has one.
+    package let planNote: String?
   }
 
   /// Runs what is not finished yet, writes every file, and sums up.
@@ -85,6 +89,8 @@ package struct RunStudy {
       isComplete && testsRecord
       ? try RecordBackTest(study.file, configuration: study.configuration, jobs: study.jobs) : nil
     let warnings = base.warnings + (backTest?.warnings ?? [])
+    let makesPlan = isComplete && (testsRecord || isPlanRequested)
+    let plan = try makesPlan ? PlacementPlan(study.file, isRequested: isPlanRequested) : nil
     let machine = ProcessMeasure(since: start)
     let savedRuns = finished.count(
       of: [study.configuration], study.first..<study.first + (isComplete ? 0 : study.replications))
@@ -94,6 +100,7 @@ package struct RunStudy {
         let files = ResultFiles(directory: folder, scenario: scenario, seed: study.seed)
         let tables = try files.writeTables(configurations)
         try backTest?.write(to: folder)
+        try plan?.write(to: folder)
         let manifest = try files.writeManifest(
           configurations, inputs: [input], files: study.file.inputs, warnings: warnings, tables: tables,
           version: version, arguments: arguments, machine: machine,
@@ -113,7 +120,7 @@ package struct RunStudy {
         interruption: interruption,
         machine: machine),
       eventProfile: outcome.eventProfile, interruption: interruption, isWritten: isWritten, savedRuns: savedRuns,
-      warnings: warnings)
+      warnings: warnings, planNote: plan.map { "\($0.fact.text)." })
   }
 }
 

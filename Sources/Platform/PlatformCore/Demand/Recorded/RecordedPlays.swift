@@ -27,6 +27,9 @@ struct RecordedPlays: PlayCounts {
   private func recordedS(at time: SimTime) -> Double { schedule.period.run.lowerBound + time.seconds }
 
   func plays(beforeNight number: Int, at time: SimTime, days: Int) -> (plays: [Double], days: Int)? {
+    // The night after the end of a record counts its last whole day.
+    let end = SimTime.seconds(schedule.period.lengthS - schedule.period.run.lowerBound)
+    let time = schedule.period.isExtended ? time : min(time, end)
     guard recordedS(at: time) >= RecordedDemand.leastCountedS else {
       guard source.assumesPast else { return nil }
       let assumed = GeneratedPlays(source.generator, site: pool[0])

@@ -1,0 +1,141 @@
+import AccessLogs
+import CDNModel
+
+/// The requests of one site with the logged hits and misses, through which candidate caches are replayed.
+///
+/// What the cache held when the log began is not known, so only repeated requests for segments are scored.
+struct LoggedCache {
+  struct Model: Equatable, Sendable {
+    var policy: String
+    var admission = "none"
+    /// The request at which it stores an object.
+    var uses = 1
+
+    static let lru = Model(policy: "lru")
+
+    static func promoting(hits: Int, buckets: Int64) -> Model {
+      Model(policy: "trafficserver", admission: "promote:hits=\(hits),buckets=\(max(10, buckets))", uses: hits)
+    }
+  }
+
+  struct Score: Sendable {
+    var requests = 0
+    var loggedMisses = 0
+    /// The replay's hits that the log has as misses, and the reverse.
+    var falseHits = 0
+    var falseMisses = 0
+
+    var errors: Int { falseHits + falseMisses }
+    var mismatch: Double { Double(errors) / Double(max(1, requests)) }
+
+    /// Whether the replay gives the logged hit ratio, and far better answers than always giving the more frequent one.
+    var agrees: Bool {
+      errors < leastErrors || mismatch < 0.03
+        || abs(falseHits - falseMisses) * 25 < requests && errors * 3 < min(loggedMisses, requests - loggedMisses)
+    }
+
+    /// Whether it has fewer errors than a simpler model by more than chance.
+    func isClearlyBetter(than other: Score) -> Bool {
+      other.errors - errors >= max(leastErrors, requests / 200, other.errors / 4)
+    }
+  }
+
+  private var trace = RequestTrace(name: "log")
+  /// The scored requests: their place in the trace, the logged answer, and the object's misses if it never hit before.
+  private var scored: [(request: Int32, isHit: Bool, firstMisses: Int)] = []
+  /// Whether first requests hit, so that the cache has also counted requests before the log.
+  private var startsWarm = false
+  /// The longest time that a segment has survived without a request, and the longest that any went without one.
+  private(set) var (longestKeptS, longestIdleS) = (0.0, 0.0)
+
+  static let mostUses = 5
+  private static let leastErrors = 30
+  /// `firstMisses` is at least this once an object has hit.
+  private static let afterHit = 1 << 40
+  /// A longer log is replayed for a sample of its objects.
+  private static let mostRequests = 150_000.0
+
+  /// - Parameter requests: those of the site that have a cache status.
+  init(_ log: ViewingLog.Content, requests: [Int]) {
+    let rate = min(1, Self.mostRequests / Double(max(1, requests.count)))
+    var objects: [Int32: (number: Int32, last: Int64, wasHit: Bool, firstMisses: Int)] = [:]
+    var (firstHits, idleS) = (0, [Double]())
+    for index in requests {
+      let request = log.requests[index]
+      let (object, isHit) = (Int(request.object), request.answer == .hit)
+      let draw = Double((UInt64(object) &* 0x9E37_79B9_7F4A_7C15) >> 11) * 0x1p-53
+      guard draw < rate, log.objects.bytes[object] > 0 else { continue }
+      let known = objects[request.object]
+      let number = known?.number ?? Int32(objects.count)
+      if known == nil { trace.keys.append(UInt64(object)) }
+      if known == nil, isHit { firstHits += 1 }
+      // Playlists miss because they expire, and a request may miss while the fetch of another is under way.
+      if let known, [.video, .audio].contains(log.addresses.entries[object].kind),
+        known.wasHit || request.begin - known.last > 1_000_000
+      {
+        scored.append((Int32(trace.count), isHit, known.firstMisses))
+        let idle = Double(request.begin - known.last) / 1e6
+        longestIdleS = max(longestIdleS, idle)
+        if isHit { idleS.append(idle) }
+      }
+      // An object that was there before the log has to pass any admission rule.
+      for _ in 0..<(known == nil && isHit ? Self.mostUses : 1) {
+        trace.ids.append(number)
+        trace.bytes.append(min(1 << 40, log.objects.bytes[object]))
+        trace.times.append(request.begin - log.requests[requests[0]].begin)
+      }
+      objects[request.object] = (number, request.begin, isHit, isHit ? Self.afterHit : (known?.firstMisses ?? 0) + 1)
+    }
+    trace.sampleRate = rate
+    startsWarm = firstHits * 100 > objects.count
+    longestKeptS = idleS.sorted().dropLast(idleS.count / 1_000).last ?? 0
+  }
+
+  /// The names in the whole log.
+  var names: Double { Double(trace.objectCount) / trace.sampleRate }
+  /// A disk that holds all of them.
+  var ampleBytes: Int64 { Int64(min(1e18, Double(trace.footprintBytes) / trace.sampleRate + 8_192 * (names + 1))) }
+
+  /// - Parameter disk: `nil` for one that never fills.
+  func score(_ model: Model, disk: Int64?) -> Score {
+    let replayed = try? CacheStudy.misses(
+      in: trace, policy: model.policy, admission: model.admission, capacity: disk ?? ampleBytes)
+    var (misses, score, early) = ((replayed ?? [])[...], Score(), (hits: 0, misses: 0))
+    for (request, isHit, firstMisses) in scored {
+      while let first = misses.first, first < request { misses.removeFirst() }
+      let hits = replayed != nil && misses.first != request
+      score.requests += 1
+      if !isHit { score.loggedMisses += 1 }
+      if hits != isHit { if hits { score.falseHits += 1 } else { score.falseMisses += 1 } }
+      if firstMisses < model.uses { if isHit { early.hits += 1 } else { early.misses += 1 } }
+    }
+    // Requests before the log explain why some objects were stored sooner, but not why most were.
+    if startsWarm, early.hits < early.misses { score.falseMisses -= early.hits }
+    return score
+  }
+
+  /// The length of `cache_promote`'s list that explains best when objects were first stored, which no disk affects.
+  func buckets(forHits hits: Int) -> Int64 {
+    var first = self
+    first.scored.removeAll { $0.firstMisses >= Self.afterHit }
+    let all = Int64(min(2e9, names))
+    return size(upTo: all) { first.score(.promoting(hits: hits, buckets: $0), disk: nil) }.size ?? all
+  }
+
+  /// The size with which a replay hits as often as the log; `nil` if the largest does as well.
+  ///
+  /// - Parameter score: replays with a size, which must not lose hits as it grows.
+  func size(upTo largest: Int64, _ score: (Int64) -> Score) -> (size: Int64?, score: Score) {
+    let ample = score(largest)
+    guard ample.falseHits - ample.falseMisses >= Self.leastErrors else { return (nil, ample) }
+    var (low, high, best) = (Double(largest) / 4_096, Double(largest), (size: largest, score: ample))
+    for _ in 0..<11 {
+      let middle = (low * high).squareRoot()
+      let size = FittedDisks.rounded(Int64(middle))
+      let found = score(size)
+      if found.errors < best.score.errors { best = (size, found) }
+      if found.falseHits > found.falseMisses { high = middle } else { low = middle }
+    }
+    return best.score.isClearlyBetter(than: ample) ? (best.size, best.score) : (nil, ample)
+  }
+}

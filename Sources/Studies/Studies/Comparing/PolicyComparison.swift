@@ -1,0 +1,80 @@
+import Platform
+import Scenarios
+import SimEngine
+import TextFormats
+
+/// What `simrun compare SCENARIO` compares without `--vary`: the cache policies of the scenario's own servers.
+package struct PolicyComparison {
+  package private(set) var variations: [ExperimentDesign.Variation]
+  /// `PATH=VALUE`, for all designs.
+  package private(set) var settings: [String] = []
+
+  private static let policies = ["lru", "nginx:inactive=30d,min-uses=3", "s3fifo", "video-aware"]
+  /// A run with more sessions, those of its history included, is not repeated with other catalogs.
+  private static let mostRepeatedSessions = 1e7
+  /// A cache has warmed up when it has been asked for so many times its content.
+  private static let turnovers = 20.0
+
+  /// `nil` if the platform has no cache of its own for on-demand titles.
+  package init?(_ file: ScenarioFile) {
+    let (scenario, edge) = (file.scenario, file.scenario.cdn.edge)
+    guard let (tier, cache) = Self.tier(of: scenario) else { return nil }
+    let isEdge = tier == "cdn.edge"
+    // Today's design becomes the reference beside the others if they cannot share its settings.
+    let resets = [
+      ("admission", "none", cache.admission != "none"), ("replica_share", "0", cache.replicaShare > 0),
+      ("spread", "file", isEdge && cache.spread == .segment),
+      ("forecaster", "nightly", isEdge && edge.placesFiles && edge.forecasterKind != .nightly),
+    ].filter(\.2).map { (path: "\(tier).\($0.0)", values: [$0.1]) }
+    let policies = (resets.isEmpty ? [cache.policy] : []) + Self.policies + (isEdge ? ["hot-title-placement"] : [])
+    variations = [("\(tier).policy", policies.withoutRepeats)] + resets
+    if isEdge, !edge.placesFiles, edge.forecasterKind != .nightly,
+      !file.overrides.contains(where: { $0.path == "cdn.edge.forecaster" })
+    {
+      settings = ["cdn.edge.forecaster=nightly"]
+    }
+  }
+
+  /// The edge, or a shield behind vendors.
+  private static func tier(of scenario: Scenario) -> (key: String, cache: CacheSettings)? {
+    let cdn = scenario.cdn
+    guard scenario.kind == .platform, ViewerSample.expectedSessions(scenario) > 0 else { return nil }
+    if cdn.edge.ownsSites, cdn.edge.typicalDiskBytes > 0, scenario.titleRouting?.uses(HotTitleSettings.edge) != false {
+      return ("cdn.edge", cdn.edge.cache)
+    }
+    return cdn.shield.flatMap { cdn.shieldsProviders && $0.cache.diskBytes > 0 ? ("cdn.shield", $0.cache) : nil }
+  }
+
+  /// The value of `--days` after whose warm-up the edge caches are warm; it covers the scenario's period and its record.
+  package static func days(for file: ScenarioFile) -> Int {
+    let (scenario, catalog) = (file.scenario, file.catalog)
+    let edge = scenario.cdn.edge
+    let disk = edge.ownsSites ? edge.typicalDiskBytes : scenario.cdn.shield?.cache.diskBytes ?? 0
+    let held = min(Double(disk) / catalog.meanSegmentBytes, Double(catalog.segmentCount))
+    let daily = scenario.sessionsPerDay / Double(edge.sites) * scenario.regularSessionS / catalog.meanSegmentSeconds
+    let warmup = min(49, max(3, turnovers * held / max(1, daily))).rounded(.up)
+    let needed = warmup < 7 ? 2 * warmup : 7 + 7 * (warmup / 7).rounded(.up)
+    let recorded = RecordedPeriod(scenario).map { ($0.lengthS - $0.run.lowerBound) / 86_400 } ?? 0
+    return Int(min(365, max(needed, recorded.rounded(.down), (scenario.duration / .day).rounded(.down))))
+  }
+
+  package static func isLarge(_ file: ScenarioFile) -> Bool {
+    let scenario = file.scenario
+    let history = scenario.sessionsPerDay * (scenario.cdn.history / .day) * PlatformScale(scenario: scenario).keptShare
+    return ViewerSample.expectedSessions(scenario) + history > mostRepeatedSessions
+  }
+
+  /// Examples of `--vary` for a scenario without such caches.
+  package static func alternatives(for file: ScenarioFile) -> [String] {
+    let (scenario, cdn) = (file.scenario, file.scenario.cdn)
+    guard scenario.kind == .platform else { return ["cluster.node_timeout=5s,15s", "cluster.replicas=1,2"] }
+    let examples = [
+      ("cdn.providers.1.share=0,0.3", cdn.providers.count > 1 && cdn.providers[0].share == nil),
+      ("cdn.edge.owned=false,true", !cdn.edge.ownsSites && !cdn.edge.listed.isEmpty),
+      ("cdn.edge.sites=0,2", !cdn.edge.ownsSites && cdn.edge.listed.isEmpty),
+      ("cdn.edge.disk=1TB,4TB", cdn.edge.ownsSites && cdn.edge.typicalDiskBytes == 0),
+      ("cdn.shield.disk=1TB,10TB", !cdn.edge.ownsSites), ("player.abr=bola,throughput", true),
+    ]
+    return examples.filter(\.1).map(\.0)
+  }
+}

@@ -1,0 +1,69 @@
+import Platform
+import Reporting
+import Scenarios
+import SimEngine
+import TextFormats
+
+/// placement.csv: the files that each site adds, keeps and removes in the coming night.
+package struct PlacementPlan {
+  package static let (fileName, option) = ("placement.csv", "placement-plan")
+  static let label = "Placement"
+
+  /// `nil` for a large platform whose plan was not requested.
+  private var night: ComingNight?
+
+  /// Beyond about so many files, the plan is made only on request.
+  private static let mostFiles = 300_000.0
+
+  package static func exists(for file: ScenarioFile) -> Bool {
+    file.scenario.hasPlacementPlan && ViewerSample.expectedSessions(file.scenario) > 0
+  }
+
+  /// `nil` unless the scenario places titles once a day.
+  ///
+  /// - Throws: `Interrupted`.
+  init?(_ file: ScenarioFile, isRequested: Bool) throws {
+    let scenario = file.scenario
+    guard Self.exists(for: file) else { return nil }
+    let catalog = file.catalog
+    let files = Double(catalog.titleCount * catalog.encode(ofTitle: 0).meanRates.count)
+    let share = Double(scenario.cdn.edge.typicalDiskBytes) / catalog.meanSegmentBytes / Double(catalog.segmentCount)
+    guard isRequested || files * min(1, share) * Double(scenario.simulatedEdgeSites) <= Self.mostFiles else { return }
+    night = try ComingNight(after: scenario, pattern: file.pattern, identity: RunIdentity(seed: UInt64(scenario.seed)))
+    {
+      !Interruption.requested
+    }
+    try Interruption.check()
+  }
+
+  var fact: Fact {
+    Fact(
+      Self.label,
+      night == nil
+        ? "--\(Self.option) lists each site's files for the coming night"
+        : "\(Self.fileName) lists each site's files for the coming night")
+  }
+
+  func write(to folder: OutputDirectory) throws {
+    guard let night else { return }
+    let empty = Table(
+      ["site", "title", "rendition", "bytes", "action", "server"], text: ["site", "title", "rendition"])
+    let output = try folder.file(Self.fileName)
+    var writer = TableWriter(empty.columns, as: .csv, to: output)
+    for (site, name) in night.siteNames.enumerated() {
+      var rows = empty
+      for file in night.files(ofSite: site) {
+        rows.append(name)
+        rows.append(file.title)
+        rows.append(file.rendition)
+        rows.append(file.bytes)
+        rows.append(file.action.rawValue)
+        rows.append(Int64(file.server))
+        rows.endRow()
+      }
+      try writer.rows(of: rows, after: [])
+    }
+    try writer.end()
+    try output.commit()
+  }
+}
