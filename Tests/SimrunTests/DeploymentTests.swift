@@ -45,12 +45,13 @@ struct DeploymentTests {
   func slowTierBareComparison() throws {
     let common = #"s.json --replications 1 --set 'cdn.edge.sites=[{"name": "a;\ninclude x;"}]'"#
     let output = try shell("simrun compare \(common) -o a").unwrapped
-    let options = try #require(output.firstMatch(of: /Options: (.*?) (warning|Report)/)).1
+    let options = try #require(output.firstMatch(of: /Options: (.*?) (warning|Report)/)).1.replacing(" \\ ", with: " ")
     #expect(output.contains("5 designs") && output.contains("proxy_cache_min_uses 3 and inactive=30d saves $"))
     try shell("simrun compare \(common) \(options) --no-html -o b; cmp a/ranking.csv b/ranking.csv")
     try shell("simrun report a; grep -q nginx-edge.conf a/report.html; test -s a/placement.csv")
     let lines = try shell("grep -v '^#' a/nginx-edge.conf").split(separator: "\n")
-    #expect(lines.count == 2 && lines[0].hasSuffix("max_size=2048m inactive=30d;") && lines[1] == "proxy_cache_min_uses 3;")
+    #expect(
+      lines.count == 2 && lines[0].hasSuffix("max_size=2048m inactive=30d;") && lines[1] == "proxy_cache_min_uses 3;")
     let zone = try #require(lines[0].firstMatch(of: /video:(\d+)m/)).1
     let run = "simrun s.json --no-html --set cdn.edge.policy=nginx:inactive=30d,min-uses=3,keys-zone="
     #expect(try !shell("\(run)\(zone)MiB").contains("keys_zone") && shell("\(run)64KiB").contains("keys_zone"))
@@ -58,7 +59,9 @@ struct DeploymentTests {
 
   @Test("a scenario's own vary comes first, and one without caches gets suggestions")
   func otherComparisons() throws {
-    let own = try shell(#"simrun compare s.json --replications 1 --no-html --set 'vary=[{"path": "cdn.edge.disk", "values": ["1GB", "2GiB"]}]'"#)
+    let own = try shell(
+      #"simrun compare s.json --replications 1 --no-html --set 'vary=[{"path": "cdn.edge.disk", "values": ["1GB", "2GiB"]}]'"#
+    )
     #expect(own.contains("2 designs") && !own.contains("nginx"))
     let vendors = try Tool.call("compare", Tool.path("scenarios/cluster-100.json"), in: scratch.path)
     #expect(vendors.status == 2 && vendors.errors.contains("--vary cluster."))
@@ -75,7 +78,9 @@ struct DeploymentTests {
       plan.filter { actions.contains($0["action"] ?? "") && (server == nil || Int($0["server"] ?? "") == server) }
         .reduce(0) { $0 + (Int($1["bytes"] ?? "") ?? 0) }
     }
-    #expect("\(bytes("keep", "remove"))" == today["resident_bytes"] && "\(bytes("keep", "add"))" == tomorrow["resident_bytes"])
+    #expect(
+      "\(bytes("keep", "remove"))" == today["resident_bytes"] && "\(bytes("keep", "add"))" == tomorrow["resident_bytes"]
+    )
     #expect(bytes("add") > 0 && "\(bytes("add"))" == tomorrow["fill_bytes"])
     for server in 0..<servers { #expect(bytes("keep", "add", on: server) <= (2 << 30) / servers) }
   }
@@ -98,7 +103,8 @@ struct DeploymentTests {
   @Test(
     "fit recognises real servers",
     arguments: [
-      ("small-nginx-mib32-min_uses3", "nginx:inactive=30d,min-uses=3"), ("small-nginx-mib128-inactive12h", "nginx:inactive=12h"),
+      ("small-nginx-mib32-min_uses3", "nginx:inactive=30d,min-uses=3"),
+      ("small-nginx-mib128-inactive12h", "nginx:inactive=12h"),
       ("large-trafficserver-mib1280-ram_mib128", "trafficserver"),
     ])
   func recognition(run: String, policy: String) throws {
@@ -111,7 +117,8 @@ struct DeploymentTests {
   func unknownCache() throws {
     try writeLog("small-nginx-mib32-min_uses3", status: "seen[$2]++ && $4 % 2")
     #expect(try shell("simrun fit edge.log --no-html -o m/s.json").contains("not recognised"))
-    let output = try shell("simrun compare m/s.json --days 2 --replications 1 --no-html --vary cdn.edge.policy=lru,fifo")
+    let output = try shell(
+      "simrun compare m/s.json --days 2 --replications 1 --no-html --vary cdn.edge.policy=lru,fifo")
     #expect(output.unwrapped.contains("the fitted policy contradicts"))
   }
 
@@ -129,7 +136,9 @@ struct DeploymentTests {
   func ranges(text: String) throws {
     _ = try scratch.write(text, to: "input")
     let format = text.hasPrefix("time") ? "" : "--log-format '$msec $uri $status $body_bytes_sent $http_range'"
-    for (options, fetched) in [("--size 1MB", "100000"), ("--tiers lru@1MB", "100000"), ("--size 1MB --slice 10kB", "30000")] {
+    for (options, fetched) in [
+      ("--size 1MB", "100000"), ("--tiers lru@1MB", "100000"), ("--size 1MB --slice 10kB", "30000"),
+    ] {
       try shell("simrun cache input \(format) \(options) > out")
       let row = try #require(try rows("out").first)
       #expect([row["req_bytes"], row["miss_bytes"], row["written_bytes"]] == ["30000", fetched, fetched])

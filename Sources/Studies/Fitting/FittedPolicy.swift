@@ -25,7 +25,9 @@ struct FittedPolicy: Sendable {
   ///   - ofLRU: those that an LRU would have.
   init(_ log: ViewingLog.Content, requests: [[Int]], given: [Int64?], ofLRU: [Int64?]) {
     (sites, disks) = (log.sites, ofLRU)
-    guard let busiest = requests.indices.max(by: { requests[$0].count < requests[$1].count }) else { return }
+    guard let busiest = requests.indices.max(by: { requests[$0].count < requests[$1].count }),
+      !requests[busiest].isEmpty
+    else { return }
     let cache = LoggedCache(log, requests: requests[busiest])
     let lru: Fit = (.lru, ofLRU[busiest], cache.score(.lru, disk: ofLRU[busiest]))
     var best = Self.best(for: cache, disk: given[busiest], against: lru)
@@ -50,7 +52,14 @@ struct FittedPolicy: Sendable {
     return (model, size, score)
   }
 
+  private static func inactive(near seconds: Double) -> String {
+    let minutes = usualMinutes.first { abs($0 * 60 - seconds) < 0.1 * seconds } ?? max(1, (seconds / 60).rounded())
+    return Quantity.text(baseUnits: Int64(minutes * 60e9), .duration)
+  }
+
   private static func best(for cache: LoggedCache, disk: Int64?, against lru: Fit) -> Fit {
+    // A cache that never hits shows nothing of its policy.
+    guard lru.score.loggedMisses < lru.score.requests else { return lru }
     var best = lru
     func consider(_ candidate: @autoclosure () -> Fit) {
       let flawless = LoggedCache.Score(requests: best.score.requests)
@@ -63,12 +72,18 @@ struct FittedPolicy: Sendable {
     func nginx(_ inactive: String, uses: Int, _ more: String = "") -> LoggedCache.Model {
       .init(policy: "nginx:inactive=\(inactive)" + (uses > 1 ? ",min-uses=\(uses)" : "") + more, uses: uses)
     }
-    let (uses, kept) = (1...LoggedCache.mostUses, cache.longestKeptS / 60)
-    let minutes = usualMinutes.first { (0.95 * kept...1.1 * kept).contains($0) } ?? max(1, kept.rounded(.up))
-    let long = kept > 30 * 1_440 ? "365d" : "30d"
-    let short = cache.longestIdleS / 60 > minutes ? [Quantity.text(baseUnits: Int64(minutes * 60e9), .duration)] : []
+    let (uses, long) = (1...LoggedCache.mostUses, cache.longestKeptS > 30 * 86_400 ? "365d" : "30d")
     for count in uses {
-      for inactive in [long] + short { consider(fit(nginx(inactive, uses: count), to: cache, disk: disk)) }
+      // Either the disk evicts, or `inactive`, or each of them at times.
+      func fitInactive() -> Fit {
+        let found = cache.size(upTo: Int64(cache.longestIdleS) + 60) {
+          cache.score(nginx("\($0)s", uses: count), disk: disk)
+        }
+        return found.size.map { fit(nginx(inactive(near: Double($0)), uses: count), to: cache, disk: disk) } ?? lru
+      }
+      consider(fit(nginx(long, uses: count), to: cache, disk: disk))
+      consider(fitInactive())
+      consider(fit(nginx(inactive(near: cache.longestKeptS), uses: count), to: cache, disk: disk))
     }
     consider(fit(.init(policy: "trafficserver"), to: cache, disk: disk))
     consider(fit(.init(policy: "fifo"), to: cache, disk: disk))
@@ -107,7 +122,7 @@ struct FittedPolicy: Sendable {
     guard requests > 0 else { return [] }
     let share = Self.percent(1 - Double(errors) / Double(requests))
     return [
-      "cache       \(doubtedSite == nil ? "" : "not recognised; assumed ")\(words), which agrees with \(share) of the repeated requests"
+      "cache       \(doubtedSite == nil ? "" : "not recognised; assumed ")\(words), which explains \(share) of the repeated requests"
     ]
   }
 

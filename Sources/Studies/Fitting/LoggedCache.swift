@@ -45,7 +45,7 @@ struct LoggedCache {
   private var scored: [(request: Int32, isHit: Bool, firstMisses: Int)] = []
   /// Whether first requests hit, so that the cache has also counted requests before the log.
   private var startsWarm = false
-  /// The longest time that a segment has survived without a request, and the longest that any went without one.
+  /// The longest time between two requests for a segment before a hit, outliers aside, and before any answer.
   private(set) var (longestKeptS, longestIdleS) = (0.0, 0.0)
 
   static let mostUses = 5
@@ -88,7 +88,7 @@ struct LoggedCache {
     }
     trace.sampleRate = rate
     startsWarm = firstHits * 100 > objects.count
-    longestKeptS = idleS.sorted().dropLast(idleS.count / 1_000).last ?? 0
+    longestKeptS = idleS.sorted().dropLast(idleS.count / 200).last ?? 0
   }
 
   /// The names in the whole log.

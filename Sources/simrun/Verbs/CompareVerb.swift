@@ -189,7 +189,7 @@ enum CompareVerb {
     let warnings = results.warnings.filter { $0.code != RunWarning.failedPlugin }
     let metrics = shown.isEmpty ? results.firstMetrics : shown
     if let format {
-      for remark in remarks where !isQuiet { complain("simrun: \(remark)") }
+      for remark in remarks where !isQuiet { complain(remark) }
       try OutputFormat.show(results.table(metrics: metrics), as: format)
     } else if !isQuiet {
       var choices = RankedChoices(results, metrics: shown, rankedBy: rank)

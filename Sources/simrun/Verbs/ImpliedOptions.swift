@@ -1,3 +1,4 @@
+import Reporting
 import Scenarios
 import SimEngine
 import Studies
@@ -42,13 +43,29 @@ struct ImpliedOptions {
 
   private mutating func add(_ option: String, _ value: String) {
     invocation = invocation.adding(option, value)
-    added += ["--\(option)", value]
+    added.append(ArgumentLine.text(["--\(option)", value]))
   }
 
-  /// What the result says about them.
+  /// The lines that the result has about them; a shell takes the options as they are printed.
   var remarks: [String] {
-    let varied = variations.flatMap { ["--vary", "\($0.path)=\($0.values.joined(separator: ","))"] }
-    let note = "A platform this large gets one catalog; --replications 4 --set catalog.redrawn=true tries four."
-    return (hasOneCatalog ? [note] : []) + ["Options: \(ArgumentLine.text(varied + added))"]
+    var lines = ["Options:"]
+    func append(_ text: String, isNewWord: Bool) {
+      let (last, gap) = (lines.removeLast(), isNewWord ? " " : "")
+      let fits = last.count + gap.count + text.count + 2 <= Screen.width()
+      lines += fits ? [last + gap + text] : [last + gap + "\\", gap + gap + text]
+    }
+    for option in added { append(option, isNewWord: true) }
+    for (path, values) in variations {
+      let pieces = values.enumerated().map {
+        ArgumentLine.text([($0 == 0 ? "\(path)=" : "") + $1 + ($0 + 1 < values.count ? "," : "")])
+      }
+      let whole = "--vary " + pieces.joined()
+      let parts =
+        whole.count + (variations.count > 1 ? 4 : 2) <= Screen.width()
+        ? [whole] : ["--vary " + pieces[0]] + pieces.dropFirst()
+      for (index, part) in parts.enumerated() { append(part, isNewWord: index == 0) }
+    }
+    return (hasOneCatalog ? ["A platform this large gets one catalog, so the intervals leave out other titles."] : [])
+      + lines
   }
 }

@@ -33,7 +33,7 @@ extension RankedChoices {
     let doubts = (isVerbose ? [] : objectionSummary(of: marked)) + [legend("*")].compactMap(\.self) + doubts
     if !doubts.isEmpty { screen.paragraph(doubts.joined(separator: " ")) }
     if isVerbose { for note in notes { screen.paragraph(note, hanging: 2) } }
-    for remark in remarks { screen.paragraph(remark, hanging: 2) }
+    for remark in remarks { screen.lines(remark) }
     // The caller reports failed plug-ins as errors.
     let warnings = warnings.filter { $0.code != RunWarning.failedPlugin }
     for line in warnings.lines(isComplete: isVerbose, naming: subject) { screen.paragraph(line, hanging: 2) }
