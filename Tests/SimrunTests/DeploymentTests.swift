@@ -43,12 +43,13 @@ struct DeploymentTests {
 
   @Test("compare without options ranks five policies, as its printed options do, and writes safe directives")
   func slowTierBareComparison() throws {
-    let common = #"s.json --replications 1 --set 'cdn.edge.sites=[{"name": "a;\ninclude x;"}]'"#
+    let common = #"s.json --replications 1 --set 'cdn.edge.sites=[{"name": "a; include x; }"}]'"#
     let output = try shell("simrun compare \(common) -o a").unwrapped
     let options = try #require(output.firstMatch(of: /Options: (.*?) (warning|Report)/)).1.replacing(" \\ ", with: " ")
     #expect(output.contains("5 designs") && output.contains("proxy_cache_min_uses 3 and inactive=30d saves $"))
     try shell("simrun compare \(common) \(options) --no-html -o b; cmp a/ranking.csv b/ranking.csv")
     try shell("simrun report a; grep -q nginx-edge.conf a/report.html; test -s a/placement.csv")
+    #expect(try !shell("cat a/nginx-edge.conf").contains("x;"))
     let lines = try shell("grep -v '^#' a/nginx-edge.conf").split(separator: "\n")
     #expect(
       lines.count == 2 && lines[0].hasSuffix("max_size=2048m inactive=30d;") && lines[1] == "proxy_cache_min_uses 3;")

@@ -22,7 +22,10 @@ enum FindOptions {
   static func run(
     _ path: String, in file: ScenarioFile, _ invocation: Invocation, arguments: [String]
   ) throws -> ExitStatus {
-    for name in ["precision", "replication", "configuration", "baseline-dir", "fail-if", "profile-events", "sqlite"]
+    for name in [
+      "precision", "replication", "configuration", "baseline-dir", "fail-if", "profile-events", "sqlite",
+      PlacementPlan.option,
+    ]
     where invocation.isGiven(name) {
       throw invocation.error(name, "cannot be combined with --find")
     }
