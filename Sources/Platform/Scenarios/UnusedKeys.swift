@@ -187,6 +187,7 @@ package struct UnusedKeys {
     add(
       ["forecaster", "refill", "inference", "fill_rate", "fill_start", "fill_window", "fill_payback"], in: group,
       "it applies to hot-title-placement only", if: !edge.placesFiles)
+    add(["catalog.rendition_names"], "only hot-title-placement writes a plan", if: !edge.placesFiles)
     func unread(of other: Forecaster) -> [String] { other.keys.filter { !edge.forecasterKind.keys.contains($0) } }
     add(["fill_rate"], in: group, "the oracle's fills take no time", if: edge.forecasterKind == .oracle)
     add(["inference"], in: group, "the forecaster is not learned", if: (try? edge.forecasterChoice)?.precision == nil)

@@ -113,6 +113,7 @@ package struct FitStudy: Sendable {
         }
     }
     let (scenario, totals) = try fitLogs(first: first?.input, name: output.name)
+    if !scenario.isAllLive { scenario.disks.policy.warn() }
     let lines = scenario.findings
     let page =
       writesPage ? FitPage(name: output.name, record: scenario.record, titles: scenario.plays, lines: lines) : nil

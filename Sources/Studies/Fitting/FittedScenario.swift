@@ -179,6 +179,7 @@ struct FittedScenario {
       edge["//content"] = "initial cache content, inferred from the first responses in the log"
       edge["content"] = "content.csv"
     }
+    if !isAllLive { disks.policy.addKeys(to: &edge) }
     var scenario: JSONValue = [
       "format_version": .integer(FormatVersion.scenario.current), "name": .text(name),
       "description": .text("Fitted to \(sessions.all.count) sessions at \(log.sites.count) sites."),
@@ -195,6 +196,8 @@ struct FittedScenario {
       "//titles": "titles in the log, plus an estimate of unwatched ones", "titles": "titles.csv",
       "heights": .array(heights.map { .integer($0) }),
     ]
+    let renditions = catalog.ladder.map(\.name) + (catalog.audio?.languages.map(\.name) ?? [])
+    if !isAllLive { scenario["catalog"]?["rendition_names"] = .array(renditions.prefix(64).map { .text($0) }) }
     if let audio = catalog.audio { scenario["catalog"]?["audio"] = audio.json }
     // Resampling would blur the changes of popularity that a log of several days shows.
     let table = foretold.isEmpty && hours.length <= 24 ? "like" : "sessions"
@@ -277,6 +280,7 @@ struct FittedScenario {
     } else {
       lines.append("hits        not in the log")
     }
+    if !isAllLive { lines += disks.policy.findings }
     lines += ["recorded    \(record.days)"] + (isAllLive ? [] : record.findings + disksInWords)
     lines.append(
       "assumed     latencies, ABR algorithm and patience; link capacities and prices, until you set "

@@ -13,6 +13,8 @@ public struct LoggedObjects: Sendable {
   var hostNames = NameTable(keepsNames: true)
   /// Whether each range is an object of its own: players that fetch segments as ranges of one file.
   var rangesAreObjects = false
+  /// If so, the size of each object's file as Content-Range gives it; 0 where it does not.
+  private(set) var fileBytes: [Int64] = []
 
   /// Number of objects.
   public var count: Int { bytes.count }
@@ -38,13 +40,14 @@ public struct LoggedObjects: Sendable {
         bytes.append(0)
         starts.append(rangesAreObjects ? max(-1, start) : -1)
         ends.append(-1)
+        if rangesAreObjects { fileBytes.append(0) }
         hosts.append(waiting.at(index).pointee.host)
       }
     }
     for index in 0..<waiting.count { noteSize(waiting.at(index).pointee) }
   }
 
-  private static func seed(host: Int32) -> UInt64 { UInt64(truncatingIfNeeded: host) &* 0xD6E8_FEB8_6659_FD93 }
+  static func seed(host: Int32) -> UInt64 { UInt64(truncatingIfNeeded: host) &* 0xD6E8_FEB8_6659_FD93 }
 
   /// A hash of an object's cache key, which sampling and the choice of a server go by.
   package func key(of object: Int) -> UInt64 {
@@ -73,6 +76,7 @@ public struct LoggedObjects: Sendable {
     } else if !isPart {
       size = max(size, entry.fileBytes)
     }
+    if isPart { fileBytes[index] = max(fileBytes[index], entry.fileBytes) }
     if size > bytes[index] { bytes[index] = size }
   }
 

@@ -122,8 +122,7 @@ extension PlatformResults {
     return Array(
       [
         totals, hotTitleRows(bill), providerRows(bill), hardwareRows, normalPeakRows, overloadRows,
-        diversionRows,
-        objectionRows, usageRows,
+        diversionRows, objectionRows, isComplete ? usageRows : [],
       ]
       .joined().map { $0.inCurrency(scenario.cdn.prices.currency) })
   }
@@ -131,6 +130,7 @@ extension PlatformResults {
   /// The middle tiers, the back end and cold caches.
   var componentRows: [MetricRow] {
     components.flatMap(\.summary) + (isComplete ? lives.warningRows(billedGrowth: month.ordinary.cacheGrowth) : [])
+      + (isComplete ? serverRows : [])
   }
 
   /// Viewers of live channels, where there are any.

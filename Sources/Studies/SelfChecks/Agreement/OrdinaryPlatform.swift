@@ -31,7 +31,10 @@ struct OrdinaryPlatform {
     (cache.policy, cache.diskBytes) = (name, 1 << 30)
     return (try? cache.makeCache(seed: 0).pinnedCapacityBytes) == 0
   }
-  private static let excludePlacement = ["cdn.edge.admission=second-hit", "cdn.edge.spread=segment"]
+  private static let excludePlacement = [
+    "cdn.edge.admission=second-hit", "cdn.edge.admission=\(promote)", "cdn.edge.spread=segment",
+  ]
+  private static let promote = "promote:hits=2,buckets=100000"
 
   init(seed: Int) {
     stream = RandomStream(StreamKey(seed: UInt64(seed), replication: 0, entity: "swarm", purpose: "agreement"))
@@ -314,8 +317,8 @@ struct OrdinaryPlatform {
   }
 
   private mutating func drawCache(_ tier: String) {
-    maybe("\(tier).policy", pick(Self.policies), chance: 0.5)
-    maybe("\(tier).admission", "second-hit", chance: 0.1)
+    maybe("\(tier).policy", pick(Self.policies + ["nginx:inactive=30d,min-uses=2,keys-zone=64MiB"]), chance: 0.5)
+    maybe("\(tier).admission", "second-hit", Self.promote, chance: 0.1)
     maybe("\(tier).prefill", "empty")
     if maybe("\(tier).servers", "2", "4") {
       maybe("\(tier).spread", "segment", "title")

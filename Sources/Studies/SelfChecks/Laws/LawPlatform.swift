@@ -89,7 +89,7 @@ struct LawPlatform {
   init(seed: Int) {
     var stream = RandomStream(StreamKey(seed: UInt64(seed), replication: 0, entity: "swarm", purpose: "laws"))
     spare = [1.4, 1.8, 3][stream.below(3)]
-    policy = ["lru", "lru", "s3fifo", "sieve"][stream.below(4)]
+    policy = ["lru", "lru", "s3fifo", "sieve", "nginx:inactive=30d,min-uses=2", "trafficserver"][stream.below(6)]
     diskGB = [400, 1_000][stream.below(2)]
     (checksGrowth, checksSearch) = (stream.chance(0.4), stream.chance(0.25))
     self.stream = stream

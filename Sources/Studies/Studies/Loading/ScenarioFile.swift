@@ -115,6 +115,15 @@ package struct ScenarioFile: Sendable {
     return file
   }
 
+  /// The same scenario, in which some keys may be varied although an override has set them.
+  package func allowingVariation(of paths: [String]) -> ScenarioFile {
+    var file = self
+    for index in overrides.indices where paths.contains(overrides[index].path) {
+      file.overrides[index].isDefault = true
+    }
+    return file
+  }
+
   /// The same scenario with other values, tables included, which no text says.
   func changed(_ change: (inout Scenario) -> Void) -> ScenarioFile {
     var file = self

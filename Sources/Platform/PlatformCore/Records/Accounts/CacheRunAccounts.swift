@@ -1,4 +1,4 @@
-import CDNModel
+package import CDNModel
 import NetModel
 import Scenarios
 package import SimEngine
@@ -184,4 +184,5 @@ extension CacheRunAccounts: RunCounters {
 
   package func titles(of link: Int) -> RankedPlays { visits[link].titles }
   package func hitsByRank(of link: Int) -> RankedHits? { caches[link].observations.last?.hitsByRank }
+  package func keyZoneUse(of link: Int) -> KeyZoneUse? { caches[link].observations.last?.keyZoneUse }
 }

@@ -1,0 +1,71 @@
+import Reporting
+import Scenarios
+import SimEngine
+import Studies
+import TextFormats
+
+/// The options that `simrun compare SCENARIO` stands for without `--vary`.
+struct ImpliedOptions {
+  /// The command line with them, and its scenario.
+  private(set) var invocation: Invocation
+  private(set) var file: ScenarioFile
+  let variations: [ExperimentDesign.Variation]
+  private var added: [String] = []
+  private var hasOneCatalog = false
+
+  /// - Parameter read: loads the scenario of a command line.
+  init(_ given: Invocation, read: (Invocation) throws -> ScenarioFile) throws {
+    (invocation, file) = (given, try read(given))
+    let scenario = file.scenario
+    guard scenario.vary.isEmpty else {
+      variations = scenario.vary.map { ($0.path, $0.values) }
+      return
+    }
+    guard let comparison = PolicyComparison(file) else {
+      let examples = PolicyComparison.alternatives(for: file).map { "--vary \($0)" }
+      throw given.error(
+        "there are no cache policies to compare, because this scenario has no caches of its own for on-demand titles",
+        suggestion: "vary something else: \(examples.joined(separator: ", or "))")
+    }
+    variations = comparison.variations
+    let keys = try given.assignments("set").map(\.path)
+    if !scenario.runsCachesOnly, !given.flag("exact"), !given.flag("shadow"), !keys.contains("fidelity") {
+      let keepsPeriod = scenario.cdn.history > .zero || given.isGiven("until") || keys.contains("duration")
+      if keepsPeriod { add("set", "fidelity=caches") } else { add("days", "\(PolicyComparison.days(for: file))") }
+    }
+    for setting in comparison.settings { add("set", setting) }
+    if !added.isEmpty { file = try read(invocation) }
+    // A policy that --set gives is today's.
+    file = file.allowingVariation(of: variations.map(\.path))
+    hasOneCatalog = !given.isGiven("replications") && PolicyComparison.isLarge(file)
+    if hasOneCatalog { add("replications", "1") }
+  }
+
+  private mutating func add(_ option: String, _ value: String) {
+    invocation = invocation.adding(option, value)
+    added.append(ArgumentLine.text(["--\(option)", value]))
+  }
+
+  /// The lines that the result has about them; a shell takes the options as they are printed.
+  var remarks: [String] {
+    var lines = ["Options:"]
+    func append(_ text: String, isNewWord: Bool) {
+      let (last, gap) = (lines.removeLast(), isNewWord ? " " : "")
+      let fits = last.count + gap.count + text.count + 2 <= Screen.width()
+      lines += fits ? [last + gap + text] : [last + gap + "\\", gap + gap + text]
+    }
+    for option in added { append(option, isNewWord: true) }
+    for (path, values) in variations {
+      let pieces = values.enumerated().map {
+        ArgumentLine.text([($0 == 0 ? "\(path)=" : "") + $1 + ($0 + 1 < values.count ? "," : "")])
+      }
+      let whole = "--vary " + pieces.joined()
+      let parts =
+        whole.count + (variations.count > 1 ? 4 : 2) <= Screen.width()
+        ? [whole] : ["--vary " + pieces[0]] + pieces.dropFirst()
+      for (index, part) in parts.enumerated() { append(part, isNewWord: index == 0) }
+    }
+    return (hasOneCatalog ? ["A platform this large gets one catalog, so the intervals leave out other titles."] : [])
+      + lines
+  }
+}
