@@ -12,7 +12,8 @@ struct ServerTests {
     var reader = TraceReader()
     reader.keepsTimes = true
     var trace = try reader.read(path: Reference.path("real/servers/\(name).csv"))
-    for run in try Reference.table("real/servers/measured.csv") where run["trace"] == name && run["server"] != "varnish" {
+    for run in try Reference.table("real/servers/measured.csv") where run["trace"] == name && run["server"] != "varnish"
+    {
       let pairs = (run["settings"] ?? "").split(separator: " ").map { $0.split(separator: "=").map(String.init) }
       let given = Dictionary(uniqueKeysWithValues: pairs.map { ($0[0], $0[1]) })
       guard given["parent_mib"] == nil else { continue }
@@ -38,7 +39,8 @@ struct ServerTests {
   func sampledNames(policy: String, admission: String) throws {
     func isStored(after others: Int, rate: Int) throws -> Bool {
       var cache = try EdgeCache(
-        EdgePolicy(policy, admission: admission), capacityBytes: 1 << 40, prefixShare: 0, load: CacheLoad(sampleRate: rate), seed: 0)
+        EdgePolicy(policy, admission: admission), capacityBytes: 1 << 40, prefixShare: 0,
+        load: CacheLoad(sampleRate: rate), seed: 0)
       let keys = (Array(0...others / rate) + [0]).map { SegmentKey(title: $0, representation: 0, segment: 0) }
       for key in keys where !cache.lookup(key, bytes: 1_000).isHit { cache.admit(key, bytes: 1_000) }
       return cache.contains(keys[0])

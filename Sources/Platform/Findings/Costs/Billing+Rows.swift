@@ -43,14 +43,16 @@ extension Billing {
       let key = line.name.key + (line.tier.map { ".\($0.number).price" } ?? "")
       return [
         .text(line.part.rawValue), .text(words.subject), .number(line.tier?.aboveGB), .number(line.quantity),
-        .number(line.price), .text("\(currency) " + (line.tier == nil ? words.unit : "per GB")), .number(line.lifetimeMonths),
+        .number(line.price), .text("\(currency) " + (line.tier == nil ? words.unit : "per GB")),
+        .number(line.lifetimeMonths),
         .number(line.month), .number(line.period), .text(key),
         .text(line.isDefault ? "default" : bill.isAssumed ? "assumed" : "given"),
       ]
     }
     rows += bill.unpriced.map { words, gigabytes -> [ComponentTable.Field] in
       [
-        .text(""), .text(words), .number(nil), .number(gigabytes), .number(0), .text("\(currency) per GB"), .number(nil),
+        .text(""), .text(words), .number(nil), .number(gigabytes), .number(0), .text("\(currency) per GB"),
+        .number(nil),
         .number(0), .number(0), .text(""), .text("missing"),
       ]
     }
@@ -141,6 +143,7 @@ extension MetricRow {
   /// Metrics declare money as `$`; their rows have the scenario's currency.
   func inCurrency(_ currency: String) -> MetricRow {
     guard unit.hasPrefix("$") else { return self }
-    return MetricRow(component: component, entity: entity, metric: metric, unit: currency + unit.dropFirst(), value: value)
+    return MetricRow(
+      component: component, entity: entity, metric: metric, unit: currency + unit.dropFirst(), value: value)
   }
 }

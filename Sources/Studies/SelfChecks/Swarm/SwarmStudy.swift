@@ -154,7 +154,10 @@ package struct SwarmStudy: Sendable {
     set("cdn.edge.disk", pick(["1kB", "1MB", "300MB", "40GB"]))
     set(
       "cdn.edge.policy",
-      pick(["lru", "hot-title-placement", "hot-title-placement:pinned-share=0.5", "sieve", "s3fifo", "trafficserver", "nginx:min-uses=2,keys-zone=32KiB"]))
+      pick([
+        "lru", "hot-title-placement", "hot-title-placement:pinned-share=0.5", "sieve", "s3fifo", "trafficserver",
+        "nginx:min-uses=2,keys-zone=32KiB",
+      ]))
     set("cdn.edge.prefill", pick(["empty", "popular"]))
     set("cdn.edge.servers", pick(["1", "1", "3"]))
     set("cdn.edge.memory", pick(["0B", "10MB"]))
