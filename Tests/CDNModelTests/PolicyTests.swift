@@ -159,7 +159,9 @@ struct PolicyTests {
       if name == "nginx" { continue }
       for admission in ["none", "second-hit", "adaptsize:window=10000"] {
         var random = TestRandom(seed: 4)
-        var edge = try EdgeCache(try EdgePolicy(name, admission: admission), capacityBytes: 100_000)
+        // Room for about 333 objects; Traffic Server gives each a block of 4 KiB.
+        let capacity: Int64 = name == "trafficserver" ? 333 * 4_096 : 100_000
+        var edge = try EdgeCache(try EdgePolicy(name, admission: admission), capacityBytes: capacity)
         for step in 0..<(Build.isOptimised ? 20_000 : 8000) {
           let key = SegmentKey(
             title: random.skewed(4000), representation: random.below(2), segment: random.below(3))
@@ -170,7 +172,7 @@ struct PolicyTests {
           if step % 2000 == 0 { try edge.validate() }
         }
         #expect(edge.counters.hits > 400, "\(name) \(admission)")
-        #expect((50_001...100_000).contains(edge.residentBytes), "\(name) \(admission)")
+        #expect((capacity / 2 + 1...capacity).contains(edge.residentBytes), "\(name) \(admission)")
         edge.loseContent()
         #expect(edge.residentBytes == 0)
       }
