@@ -1,5 +1,6 @@
 import CDNModel
 import PlatformCore
+import Scenarios
 import SimEngine
 
 // The method of random groups (Wolter, Introduction to Variance Estimation, 2007, chapter 2): the played viewers and the
