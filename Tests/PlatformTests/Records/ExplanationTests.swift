@@ -148,7 +148,9 @@ import TextFormats
     #expect(hitOnce != hitTwice && (hitOnce - hitTwice).magnitude < 0.1)
     for explanation in [once, twice] {
       let missed = try value(explanation, "egress") * (1 - value(explanation, "hit_ratio"))
-      #expect((try value(explanation, "origin_traffic") / missed - 1).magnitude < 1e-9)
+      // Only the traffic to viewers has headers.
+      let headers = Topology(try TestPlatform.scenario()).wireFactor
+      #expect((try value(explanation, "origin_traffic") * headers / missed - 1).magnitude < 1e-9)
     }
   }
 }

@@ -166,7 +166,8 @@ struct Delivery {
     let caution =
       "rarely played renditions miss most, and these depend on the player; coalesced fetches"
     let path =
-      "egress x (1 - hit ratio)" + (slice.regionalHit == nil ? "" : " x (1 - regional hit ratio)")
+      "egress on demand, without headers, x (1 - hit ratio)"
+      + (slice.regionalHit == nil ? "" : " x (1 - regional hit ratio)")
       + (vendorMisses > 0 ? " + the misses of the providers" : "")
     var rows: [ExplanationRow] = []
     let map = RegionalMap(scenario: scenario)
