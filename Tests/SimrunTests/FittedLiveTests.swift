@@ -86,7 +86,7 @@ struct FittedLiveTests {
     func clock(_ second: Int) -> String { String(format: "20:%02d:%02d", second / 60, second % 60) }
     let parts = layout.contains("P") ? 4 : 1
     for viewer in 0..<15 {
-      let (rung, first) = (viewer % 3, viewer * 6)
+      let (rung, first) = (viewer % 3, viewer * 7)
       func add(_ second: Int, _ path: String, bytes: Int) {
         lines.append(
           (

@@ -16,6 +16,8 @@ struct FileTotals {
   var dropped: String?
   /// The share by which a run may have more, because players fetch beyond what is watched.
   var unwatchedShare = 0.0
+  /// Whether the replayed players choose their own rungs, as those of a log do.
+  var choosesRungs = false
   /// The likely cause of a difference in the totals.
   var cause = "a channel's curve does not cover its rows"
 
@@ -45,6 +47,7 @@ extension FileTotals {
     let bytes = windows.reduce(0, +)
     figures = [(.traffic, bytes), (.peakTraffic, (windows.max() ?? 0) * 8e-9 / min(lengthS, Self.windowS))]
     peakS = Self.timeOfPeak(windows)
+    choosesRungs = true
     if other > 0.001 * bytes { dropped = "\(DisplayNumber.amount(other, "bytes")) of manifests, other files and bots" }
     cause =
       unmatched > 0.05 * bytes

@@ -12,7 +12,7 @@ struct FitCheck {
   private(set) var warning: String?
 
   private static let tolerance = 0.1
-  /// More sessions are thinned to save time. Live viewers are drawn at random, so fewer of them are multiplied.
+  /// More sessions are thinned to save time, and fewer are multiplied if some are live, and so drawn at random.
   private static let simulatedSessions = 10_000.0...100_000
 
   /// - Parameter path: that of the scenario, beside its tables.
@@ -48,9 +48,11 @@ struct FitCheck {
       kind == .hours || kind == .traffic
         ? kind.value(in: usage).map { $0 / factor } : kind.value(in: peak).map { $0 / peakFactor }
     }
+    let choosesRungs = totals.choosesRungs && scenario["viewers"]?["memberships"] != 0
     let atPeak = max(1, max(filePeak, peak.peakViewers / peakFactor) * min(1, peakFactor))
     let figures = totals.figures.map { kind, value in
-      let chance = kind == .hours || kind == .traffic ? 1 / sessions.squareRoot() : 3 / atPeak.squareRoot()
+      let chance =
+        kind == .hours || kind == .traffic ? (choosesRungs ? 2 : 1) / sessions.squareRoot() : 3 / atPeak.squareRoot()
       let unwatched = simulated(kind) ?? 0 > value ? totals.unwatchedShare : 0
       return StatedFigure(kind, value, tolerance: value * (max(Self.tolerance, chance) + unwatched))
     }
@@ -66,6 +68,9 @@ struct FitCheck {
     var cause = totals.cause
     if !verdict.differs(.hours), !verdict.differs(.traffic) {
       cause = hasLive ? "a live crowd is spread out, or has another bit rate" : "sessions fetch at another pace"
+    } else if choosesRungs, 0..<0.5 ~= verdict.row(.traffic)?.relativeDifference ?? -1 {
+      cause =
+        "its players reach higher rungs or buffer more than the logged ones (player.abr, player.buffer, viewers.access)"
     } else if verdict.row(.hours) != nil, !verdict.differs(.hours) {
       cause = "the ladder does not give the viewers their bit rates (ladder.json, viewers.devices)"
     }

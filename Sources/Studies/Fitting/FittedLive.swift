@@ -124,7 +124,7 @@ struct FittedLive {
 
   // MARK: - Files
 
-  /// `2026-03-02 20:00`
+  /// A time like `2026-03-02 20:00`.
   private func time(ofMinute minute: Int) -> String {
     let text = DateText.isoText(microseconds: (Int64(localStart / 60) + Int64(minute)) * 60_000_000)
     return "\(text.prefix(10)) \(text.dropFirst(11).prefix(5))"

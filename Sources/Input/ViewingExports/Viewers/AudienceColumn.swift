@@ -103,6 +103,6 @@ struct AudienceColumn: Sendable {
     let known = rows.map { values[$0] }.filter { !$0.isNaN }
     let steps = zip(known, known.dropFirst())
     let (rises, falls) = (steps.count { $1 > $0 }, steps.count { $1 < $0 })
-    return rises >= 3 && falls * 20 <= rises && steps.allSatisfy { $1 >= $0 || $1 < $0 / 10 }
+    return rises >= max(3, known.count / 10) && falls * 20 <= rises && steps.allSatisfy { $1 >= $0 || $1 < $0 / 10 }
   }
 }

@@ -25,14 +25,15 @@ struct AudienceTimes {
     let named = samples.filter { Self.isName($0.key) }
     let ordered = (named + samples).filter { $0.distinct > 1 } + named + samples
     let date = ordered.first { $0.hasTimes && ($0.content == .date || $0.index == 0 || Self.isName($0.key)) }
-    let hour = ordered.first { $0.content == .clock && (Self.isName($0.key) || $0.index < 2) || $0.key == "hour" }
+    func hasClock(_ sample: ColumnSample) -> Bool { sample.filled.first?.prefix(3).contains(":") == true }
+    let hour = ordered.first { hasClock($0) && (Self.isName($0.key) || $0.index < 2) || $0.key == "hour" }
     let time = date ?? hour ?? named.first ?? samples.first(where: isElapsed) ?? samples[0]
     if let date, hour?.index != date.index, ExportTimes.step(of: date) == 86_400 { timeOfDay = hour?.index }
     column = time.index
     unitS = time.namedUnit?.factor ?? time.words.compactMap { ["second": 1, "minute": 60, "hour": 3_600][$0] }.first
     if time.numbers.contains(where: { ExportTimes.seconds(number: $0) == nil && !$0.isNaN }) {
       clock = time.key == "hour" ? .timesOfDay : .elapsed
-    } else if time.filled.first?.prefix(3).contains(":") == true {
+    } else if hasClock(time) {
       clock = isElapsed(time) ? .elapsed : .timesOfDay
     } else {
       clock = .dates

@@ -25,10 +25,11 @@ struct AudienceTable {
   {
     let (root, audience, key) = (scenario.root, channel["audience"], "live[\(number)]")
     self.number = number
-    isFitted = source.split(separator: "/").last?.wholeMatch(of: /live-\d+\.csv/) != nil
+    let isFitted = source.split(separator: "/").last?.wholeMatch(of: /live-\d+\.csv/) != nil
+    self.isFitted = isFitted
     let selection = [source] + ["time_zone", "column", "channel"].map { Self.text(audience?[$0]) ?? "" }
     let (series, clock, column) = try inputs.value(of: selection) {
-      try Self.read(source, for: audience, key: key + ".audience", inputs: inputs)
+      try Self.read(source, for: audience, isFitted: isFitted, key: key + ".audience", inputs: inputs)
     }
     let followsRecord = isFitted && audience?["viewers"] == nil
     let stated = root["viewers"]?["record"]?["audience"].flatMap { Double($0.value.plainText) }
@@ -89,7 +90,8 @@ struct AudienceTable {
     }
   }
 
-  private static func read(_ source: String, for audience: JSONNode?, key: String, inputs: InputCache) throws
+  private static func read(_ source: String, for audience: JSONNode?, isFitted: Bool, key: String, inputs: InputCache)
+    throws
     -> (series: AudienceSeries, clock: AudienceExport.Clock, column: String)
   {
     let zone = text(audience?["time_zone"]).flatMap(LocalTime.init)
@@ -102,7 +104,8 @@ struct AudienceTable {
       try AudienceExport(TextInput(path: source), zone: zone)
     }
     let (series, columns) = try table.channels(
-      column: text(audience?["column"]), option: key + ".column", label: text(audience?["channel"]))
+      column: text(audience?["column"]) ?? (isFitted && table.columnNames == ["viewers"] ? "viewers" : nil),
+      option: key + ".column", label: text(audience?["channel"]))
     guard series.count == 1 else {
       let choice = columns.count > 1 ? "column" : "channel"
       throw InputError(
