@@ -55,4 +55,12 @@ public struct AliasTable: Sendable {
     let column = columns[Int(product.high)]
     return product.low < column.threshold ? Int(product.high) : Int(column.alias)
   }
+
+  /// Gives `body` the number and the address of the column that `sample` would read, so that it can be prefetched.
+  @inlinable @inline(__always)
+  package func withColumn(for stream: RandomStream, _ body: (Int, UnsafeRawPointer?) -> Void) {
+    var stream = stream
+    let index = Int(stream.next().multipliedFullWidth(by: UInt64(columns.count)).high)
+    columns.withUnsafeBufferPointer { body(index, $0.baseAddress?.advanced(by: index)) }
+  }
 }

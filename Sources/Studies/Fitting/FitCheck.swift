@@ -52,7 +52,7 @@ struct FitCheck {
     let atPeak = max(1, max(filePeak, peak.peakViewers / peakFactor) * min(1, peakFactor))
     let figures = totals.figures.map { kind, value in
       let chance =
-        kind == .hours || kind == .traffic ? (choosesRungs ? 2 : 1) / sessions.squareRoot() : 3 / atPeak.squareRoot()
+        kind == .hours || kind == .traffic ? 1 / sessions.squareRoot() : 3 / atPeak.squareRoot()
       let unwatched = simulated(kind) ?? 0 > value ? totals.unwatchedShare : 0
       return StatedFigure(kind, value, tolerance: value * (max(Self.tolerance, chance) + unwatched))
     }

@@ -49,11 +49,31 @@ struct FittedSessions: Sendable {
       let audio = catalog.audio?.bitsPerSecond ?? 0
       let asked = fitted.session.topRung.map { (catalog.ladder[$0].bitsPerSecond * title.rate + audio) / 1e6 } ?? 0
       fitted.session.accessMbps = Self.accessMbps(session).map { max($0, asked / Self.usedShare) }
+      // On an ample line the replayed player stays at its top rung, so a logged one that did not gets its median rung.
+      if counted >= Self.leastSteadySegments, fitted.session.accessMbps ?? 0 >= Self.ampleLine * asked {
+        let played = session.segmentsByRendition.enumerated().compactMap { rendition, segments in
+          rungs[rendition].map { (rung: $0, segments: Int(segments)) }
+        }
+        fitted.session.topRung = Self.medianRung(of: played)
+      }
       all.append(fitted)
     }
     let order = all.indices.sorted { (all[$0].session.arrivedS, $0) < (all[$1].session.arrivedS, $1) }
     all = order.map { all[$0] }
     completeCut(catalog)
+  }
+
+  /// In a shorter session, the low rungs of the start may be the majority.
+  private static let leastSteadySegments = 30
+  /// A line with this multiple of a rung's rate does not explain lower rungs.
+  private static let ampleLine = 2.0
+
+  private static func medianRung(of played: [(rung: Int, segments: Int)]) -> Int? {
+    var left = played.reduce(0) { $0 + $1.segments } / 2
+    return played.sorted(by: <).first {
+      left -= $0.segments
+      return left < 0
+    }?.rung
   }
 
   /// What was watched, from the requests: a player with a full buffer asks for a segment whenever one has been played.

@@ -17,8 +17,8 @@ struct LiveRateTests {
 
   @Test("a small link does not give its rate to a large site")
   func rateOfEachSite() throws {
-    let sites = #"cdn.edge.sites=[{"share": 1, "link": "4Gbit/s"}, {"share": 500, "link": "2Tbit/s"}]"#
-    let crowd = [sites, "live.0.audience.viewers=1000000", "viewers.sample_rate=auto"]
+    let sites = #"cdn.edge.sites=[{"share": 1, "link": "4Gbit/s"}, {"share": 500}]"#
+    let crowd = [sites, "network.edge_link=2Tbit/s", "live.0.audience.viewers=1000000", "viewers.sample_rate=auto"]
     let sample = try sample(TestPlatform.scenario(LiveVisitTests.final + Self.vendor + crowd))
     #expect(sample.rate(ofSite: 0) > 1 && sample.rate(ofSite: 1) > 2 * sample.rate(ofSite: 0))
   }
@@ -58,10 +58,13 @@ struct LiveRateTests {
 
   @Test("a run that ends during a crowded event has the bill of one that plays all of it")
   func continuation() throws {
-    let crowd = ["network.edge_link=3Gbit/s", "live.0.audience.viewers=3000", "viewers.sample_rate=30"]
+    let crowd = [
+      "network.edge_link=3Gbit/s", "live.0.audience.viewers=3000", "viewers.sample_rate=30",
+      "cdn.prices.egress_per_gb=1",
+    ]
     let bills = try ["10min", "35min"].map {
       try TestPlatform.runWithBill(LiveVisitTests.final + Self.vendor + crowd + ["warmup=0s", "duration=\($0)"])
-        .value("cost_per_month_overflow")
+        .value("cost_per_month_egress")
     }
     #expect(abs(bills[0] / bills[1] - 1) < 0.002, "\(bills)")
   }

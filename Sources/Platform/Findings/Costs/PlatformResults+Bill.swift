@@ -33,7 +33,7 @@ extension PlatformResults {
   }
 
   /// An interrupted run has not simulated its month, and may not have reached its measured period.
-  var hasBill: Bool { !sites.isEmpty && isComplete }
+  var hasBill: Bool { !sites.isEmpty && (isComplete || obstacle != nil) }
 
   var billTables: [ComponentTable] { hasBill ? [billing.table(of: bill)] : [] }
 

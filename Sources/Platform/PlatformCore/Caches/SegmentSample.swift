@@ -120,6 +120,7 @@ package struct SegmentSample: Sendable {
     guard rate > 1 else { return key.segment }
     let rate = rate * weight(of: key)
     let offset = UInt32(hash(key).multipliedFullWidth(by: UInt64(rate)).high)
+    if key.segment < rate { return Int(offset) + (Int(offset) < key.segment ? rate : 0) }
     let behind = Int((UInt32(key.segment + rate) &- offset) % UInt32(rate))
     return behind == 0 ? key.segment : key.segment + rate - behind
   }

@@ -43,7 +43,7 @@ extension CatalogInputs {
 
 extension Catalog {
   /// Their sizes are their titles.
-  private static let recent = RecentValues<CatalogInputs, Catalog>(maxCount: 4, maxSize: 200_000)
+  private static let recent = RecentValues<CatalogInputs, Catalog>(maxCount: 6, maxSize: 300_000)
 
   /// The catalog of a run, which its estimates and all configurations with the same titles share.
   package static func shared(scenario: Scenario, pattern: SegmentPattern, identity: RunIdentity) -> Catalog {

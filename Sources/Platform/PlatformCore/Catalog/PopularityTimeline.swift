@@ -1,4 +1,5 @@
 import CDNModel
+internal import CPrefetch
 import Scenarios
 import SimEngine
 
@@ -156,31 +157,29 @@ final class PopularityTimeline: Sendable {
     return boostedRelease(in: hour, &stream) ?? title(ofRank: ranks.sample(&stream), in: hour)
   }
 
-  /// A session whose title is drawn together with those of others.
+  /// A draw of a title in two steps, between which the tables that it needs arrive from memory.
   struct Draw {
-    let at: SimTime
-    var stream: RandomStream
-    fileprivate(set) var title: Int?
-    fileprivate var rank = 0
-
-    init(at time: SimTime, _ stream: RandomStream) { (at, self.stream) = (time, stream) }
+    fileprivate let hour: Int
+    fileprivate var stream: RandomStream
+    fileprivate var release: Int?
   }
 
-  /// The same for a batch of sessions, in passes whose loads from memory overlap.
-  func drawTitles(_ draws: inout [Draw], ranks: AliasTable) {
-    draws.withUnsafeMutableBufferPointer { draws in
-      var byRank: [Int] = []
-      byRank.reserveCapacity(draws.count)
-      for index in draws.indices {
-        draws[index].title = boostedRelease(in: knownHour(at: draws[index].at), &draws[index].stream)
-        if draws[index].title == nil { byRank.append(index) }
-      }
-      for index in byRank { draws[index].rank = ranks.sample(&draws[index].stream) }
-      for index in byRank { lastChanges.preload(draws[index].rank) }
-      for index in byRank {
-        draws[index].title = title(ofRank: draws[index].rank, in: knownHour(at: draws[index].at))
-      }
+  @inline(__always)
+  func beginDraw(at time: SimTime, ranks: AliasTable, _ stream: RandomStream) -> Draw {
+    var draw = Draw(hour: knownHour(at: time), stream: stream)
+    draw.release = boostedRelease(in: draw.hour, &draw.stream)
+    guard draw.release == nil else { return draw }
+    ranks.withColumn(for: draw.stream) { rank, column in
+      prefetch_line(column)
+      lastChanges.prefetch(rank)
     }
+    return draw
+  }
+
+  @inline(__always)
+  func title(of draw: Draw, ranks: AliasTable) -> Int {
+    var stream = draw.stream
+    return draw.release ?? title(ofRank: ranks.sample(&stream), in: draw.hour)
   }
 
   /// The release that a session watches, if it is part of the extra demand for releases.

@@ -73,14 +73,19 @@ struct SizeTable: BitwiseCopyable {
     position < rows ? position : Int(UInt32(position) % UInt32(truncatingIfNeeded: rows))
   }
 
+  /// A short pattern stays in the processor's cache.
+  @inline(__always) private var isLong: Bool { rows > 256 }
+
   @inline(__always)
   func preload(file: Int, position: Int) {
+    guard isLong else { return }
     let row = row(at: position)
     load_line(video + (file < videoFiles ? row * videoFiles + file : file * rows + row))
   }
 
   @inline(__always)
   func preload(file: Int, position: Int, count: Int) {
+    guard isLong else { return }
     let running = sums + file * (rows + 1)
     load_line(running + row(at: position))
     load_line(running + row(at: position + count))

@@ -35,7 +35,7 @@ final class EpisodeChains: Sendable {
     next.visit.episode += 1
     next.visit.seesEnd = stream.chance(viewers.completeShare)
     next.startupPatience = viewers.patience.atStartup(stream.uniform())
-    next.stallPatience = .seconds(max(0.1, stream.exponential(mean: viewers.patience.stallMean.seconds)))
+    next.stallPatience = StallPatience(mean: viewers.patience.stallMean, &stream)
     let (length, part) = (catalog.length(ofTitle: title), stream.beta(viewers.partial.alpha, viewers.partial.beta))
     next.watch = next.visit.seesEnd ? length : min(length, .seconds(max(1, length.seconds * part)))
     next.draws = stream.draws

@@ -25,7 +25,7 @@ struct SessionPlan {
   /// Start-up delay at which the viewer gives up.
   var startupPatience: SimDuration
   /// Length of one stall at which the viewer gives up.
-  var stallPatience: SimDuration
+  var stallPatience: StallPatience
   /// Draws that the plan took, for the run digest.
   var draws: UInt64
   // Beside the small fields, this keeps a plan at 128 bytes, which are copied without a call of memcpy.
@@ -120,18 +120,16 @@ struct SessionPlanner {
 
   /// The plan of the session with the given arrival number.
   ///
-  /// - Parameter drawn: the title of its `titleDraw`, if the caller has it already.
+  /// - Parameter drawn: the first title of its `titleStream`, if the caller has it already.
   func plan(arrival: UInt64, at time: SimTime, recorded: RecordedSession? = nil, drawn: Int? = nil) -> SessionPlan {
     var plan = wishes(arrival: arrival, at: time, recorded: recorded, drawn: drawn)
     live?.complete(&plan, key: key, arrival: arrival, at: time)
     return plan
   }
 
-  /// The first draw of a session's title, where popularity changes.
+  /// The stream from which a session draws its title, where popularity changes.
   @inline(__always)
-  func titleDraw(arrival: UInt64, at time: SimTime) -> PopularityTimeline.Draw {
-    PopularityTimeline.Draw(at: time, RandomStream(ViewerStreams(key: key.child(arrival)).key(.title)))
-  }
+  func titleStream(arrival: UInt64) -> RandomStream { RandomStream(ViewerStreams(key: key.child(arrival)).key(.title)) }
 
   @inline(__always)
   private func wishes(arrival: UInt64, at time: SimTime, recorded: RecordedSession?, drawn: Int?) -> SessionPlan {
@@ -151,7 +149,7 @@ struct SessionPlanner {
     let resumePoint = stream.uniform()
     let completes = stream.uniform() < audience.viewers.completeShare
     let startupDraw = stream.uniform()
-    let stallPatienceS = stream.exponential(mean: audience.viewers.patience.stallMean.seconds)
+    let stallPatience = StallPatience(mean: audience.viewers.patience.stallMean, &stream)
     let isSampled = stream.uniform() < sessionSample
     // A visit can skip unused draws that no other draw follows.
     let skipsShare = completes && !needsRoundTrip && deviceSampler == nil && frameSample == 0 && players == nil
@@ -178,7 +176,7 @@ struct SessionPlanner {
       firstSegment: firstSegment,
       watch: SimDuration(nanoseconds: Int64(min(remainingNs, watchNs).rounded())),
       startupPatience: audience.viewers.patience.atStartup(startupDraw),
-      stallPatience: .seconds(max(0.1, stallPatienceS)),
+      stallPatience: stallPatience,
       draws: stream.draws, samples: samples, visit: visit)
     if let recorded { listed?.complete(&plan, with: recorded) }
     publications?.offerHighlights(to: &plan, at: time)

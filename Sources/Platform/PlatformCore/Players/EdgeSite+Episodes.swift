@@ -95,6 +95,7 @@ extension SessionPlan {
     self.init(
       title: Int(choice.title), accessClass: Int(choice.accessClass), device: Int(choice.device),
       player: choice.playerIndex, roundTrip: viewer.roundTrip, firstSegment: 0, watch: .zero, startupPatience: .zero,
-      stallPatience: .zero, draws: 0, samples: viewer.samples, visit: viewer.visit, isRoundTripComplete: true)
+      stallPatience: StallPatience(.zero), draws: 0, samples: viewer.samples, visit: viewer.visit,
+      isRoundTripComplete: true)
   }
 }

@@ -133,7 +133,7 @@ package struct Viewer: BitwiseCopyable {
     firstSegment = Int32(plan.firstSegment)
     let offset = profile.catalog.mediaTime(segments: plan.firstSegment, ofTitle: plan.title)
     patience = Patience(
-      startupEnds: now + plan.startupPatience, departsAt: offset + plan.watch, stall: plan.stallPatience)
+      startupEnds: now + plan.startupPatience, departsAt: offset + plan.watch, stall: plan.stallPatience.length)
     player = SegmentPlayer(
       at: now, offset: offset, settings: profile.player(of: choice),
       title: profile.title(of: choice),

@@ -80,6 +80,13 @@ final class VisitModel: Sendable {
 
   // `VisitStream` takes a batch of sessions through each stage in turn, so that their loads from memory overlap.
 
+  /// Starts to load a title's rows, while earlier sessions are planned.
+  @inline(__always)
+  func prefetch(title: Int) {
+    catalog.prefetch(title: title)
+    templates.prefetch(title: title)
+  }
+
   /// Loads what the later stages read of a title.
   @inline(__always)
   func preload(title: Int) {
@@ -177,7 +184,7 @@ final class VisitModel: Sendable {
       let stop = max(playback.now, min(playback.now + min(wait, playback.remaining), stallsOut ?? .distantFuture))
       playback.play(until: stop, into: &runs)
       if playback.remaining <= .zero { return Outcome(leavesAt: stop, isWatched: true) }
-      if let stallsOut, stop >= stallsOut { return Outcome(leavesAt: stop + plan.stallPatience) }
+      if let stallsOut, stop >= stallsOut { return Outcome(leavesAt: stop + plan.stallPatience.length) }
       let target: SimDuration
       switch action {
       case .pause(_, let seconds):
@@ -186,8 +193,8 @@ final class VisitModel: Sendable {
       case .seek(_, let seconds): target = min(playback.lastStart, .seconds(seconds))
       case nil: target = seeks?.target(from: playback.playhead, last: playback.lastStart, &stream) ?? playback.playhead
       }
-      if playback.seek(to: target, &stream), template.pointee.afterSeek.firstFrame > plan.stallPatience {
-        return Outcome(leavesAt: stop + plan.stallPatience)
+      if playback.seek(to: target, &stream), template.pointee.afterSeek.firstFrame > plan.stallPatience.length {
+        return Outcome(leavesAt: stop + plan.stallPatience.length)
       }
       wait = .zero
     }
@@ -221,7 +228,9 @@ final class VisitModel: Sendable {
     var variants = variants
     while played < plan.watch {
       let template = templates[variants]
-      if template.pointee.longestStall.length > plan.stallPatience { return played + template.pointee.longestStall.at }
+      if plan.stallPatience.isExceeded(by: template.pointee.longestStall.length) {
+        return played + template.pointee.longestStall.at
+      }
       played += template.pointee.length
       variants.advance()
     }

@@ -39,7 +39,7 @@ struct VisitPlayback {
     audioFile = catalog.audioFile(ofTitle: title, track: profile.audioTrack(of: plan))
     (playhead, now) = (segment * Int64(first), start + template.pointee.start.firstFrame)
     (next, lineIsFreeAt) = (first, start + template.pointee.start.firstRequest)
-    patience = Patience(startupEnds: .distantFuture, departsAt: playhead + plan.watch, stall: plan.stallPatience)
+    patience = Patience(startupEnds: .distantFuture, departsAt: playhead + plan.watch, stall: .zero)
     ramp = template.pointee.start.qualities
     drawQuality(&stream)
     guard let listed = plan.firstQuality else { return }

@@ -80,6 +80,7 @@ final class VisitStream: @unchecked Sendable {
   /// Working memory.
   @exclusivity(unchecked) private var coming: [(number: UInt64, at: SimTime, recorded: RecordedSession?)] = []
   @exclusivity(unchecked) private var titleDraws: [PopularityTimeline.Draw] = []
+  @exclusivity(unchecked) private var titles: [Int] = []
   @exclusivity(unchecked) private var arrived: [VisitArrival] = []
   @exclusivity(unchecked) private var starts: [Start] = []
 
@@ -213,7 +214,8 @@ final class VisitStream: @unchecked Sendable {
     runs.withUnsafeMutableBufferPointer { runs in
       // Backwards, so that the run which fills a gap has had its turn.
       for index in (first..<runs.count).reversed() {
-        let due = runs[index].count(before: end)
+        let isAllDue = runs[index].time(ofSegment: runs[index].count - 1) < end
+        let due = isAllDue ? runs[index].count : runs[index].count(before: end)
         if due > 0 { sink.request(due, of: &runs[index]) }
         if runs[index].count > 0 {
           if due > 0 { continue }
@@ -230,6 +232,7 @@ final class VisitStream: @unchecked Sendable {
     guard process.nextArrival ?? end < end else { return }
     let planner = process.demand.planner
     let popularity = planner.catalog.popularity
+    let ranks = popularity.ranks
     let timeline = planner.fixedTitle == nil && process.demand.arrivals.recorded == nil ? popularity.timeline : nil
     while process.nextArrival ?? end < end {
       coming.removeAll(keepingCapacity: true)
@@ -238,14 +241,21 @@ final class VisitStream: @unchecked Sendable {
         let number = process.demand.arrivals.count
         if process.played?.contains(number) != true {
           coming.append((number, at, process.demand.arrivals.session))
-          if timeline != nil { titleDraws.append(planner.titleDraw(arrival: number, at: at)) }
+          if let timeline {
+            titleDraws.append(timeline.beginDraw(at: at, ranks: ranks, planner.titleStream(arrival: number)))
+          }
         }
         process.nextArrival = process.demand.arrivals.next().map { $0 + start }
       }
-      timeline?.drawTitles(&titleDraws, ranks: popularity.ranks)
-      for draw in titleDraws { planner.catalog.preload(title: draw.title ?? 0) }
+      titles.removeAll(keepingCapacity: true)
+      if let timeline {
+        for draw in titleDraws {
+          titles.append(timeline.title(of: draw, ranks: ranks))
+          model.prefetch(title: titles[titles.count - 1])
+        }
+      }
       for (place, (number, at, recorded)) in coming.enumerated() {
-        let title = timeline == nil ? nil : titleDraws[place].title
+        let title = timeline == nil ? nil : titles[place]
         let plan = planner.plan(arrival: number, at: at, recorded: recorded, drawn: title)
         arrived.append(VisitArrival(plan: plan, at: at, process: index, number: number, weight: process.weight))
       }

@@ -43,8 +43,11 @@ package struct Deployment {
     }
   }
 
-  /// The lines of the result.
-  var facts: [Fact] { steps.map(\.fact) }
+  /// The lines of the result; a configuration that costs more than today's is only on the page.
+  var facts: [Fact] {
+    steps.filter { $0.fact.label == PlacementPlan.label || !(Self.saving(of: $0.candidate, in: $0.decision) < 0) }
+      .map(\.fact)
+  }
 
   static func facts(storedIn folder: ResultFolder) throws -> [Fact] {
     try folder.records(fileName).map { Fact($0["step"], $0["text"]) }

@@ -129,7 +129,8 @@ package struct CacheRun {
     let failures = scenario.failureSpans.map { $0.during.lowerBound..<$0.during.upperBound }
     let live = scenario.occurrences.filter { $0.event.kind == .live }.map(\.span)
     let steps = Int64(CacheHistory.step(sampleRate: batches.plans[0].sample.rate) / Self.longestStep)
-    replay.batching = (Self.longestStep * max(1, steps), failures + live)
+    let isSparse = scenario.sessionsPerDay < 1e6 && batches.plans[0].sample.rate > 60
+    replay.batching = (isSparse ? .day / 2 : Self.longestStep * max(1, steps), failures + live)
     return replay
   }
 

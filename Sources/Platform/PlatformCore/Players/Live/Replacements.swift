@@ -46,7 +46,7 @@ struct Replacements: Sendable {
     (next.firstSegment, next.firstQuality) = (0, nil)
     next.visit.episode &+= 1
     next.startupPatience = patience.atStartup(stream.uniform())
-    next.stallPatience = .seconds(max(0.1, stream.exponential(mean: patience.stallMean.seconds)))
+    next.stallPatience = StallPatience(mean: patience.stallMean, &stream)
     let delay = Self.meanDelay.seconds * 2 * stream.uniform()
     next.draws = stream.draws
     let channel = plan.title - firstTitle

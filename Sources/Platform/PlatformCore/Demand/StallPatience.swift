@@ -1,0 +1,20 @@
+import SimEngine
+
+/// How long a viewer waits in a stall. Few visits ever stall, so the exponential variate is computed only when needed.
+struct StallPatience: BitwiseCopyable, Sendable, Equatable {
+  private let mean: SimDuration
+  /// 0 for a fixed length.
+  private let uniform: Double
+
+  init(_ length: SimDuration) { (mean, uniform) = (length, 0) }
+
+  @inline(__always)
+  init(mean: SimDuration, _ stream: inout RandomStream) { (self.mean, uniform) = (mean, stream.uniformOpen()) }
+
+  var length: SimDuration {
+    uniform > 0 ? .seconds(max(0.1, -mean.seconds * DeterministicMath.log(1 - uniform))) : mean
+  }
+
+  @inline(__always)
+  func isExceeded(by stall: SimDuration) -> Bool { stall > .zero && stall > length }
+}
