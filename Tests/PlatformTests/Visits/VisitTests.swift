@@ -37,7 +37,7 @@ struct VisitTests {
     let session = SessionPlan(
       title: 0, accessClass: 1, device: 0, player: 0, roundTrip: .milliseconds(20), firstSegment: 10,
       watch: .seconds(400),
-      startupPatience: .seconds(patience), stallPatience: StallPatience(.seconds(60)), draws: 0, samples: [],
+      startupPatience: .seconds(patience), stallPatience: StallPatience(.seconds(60)), samples: [],
       visit: ViewerStreams(key: key), actions: world.scenario.viewers.recording?[0].actions ?? ActionRange())
     var (stream, runs) = (RandomStream(key), [VisitRun]())
     let outcome = world.visits.visit(

@@ -139,9 +139,11 @@ package struct SegmentSample: Sendable {
 
   /// Whether a viewer who enters a file at this segment requests its probe.
   @inline(__always)
-  func isProbed(_ key: SegmentKey) -> Bool {
+  func isProbed(_ key: SegmentKey) -> Bool { mayBeProbed(key) && next(from: key.at(0)) > key.segment }
+
+  @inline(__always)
+  private func mayBeProbed(_ key: SegmentKey) -> Bool {
     key.segment < Self.probedSegments && hasProbes && key.representation < audio.firstFile
-      && next(from: key.at(0)) > key.segment
   }
 
   /// The sample or probe whose answer a request takes, and the segment before which that answer holds.
@@ -165,8 +167,12 @@ package struct SegmentSample: Sendable {
   /// Calls `body` with the probe and the samples that a run of segments requests, and with their positions in the run.
   @inline(__always)
   func forEach(from key: SegmentKey, count: Int, entersFile: Bool, _ body: (SegmentKey, _ position: Int) -> Void) {
-    if entersFile, isProbed(key) { body(key.file, 0) }
-    for segment in stride(from: next(from: key), to: key.segment + count, by: rate * weight(of: key)) {
+    let first = next(from: key.at(0))
+    if entersFile, mayBeProbed(key), first > key.segment { body(key.file, 0) }
+    guard first < key.segment + count else { return }
+    for segment in stride(
+      from: first >= key.segment ? first : next(from: key), to: key.segment + count, by: rate * weight(of: key))
+    {
       body(key.at(segment), segment - key.segment)
     }
   }

@@ -65,8 +65,9 @@ extension Catalog {
     let rows = tables[Int(titles[title].encode)].rows
     guard rows <= 16 else { return bytes(from: first, count: count) }
     var total: Int64 = 0
+    let (rounds, rest) = count.quotientAndRemainder(dividingBy: rows)
     for row in 0..<min(rows, count) {
-      let repeats = (count - row + rows - 1) / rows
+      let repeats = row < rest ? rounds + 1 : rounds
       total += bytes(of: first.advanced(by: row)) * Int64(repeats)
     }
     return total
@@ -81,14 +82,22 @@ extension Catalog {
 
   // The tables are larger than the processor's cache. Loops start the loads of a whole batch before they read any.
 
+  /// A row may end in the next cache line, where the following row begins.
   @inline(__always)
-  func prefetch(title: Int) { titles.prefetch(title) }
+  func prefetch(title: Int) {
+    titles.prefetch(title)
+    titles.prefetch(title + 1)
+  }
 
   @inline(__always)
-  func preload(title: Int) { titles.preload(title) }
+  func preload(title: Int) {
+    titles.preload(title)
+    titles.preload(title + 1)
+  }
 
   @inline(__always)
   func preloadSize(of key: SegmentKey) {
+    preload(title: key.title)
     let title = titles[key.title]
     tables[Int(title.encode)].preload(file: key.representation, position: Int(title.patternStart) + key.segment)
   }

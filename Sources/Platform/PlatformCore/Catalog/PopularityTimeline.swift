@@ -135,7 +135,10 @@ final class PopularityTimeline: Sendable {
     return boosts
   }
 
-  private static func hour(of time: SimTime) -> Int { Int((time.seconds / 3_600).rounded(.down)) }
+  private static func hour(of time: SimTime) -> Int {
+    let (hour, rest) = time.nanoseconds.quotientAndRemainder(dividingBy: 3_600_000_000_000)
+    return Int(rest < 0 ? hour - 1 : hour)
+  }
 
   private func knownHour(at time: SimTime) -> Int { min(hours.upperBound, max(hours.lowerBound, Self.hour(of: time))) }
 
@@ -237,7 +240,9 @@ final class PopularityTimeline: Sendable {
   func weights(ranks: [Double], at time: SimTime, announcedFor run: SimDuration? = nil) -> [Double] {
     let (hour, total) = (knownHour(at: time), ranks.reduce(0, +))
     var weights = [Double](repeating: 0, count: titleCount)
-    for (rank, weight) in ranks.enumerated() { weights[title(ofRank: rank, in: hour)] = weight / total }
+    weights.withUnsafeMutableBufferPointer { weights in
+      for (rank, weight) in ranks.enumerated() { weights[title(ofRank: rank, in: hour)] = weight / total }
+    }
     forEachBoost(at: time) { if run == nil || !isAnnounced($0) { weights[$0] += $1 } }
     let count = Int(((run ?? .zero).seconds / 3_600).rounded(.up))
     for hour in 0..<count {

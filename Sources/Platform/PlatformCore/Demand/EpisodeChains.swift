@@ -38,7 +38,7 @@ final class EpisodeChains: Sendable {
     next.stallPatience = StallPatience(mean: viewers.patience.stallMean, &stream)
     let (length, part) = (catalog.length(ofTitle: title), stream.beta(viewers.partial.alpha, viewers.partial.beta))
     next.watch = next.visit.seesEnd ? length : min(length, .seconds(max(1, length.seconds * part)))
-    next.draws = stream.draws
+    next.draws = UInt32(stream.draws)
     return next
   }
 

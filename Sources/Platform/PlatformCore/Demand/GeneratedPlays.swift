@@ -78,7 +78,9 @@ final class GeneratedPlays: PlayCounts, @unchecked Sendable {
     for point in stride(from: 0.5, to: points, by: 1) {
       let weights = catalog.popularity.weights(at: period.lowerBound + .seconds(point * period.seconds / points))
       let total = weights.reduce(0, +)
-      for title in day.indices { day[title] += weights[title] / total }
+      day.withUnsafeMutableBufferPointer { day in
+        for title in day.indices { day[title] += weights[title] / total }
+      }
     }
     return day
   }

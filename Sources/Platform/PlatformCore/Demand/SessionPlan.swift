@@ -26,13 +26,13 @@ struct SessionPlan {
   var startupPatience: SimDuration
   /// Length of one stall at which the viewer gives up.
   var stallPatience: StallPatience
-  /// Draws that the plan took, for the run digest.
-  var draws: UInt64
   // Beside the small fields, this keeps a plan at 128 bytes, which are copied without a call of memcpy.
   /// The quality that the player begins with, where it is known.
   var firstQuality: Int?
   /// What tables list of the session.
   var samples: Viewer.Samples
+  /// Draws that the plan took, for the run digest.
+  var draws: UInt32 = 0
   var visit: ViewerStreams
   /// Whether `roundTrip` includes the access line already.
   var isRoundTripComplete = false
@@ -136,10 +136,9 @@ struct SessionPlanner {
     var visit = ViewerStreams(key: key.child(arrival))
     var stream = RandomStream(key.child(arrival))
     // Every session takes the same draws in the same order, whichever of them it ends up using.
-    var titleDraw = stream
     _ = stream.next()
     let known: Int? = recorded.map { Int($0.title) } ?? fixedTitle ?? drawn.flatMap { audience.watches($0) ? $0 : nil }
-    let title = known ?? currentTitle(of: visit, at: time) ?? audience.titles.sample(&titleDraw)
+    let title = known ?? currentTitle(of: visit, at: time) ?? titleByFixedPopularity(arrival: arrival)
     catalog.prefetch(title: title)
     publications?.prefetch(title: title)
     let accessClass = accessSampler.sample(&stream)
@@ -177,7 +176,7 @@ struct SessionPlanner {
       watch: SimDuration(nanoseconds: Int64(min(remainingNs, watchNs).rounded())),
       startupPatience: audience.viewers.patience.atStartup(startupDraw),
       stallPatience: stallPatience,
-      draws: stream.draws, samples: samples, visit: visit)
+      samples: samples, draws: UInt32(stream.draws), visit: visit)
     if let recorded { listed?.complete(&plan, with: recorded) }
     publications?.offerHighlights(to: &plan, at: time)
     return plan
@@ -201,6 +200,11 @@ struct SessionPlanner {
   /// Draws a round-trip time from its distribution in nanoseconds.
   static func roundTrip(_ shape: LognormalShape, _ stream: inout RandomStream) -> SimDuration {
     .nanoseconds(Int64(min(5e9, max(1e5, stream.lognormal(mu: shape.mu, sigma: shape.sigma))).rounded()))
+  }
+
+  private func titleByFixedPopularity(arrival: UInt64) -> Int {
+    var stream = RandomStream(key.child(arrival))
+    return audience.titles.sample(&stream)
   }
 
   private func isListed(arrival: UInt64) -> Bool {

@@ -68,7 +68,7 @@ struct Arrivals {
       planner.plan(arrival: number, at: now, recorded: recorded)
     }
     let plan = drawn(by: &planners[process])
-    draws &+= plan.draws
+    draws &+= UInt64(plan.draws)
     return (number, plan)
   }
 

@@ -83,7 +83,7 @@ extension EdgeSiteState {
     if let programme = audience.live?.programme, episode.plan.title >= programme.firstTitle {
       guard admits(episode, programme.replacements, at: now) else { return }
     }
-    arrivals.count(draws: episode.plan.draws)
+    arrivals.count(draws: UInt64(episode.plan.draws))
     beginSession(episode.plan, named: episode.name, displacedFrom: episode.displacedFrom, at: now)
   }
 }
@@ -95,7 +95,7 @@ extension SessionPlan {
     self.init(
       title: Int(choice.title), accessClass: Int(choice.accessClass), device: Int(choice.device),
       player: choice.playerIndex, roundTrip: viewer.roundTrip, firstSegment: 0, watch: .zero, startupPatience: .zero,
-      stallPatience: StallPatience(.zero), draws: 0, samples: viewer.samples, visit: viewer.visit,
+      stallPatience: StallPatience(.zero), samples: viewer.samples, visit: viewer.visit,
       isRoundTripComplete: true)
   }
 }

@@ -57,7 +57,7 @@ extension EdgeSiteState {
       }
       let name = arrivals.name(visit.number, of: arrivals.all.count, site: index)
       guard let ref = audience.insertUnderway(visit, named: name) else { continue }
-      arrivals.count(draws: visit.plan.draws)
+      arrivals.count(draws: UInt64(visit.plan.draws))
       if steering.sendsNewcomers {
         steering.route(newcomer: &audience.viewers.at(ref.slot).pointee, at: index, .zero, since: .zero - visit.ago)
       }

@@ -237,7 +237,7 @@ final class PlaybackTemplates: @unchecked Sendable {
       title: playedTitles[place], accessClass: access, device: kind / players % devices,
       player: kind % players, roundTrip: SessionPlanner.roundTrip(roundTrip, &stream), firstSegment: 0,
       watch: profile.catalog.length(ofTitle: playedTitles[place]), startupPatience: Self.patience,
-      stallPatience: StallPatience(Self.patience), draws: 0, samples: [], visit: ViewerStreams(key: visit))
+      stallPatience: StallPatience(Self.patience), samples: [], visit: ViewerStreams(key: visit))
     plan.player += players * max(0, plan.title - profile.catalog.firstLiveTitle + 1)
     plan.qualities = limit > 0 ? UInt8(limit) : nil
     let path = Double((member * (count * 5 / 8 | 1) + shifts.below(count)) % count) + shifts.uniform()

@@ -200,6 +200,10 @@ final class VisitModel: Sendable {
     }
   }
 
+  /// Whether `nextEpisode` can return anything for a title.
+  @inline(__always)
+  func mayContinue(title: Int) -> Bool { hasEpisodes || title >= catalog.firstLiveTitle }
+
   /// The session that follows a visit, if its viewer goes on, or gives up on a live channel and is replaced.
   @inline(__always)
   func nextEpisode(after plan: SessionPlan, _ outcome: Outcome) -> (plan: SessionPlan, at: SimTime)? {

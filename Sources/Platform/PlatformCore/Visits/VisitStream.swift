@@ -177,19 +177,29 @@ final class VisitStream: @unchecked Sendable {
       for index in first..<runs.count { runs[index].sideOffEdge = side }
     }
     if arrival.weight > 1 { for index in first..<runs.count { runs[index].weight = arrival.weight } }
-    let next = model.nextEpisode(after: arrival.plan, outcome)
+    guard model.mayContinue(title: arrival.plan.title), let next = model.nextEpisode(after: arrival.plan, outcome)
+    else {
+      return _ = handOver(arrival, outcome, runsFrom: first, &sink)
+    }
     var outcome = outcome
-    outcome.hasNextEpisode = next != nil
-    let firstRun = (first..<runs.count).first { runs[$0].count > 0 }.map { runs[$0] }
-    let session = sink.session(arrival, outcome, firstRun: firstRun)
-    if let session { for index in first..<runs.count { runs[index].session = session } }
-    guard let next else { return }
+    outcome.hasNextEpisode = true
+    let session = handOver(arrival, outcome, runsFrom: first, &sink)
     episodes.add(
       VisitArrival(
         plan: next.plan, at: next.at, process: arrival.process,
         number: EpisodeChains.number(arrival.number, episode: next.plan.visit.episode), previous: session,
         weight: arrival.weight),
       at: next.at)
+  }
+
+  @inline(__always)
+  private func handOver(
+    _ arrival: VisitArrival, _ outcome: VisitModel.Outcome, runsFrom first: Int, _ sink: inout some VisitSink
+  ) -> VisitRef? {
+    let firstRun = (first..<runs.count).first { runs[$0].count > 0 }.map { runs[$0] }
+    let session = sink.session(arrival, outcome, firstRun: firstRun)
+    if let session { for index in first..<runs.count { runs[index].session = session } }
+    return session
   }
 
   /// Hands over all sessions and requests from the last call up to `end`; they are not in time order.
@@ -279,11 +289,13 @@ final class VisitStream: @unchecked Sendable {
     starts.removeAll(keepingCapacity: true)
     for index in sessions.indices { model.preload(title: sessions[index].plan.title) }
     for index in sessions.indices {
-      let (plan, now) = (sessions[index].plan, sessions[index].at)
-      var stream = RandomStream(plan.visit.key(.visit))
-      var admission = sink.admission(of: plan, at: now, &stream)
-      if let publications { admission.at = max(admission.at, publications.start(of: plan.title, for: plan.visit)) }
-      let variants = model.drawVariants(for: plan, &stream)
+      var stream = RandomStream(sessions[index].plan.visit.key(.visit))
+      var admission = sink.admission(of: sessions[index].plan, at: sessions[index].at, &stream)
+      if let publications {
+        let plan = sessions[index].plan
+        admission.at = max(admission.at, publications.start(of: plan.title, for: plan.visit))
+      }
+      let variants = model.drawVariants(for: sessions[index].plan, &stream)
       starts.append(Start(stream: stream, admission: admission, variants: variants))
     }
     for start in starts { model.preload(start.variants) }

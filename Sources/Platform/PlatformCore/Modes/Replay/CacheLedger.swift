@@ -47,8 +47,10 @@ final class CacheLedger: @unchecked Sendable {
     if cache.version != version { faults.append(start) }
     version = cache.version
     var window = start
-    for entry in upstream { cache.catalog.preload(title: entry.key.title) }
-    for entry in upstream where !entry.key.isWhole {
+    let catalog = cache.catalog
+    let fetches = upstream.filter { !$0.key.isWhole }
+    for entry in fetches { catalog.preload(title: entry.key.title) }
+    for entry in fetches {
       while schedule.ends[window] <= entry.at, schedule.ends[window] < step.upperBound { window += 1 }
       if entry.kind == .revalidation {
         if cache.sample.isVideo(entry.key) { windows[window].revalidations += 1 }

@@ -133,6 +133,7 @@ struct VisitLog: VisitSink, Sendable {
       ? 0 : min(ends.count - 1, 1 + Int((time - ends[0]).nanoseconds / periodNs))
   }
 
+  @inline(__always)
   mutating func session(_ session: VisitArrival, _ outcome: VisitModel.Outcome, firstRun: VisitRun?) -> VisitRef? {
     let (title, arrival, end) = (session.plan.title, session.at, outcome.leavesAt)
     let offset = offset(of: firstRun?.sideOffEdge)

@@ -118,7 +118,7 @@ final class LiveCrowd: Sendable {
     plan.firstSegment = 0
     plan.player += firstPlayer
     plan.samples.remove(.frames)
-    plan.draws &+= stream.draws
+    plan.draws &+= UInt32(stream.draws)
   }
 }
 

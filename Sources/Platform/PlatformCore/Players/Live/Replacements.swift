@@ -48,7 +48,7 @@ struct Replacements: Sendable {
     next.startupPatience = patience.atStartup(stream.uniform())
     next.stallPatience = StallPatience(mean: patience.stallMean, &stream)
     let delay = Self.meanDelay.seconds * 2 * stream.uniform()
-    next.draws = stream.draws
+    next.draws = UInt32(stream.draws)
     let channel = plan.title - firstTitle
     let ends =
       stalling.filter { $0.during.contains(now) && $0.channel ?? channel == channel }.map(\.during.upperBound)
