@@ -33,7 +33,7 @@ struct PinnedRunTests {
     let found = try [TestWeek.lru.get(), TestWeek.nightly.get(), TestPlatform.run(recorded)].map(Self.fingerprint)
     #expect(
       found == [
-        "bc2cbf3e8cdfeafc 62699fd0cdac01b1", "0b704bf7dfefdae1 b6347dee79e92a4f", "7401538e799aab31 4303b2a51f31dc94",
+        "bc2cbf3e8cdfeafc 8ea624e7fb9e520", "0b704bf7dfefdae1 9f5b7b1dbc72932f", "7401538e799aab31 7ab25808357556e8",
       ])
   }
 
@@ -41,35 +41,35 @@ struct PinnedRunTests {
   func plain() throws {
     let results = try run()
     #expect(results.value("exact_minutes") == 0)
-    #expect(Self.fingerprint(results) == "23d6797b8aeb5055 c3b655c973dbe324")
+    #expect(Self.fingerprint(results) == "23d6797b8aeb5055 e6874f1157aa1626")
   }
 
   @Test("sampled viewers, after a history")
   func sampledViewers() throws {
     let results = try run("viewers.sample_rate=5", "cdn.history=20min", "viewers.seeks={}")
     #expect(results.value("viewer_sampled_sites") == 2)
-    #expect(Self.fingerprint(results) == "220dc3623542352d 81895ce19a51bfd")
+    #expect(Self.fingerprint(results) == "220dc3623542352d 4c7d790767e5fe46")
   }
 
   @Test("a full edge link")
   func fullEdgeLink() throws {
     let results = try run("network.edge_link=1500Mbit/s")
     #expect(results.value("exact_minutes") > 0 && results.value("edge_full_s") > 0)
-    #expect(Self.fingerprint(results) == "1c5ed5fadfb2920f 1e995af53a710eed")
+    #expect(Self.fingerprint(results) == "1c5ed5fadfb2920f 25ad70d39086de47")
   }
 
   @Test("a regional outage")
   func regionalOutage() throws {
     let results = try run(#"failures=[{"at": "20:03", "what": "regional-cache", "which": [0], "duration": "1min"}]"#)
     #expect(results.value("bypassed_fetches") > 0)
-    #expect(Self.fingerprint(results) == "eef378f86bd79400 2acc5bfef133e639")
+    #expect(Self.fingerprint(results) == "eef378f86bd79400 194e9266af14f206")
   }
 
   @Test("a live channel")
   func live() throws {
     let results = try run(#"live=[{"name": "news", "audience": {"viewers": 100}}]"#)
     #expect(results.observed.total.live.fetches > 0)
-    #expect(Self.fingerprint(results) == "9aeac00439ade6d5 2951ac724d123a0f")
+    #expect(Self.fingerprint(results) == "9aeac00439ade6d5 822fe6d9689eed03")
   }
 
   @Test("a cache run with placement and failed caches")
@@ -86,6 +86,6 @@ struct PinnedRunTests {
     ]
     let results = try TestPlatform.run(TestPlatform.scenario(base + placement + ["fidelity=caches"]))
     #expect(results.value("fill_bytes") > 0)
-    #expect(Self.fingerprint(results) == "b38d35208ef59e81 2d03e1dfdaf951d9")
+    #expect(Self.fingerprint(results) == "b38d35208ef59e81 5235be51725ca88d")
   }
 }

@@ -37,7 +37,7 @@ struct RandomLayout {
 
   static let viewers = 30
 
-  /// One viewing for each viewer, with switches and a few seeks, through a cache that sometimes evicts.
+  /// One viewing for each viewer, with switches and a few seeks, through a cache that drops what is idle for five minutes.
   static let requests: [Request] = {
     var (random, all) = (Random(state: 7), [Request]())
     for viewer in 0..<viewers {
@@ -57,8 +57,10 @@ struct RandomLayout {
       }
     }
     all.sort { $0.begin < $1.begin }
-    var seen: Set<String> = []
-    for index in all.indices { all[index].isHit = !seen.insert(all[index].path).inserted && random.chance(92) }
+    var lastUses: [String: Int] = [:]
+    for (index, request) in all.enumerated() {
+      all[index].isHit = request.begin - (lastUses.updateValue(request.begin, forKey: request.path) ?? 0) < 300_000
+    }
     return all.sorted { $0.begin + $0.took < $1.begin + $1.took }
   }()
 

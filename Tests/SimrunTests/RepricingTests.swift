@@ -14,6 +14,8 @@ struct RepricingTests {
     for (large, small) in [("1500", "60"), ("14d", "2d"), ("7d", "1d"), (#"TB""#, #"0GB""#)] {
       text.replace(large, with: small)
     }
+    // Weights, unlike fractions, can change one at a time.
+    text.replace(/"share": *([0-9.]+)/) { #""share": \#(Int(100 * (Double($0.1) ?? 0)))"# }
     // The other manifest has five renditions.
     text.replace(#""6Mbps""#, with: #""6Mbps", "9Mbps""#)
     _ = try scratch.write(text, to: "small.json")

@@ -170,7 +170,7 @@ struct RunTests {
     let files = try scratch.files("peak")
     #expect(
       files.keys.sorted() == [
-        "audience.csv", "bill.csv", "cdn.csv", "cluster_events.csv", "cmcd.csv", "ingest.csv", "popularity.csv",
+        "audience.csv", "cdn.csv", "cluster_events.csv", "cmcd.csv", "ingest.csv", "popularity.csv",
         "report.html",
         "run.json",
         "sessions.csv",

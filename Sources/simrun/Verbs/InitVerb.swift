@@ -49,10 +49,11 @@ enum InitVerb {
       print("    --rows test --calibration-rows calib --bits 8,4")
     } else if name == StarterScenario.name {
       print("  Put your own numbers into it, and then ask:")
-      print("  like today?   simrun fit \(file) -o matched.json")
       print("  the cost?     simrun \(file)")
       print("  what to add?  simrun headroom \(file)")
       print("  which disks?  simrun compare \(file) --vary cdn.edge.disk_factor=1,2,4")
+      print("  If it states today's figures, match them first, and ask about matched.json instead:")
+      print("                simrun fit \(file) -o matched.json")
     } else {
       print("  estimate its size:  simrun explain \(file)")
       print("  run it:             simrun \(file)")

@@ -62,7 +62,7 @@ struct LiveRateTests {
       "network.edge_link=3Gbit/s", "live.0.audience.viewers=3000", "viewers.sample_rate=30",
       "cdn.prices.egress_per_gb=1",
     ]
-    let bills = try ["10min", "35min"].map {
+    let bills = try ["10min", "30min"].map {
       try TestPlatform.runWithBill(LiveVisitTests.final + Self.vendor + crowd + ["warmup=0s", "duration=\($0)"])
         .value("cost_per_month_egress")
     }

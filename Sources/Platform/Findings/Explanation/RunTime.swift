@@ -50,7 +50,13 @@ package struct RunTime {
       sum + ViewerSample.expectedSessions(run) + HistoryWork(scenario: run).drawnSessions
         + ViewerSample.expectedLive(run, asVisits: true).sessions
     }
-    let events = month.played.segments * Cost.liveSegment + month.played.pieces * Cost.livePiece
+    var events = month.played.segments * Cost.liveSegment + month.played.pieces * Cost.livePiece
+    if sample.sampledSites > 0, let longer = scenario.continued, scenario.live.allSatisfy({ $0.every == nil }) {
+      // The run's own players go on to the end of the event.
+      let share = sample.playedShare(of: scenario)
+      let rest = Self.live(in: longer, playedShare: share) - Self.live(in: scenario, playedShare: share)
+      if rest <= 3 * events { events = rest }
+    }
     // Each world plays its own templates, and channels with equal settings share theirs.
     let channels = Double(Set(scenario.firstEqualChannels).count * (1 + month.cacheRuns.count)) * Cost.channel
     seconds = run.seconds + visits * Cost.drawnVisit + events + channels

@@ -1,6 +1,8 @@
 import SimEngine
 
-/// How long a viewer waits in a stall. Few visits ever stall, so the exponential variate is computed only when needed.
+/// How long a viewer waits in a stall.
+///
+/// Few visits ever stall, so the exponential variate is computed only when needed.
 struct StallPatience: BitwiseCopyable, Sendable, Equatable {
   private let mean: SimDuration
   /// 0 for a fixed length.

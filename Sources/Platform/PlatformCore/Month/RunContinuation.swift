@@ -1,4 +1,4 @@
-import Scenarios
+package import Scenarios
 import SimEngine
 
 /// Lets a finished run with sampled players go on to the end of a live event, so that its beginning is not played twice.
@@ -51,7 +51,7 @@ extension Scenario {
   /// The same run up to the end of its events; `nil` if it has no live event, or parts that are planned for its own length.
   ///
   /// Its viewers on demand must be those of a running service, as in the month.
-  var continued: Scenario? {
+  package var continued: Scenario? {
     guard runsFast, hasLiveEvent, !hasContinuousChannel, viewers.recording == nil, titleRouting == nil,
       services == nil, cluster == nil, ingest == nil, viewers.earlier > .zero || viewers.memberships == 0
     else { return nil }

@@ -42,10 +42,10 @@ extension Law {
       equals: trial.simrun("run", one).value("origin_bytes"), within: 0.1)
   }
 
-  /// The failure covers the evening, and so the peak.
+  /// The failure covers one evening, and so the peak if all weekdays are equal.
   private static func vendorsTakeOverByShares(_ trial: LawTrial) throws {
     let platform = trial.platform.with {
-      $0.event = nil
+      ($0.event, $0.hasWeekend) = (nil, false)
       $0.vendors.append(LawPlatform.Vendor(name: "third", contract: .flat, price: 0.01, share: 0.15))
     }
     let failure = #"failures=[{"at":"19:00","duration":"5h","what":"provider","which":["acme"]}]"#

@@ -12,8 +12,8 @@ package struct PlacementPlan {
   /// `nil` for a large platform whose plan was not requested.
   private var night: ComingNight?
 
-  /// Beyond about so many files, the plan is made only on request.
-  private static let mostFiles = 300_000.0
+  /// Beyond about so many files, the plan is made only on request; one of generated titles is only an example.
+  private static let mostFiles = (listed: 300_000.0, generated: 50_000.0)
 
   package static func exists(for file: ScenarioFile) -> Bool {
     file.scenario.hasPlacementPlan && ViewerSample.expectedSessions(file.scenario) > 0
@@ -28,7 +28,8 @@ package struct PlacementPlan {
     let catalog = file.catalog
     let files = Double(catalog.titleCount * catalog.encode(ofTitle: 0).meanRates.count)
     let share = Double(scenario.cdn.edge.typicalDiskBytes) / catalog.meanSegmentBytes / Double(catalog.segmentCount)
-    guard isRequested || files * min(1, share) * Double(scenario.simulatedEdgeSites) <= Self.mostFiles else { return }
+    let limit = scenario.catalog.listed.isEmpty ? Self.mostFiles.generated : Self.mostFiles.listed
+    guard isRequested || files * min(1, share) * Double(scenario.simulatedEdgeSites) <= limit else { return }
     night = try ComingNight(after: scenario, pattern: file.pattern, identity: RunIdentity(seed: UInt64(scenario.seed)))
     {
       !Interruption.requested
