@@ -18,14 +18,15 @@ struct RandomLayoutTests {
   }
 
   private func check(seeds: Range<Int>) throws {
-    var clean = 0
+    var (clean, warned) = (0, [Substring]())
     for seed in seeds {
       let layout = RandomLayout(seed: seed)
       let (isRight, warnings) = try fit(layout)
       #expect(isRight || !warnings.isEmpty, "seed \(seed) is silently wrong: \(layout.summary)")
+      warned += warnings
       clean += isRight && warnings.isEmpty ? 1 : 0
     }
-    #expect(clean * 10 >= seeds.count * 9, "\(clean) of \(seeds.count) are right without a warning")
+    #expect(clean * 10 >= seeds.count * 9, "\(clean) of \(seeds.count) are right without a warning: \(warned)")
   }
 
   @Test("fit is right without a warning for nine layouts in ten, and never silently wrong")

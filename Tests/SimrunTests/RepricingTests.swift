@@ -42,7 +42,7 @@ struct RepricingTests {
   private static let otherValues = [
     "name": "other", "fidelity": "fast", "catalog.manifest": Tool.path("scenarios/media/manifest.mpd"),
     "viewers.diurnal": "daytime", "cdn.edge.policy": "sieve", "cdn.prices.assumed": "false",
-    "viewers.access.0.line": "mobile", "viewers.access.1.line": "fixed",
+    "viewers.access.0.line": "mobile", "viewers.access.1.line": "fixed", "cdn.prices.currency": "EUR",
   ]
 
   /// An assignment of another value for each key in some JSON.
@@ -67,7 +67,7 @@ struct RepricingTests {
     try run(command)
     for change in changes {
       command += ["--set", change]
-      let isPrice = change.hasPrefix("cdn.prices.") || change.contains(".contracts.")
+      let isPrice = change.hasPrefix("cdn.prices.") && !change.contains("currency") || change.contains(".contracts.")
       #expect(try runAndCompare(command) == isPrice, "\(change)")
     }
   }

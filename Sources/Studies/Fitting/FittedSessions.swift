@@ -49,8 +49,8 @@ struct FittedSessions: Sendable {
       let audio = catalog.audio?.bitsPerSecond ?? 0
       let asked = fitted.session.topRung.map { (catalog.ladder[$0].bitsPerSecond * title.rate + audio) / 1e6 } ?? 0
       fitted.session.accessMbps = Self.accessMbps(session).map { max($0, asked / Self.usedShare) }
-      // On an ample line the replayed player stays at its top rung, so a logged one that did not gets its median rung.
-      if counted >= Self.leastSteadySegments, fitted.session.accessMbps ?? 0 >= Self.ampleLine * asked {
+      // On an ample or unknown line the replayed player stays at its top rung, so it gets the logged median rung.
+      if counted >= Self.leastSteadySegments, fitted.session.accessMbps ?? .infinity >= Self.ampleLine * asked {
         let played = session.segmentsByRendition.enumerated().compactMap { rendition, segments in
           rungs[rendition].map { (rung: $0, segments: Int(segments)) }
         }
