@@ -7,12 +7,17 @@ import Glibc
 /// the kernel clears a whole huge page each time it hands one out.
 enum HugePages {
   private static let variable = "GLIBC_TUNABLES"
-  private static let tunable =
-    "glibc.malloc.hugetlb=1:glibc.malloc.trim_threshold=\(256 << 20):glibc.malloc.mmap_threshold=\(32 << 20)"
   private static let verbs = ["run", "compare", "headroom"]
+
+  /// A study reuses the arrays of its earlier runs. A single run maps large arrays separately, which lowers its peak.
+  private static func tunable(forVerb verb: String?) -> String {
+    let mappedFrom = verb == "compare" || verb == "headroom" ? 32 << 20 : 256 << 10
+    return "glibc.malloc.hugetlb=1:glibc.malloc.trim_threshold=\(256 << 20):glibc.malloc.mmap_threshold=\(mappedFrom)"
+  }
 
   /// Starts the process again if that helps; otherwise, and in the new process, it returns.
   static func restart(for arguments: [String]) {
+    let tunable = tunable(forVerb: arguments.first)
     if let value = getenv(variable) {
       // Plug-ins and other children keep their own allocator settings.
       if String(cString: value) == tunable { unsetenv(variable) }

@@ -222,7 +222,9 @@ public struct MediaAddresses: Sendable {
   private mutating func numberFromFirst(_ objects: [Int], _ numbers: [Int64]) {
     let written = Set(objects.map { numbers[$0] }).sorted()
     // Numbers like 20260314200004 end in hours, minutes and seconds.
+    // determinism: the numbers are sorted.
     let isClock = written.allSatisfy { $0 % 100 < 60 && $0 % 10_000 < 6_000 } && Set(written.map { $0 % 100 }).count > 5
+    // determinism: the numbers are sorted.
     let times = written.map { number -> Int64 in
       guard isClock else { return number }
       let hours: Int64 = number / 1_000_000 * 24 + number / 10_000 % 100

@@ -6,7 +6,7 @@ extension LoggedObjects {
     var owners = [Int32](repeating: -1, count: count)
     guard rangesAreObjects else { return owners }
     let files = Dictionary(grouping: 0..<count) { NameTable.hash(of: names.name($0)) ^ Self.seed(host: hosts[$0]) }
-    // Files have no objects in common, so their order does not matter.
+    // determinism: files have no objects in common, so their order does not matter.
     let free = files.values.filter { objects in
       let ranges = objects.filter { starts[$0] >= 0 }.sorted { starts[$0] < starts[$1] }
       var (reached, overlapping, straddling) = (Int64(-1), 0, 0)
@@ -19,6 +19,7 @@ extension LoggedObjects {
       return overlapping * 2 > ranges.count || straddling * 10 > ranges.count
     }
     // A file with few viewers shows no overlap, and is read like most others.
+    // determinism: each object is set once.
     for objects in free.joined().count * 2 > count ? Array(files.values) : free {
       for object in objects { owners[object] = Int32(objects[0]) }
     }

@@ -13,6 +13,7 @@ extension ViewingLog.Content {
       $0.map(\.count).sorted()[$0.count / 2]
     }
     var owners = [Int32](repeating: -1, count: entries.count)
+    // determinism: the segments are sorted.
     for parts in segments {
       // Nobody may have requested some parts.
       let count = max(parts.count, usual[entries[parts[0]].title] ?? 0)
