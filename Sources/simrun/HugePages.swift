@@ -9,7 +9,7 @@ enum HugePages {
   private static let variable = "GLIBC_TUNABLES"
   private static let verbs = ["run", "compare", "headroom"]
 
-  /// A study reuses the arrays of its earlier runs. A single run maps large arrays separately, which lowers its peak.
+  /// A study reuses the arrays of its earlier runs; a single run maps large arrays separately, which lowers its peak.
   private static func tunable(forVerb verb: String?) -> String {
     let mappedFrom = verb == "compare" || verb == "headroom" ? 32 << 20 : 256 << 10
     return "glibc.malloc.hugetlb=1:glibc.malloc.trim_threshold=\(256 << 20):glibc.malloc.mmap_threshold=\(mappedFrom)"
