@@ -26,10 +26,12 @@ TESTED_TOOLCHAINS = 6.3.1
 
 SYSTEM := $(shell uname -s)
 ifneq ($(SYSTEM),Linux)
-$(info simrun builds only on Linux, not on $(SYSTEM). Run make in the official Swift container:)
+$(info simrun builds only on Linux, not on $(SYSTEM). This untested command runs make in the official Swift)
+$(info container, and leaves you in a shell there with simrun on the PATH:)
 $(info )
 $(info docker run --rm -it -v "$$PWD:/simrun" -w /simrun swift:$(firstword $(TESTED_TOOLCHAINS)) \
-  sh -c 'apt-get update && apt-get install -y make && $(strip make $(MAKECMDGOALS))')
+  sh -c 'apt-get update && apt-get install -y make && $(strip make $(MAKECMDGOALS)); \
+  PATH=/simrun/.build/release:$$PATH exec bash')
 $(info )
 $(error this system is not Linux)
 endif

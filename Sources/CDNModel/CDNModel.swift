@@ -9,3 +9,7 @@
 //   Analysis/    miss ratio curves, bounds and approximations
 //   Study/       what `simrun cache` runs
 //   Cost/        prices and contracts
+//
+// Hot-title placement is not an eviction policy, so it is not in Policies/. Edge/PlacedTitles.swift has its rule, and
+// Placement/PaybackPlan.swift chooses the copies that pay. PlatformCore's Caches/Placement/DailyPlacement.swift runs them each
+// night. The files named Hot* belong to another feature, which routes hot titles to the CDN and the rest elsewhere.

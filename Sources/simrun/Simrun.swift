@@ -12,6 +12,10 @@ enum Simrun {
   static let table = CommandTable(
     name: "simrun",
     summary: "A deterministic simulator of a video-streaming platform: viewer experience, cost and failures.",
+    discussion: """
+      It models ABR players on real fMP4 (DASH, HLS), a tiered CDN, a Redis cluster with gossip and failover, services \
+      like Cassandra and Elasticsearch, ingest, and the quantization of ONNX models.
+      """,
     version: version.number,
     verbs: [InitVerb.verb, FitVerb.verb, RunVerb.verb, CompareVerb.verb, HeadroomVerb.verb],
     verbForFiles: "run",

@@ -3,10 +3,18 @@ import Glibc
 import SimEngine
 import Testing
 
-/// Distance from a reference of 64 bits, in units of the last place of the Double.
-private func ulps(_ value: Double, from reference: Float80) -> Double {
-  if value == Double(reference) { return Double((Float80(value) - reference).magnitude / Float80(value.ulp)) }
-  return Double((Float80(value) - reference).magnitude / Float80(Double(reference).ulp))
+#if arch(x86_64)
+  private typealias Precise = Float80
+  private let errorOfReference = 0.0
+#else
+  /// Other processors have no wider type, so the reference has a rounding error of its own.
+  private typealias Precise = Double
+  private let errorOfReference = 1.0
+#endif
+
+/// Distance from a reference beyond that reference's own error, in units of the last place of the Double.
+private func ulps(_ value: Double, from reference: Precise) -> Double {
+  Double((Precise(value) - reference).magnitude / Precise(Double(reference).ulp)) - errorOfReference
 }
 
 @Suite struct DeterministicMathTests {
@@ -19,7 +27,7 @@ private func ulps(_ value: Double, from reference: Float80) -> Double {
       let near = 0.5 + 1.5 * stream.uniform()
       let subnormal = Double(bitPattern: stream.below(0x0010_0000_0000_0000 - 1) + 1)
       for x in [wide, near, subnormal] where x != 1 {
-        worst = max(worst, ulps(DeterministicMath.log(x), from: Glibc.log(Float80(x))))
+        worst = max(worst, ulps(DeterministicMath.log(x), from: Glibc.log(Precise(x))))
       }
     }
     #expect(worst < 1, "\(worst)")
@@ -31,7 +39,7 @@ private func ulps(_ value: Double, from reference: Float80) -> Double {
     var worst = 0.0
     for _ in 0..<200_000 {
       for x in [stream.uniform(from: -745, to: 709.7), stream.uniform(from: -2, to: 2)] {
-        worst = max(worst, ulps(DeterministicMath.exp(x), from: Glibc.exp(Float80(x))))
+        worst = max(worst, ulps(DeterministicMath.exp(x), from: Glibc.exp(Precise(x))))
       }
     }
     #expect(worst < 1, "\(worst)")
@@ -55,8 +63,8 @@ private func ulps(_ value: Double, from reference: Float80) -> Double {
     for _ in 0..<200_000 {
       let tiny = stream.uniform(from: -1, to: 1) * DeterministicMath.exp(-40 * stream.uniform())
       for x in [tiny, stream.uniform(from: -0.999, to: 3)] where x != 0 {
-        worstLog = max(worstLog, ulps(DeterministicMath.log1p(x), from: Glibc.log1p(Float80(x))))
-        worstExp = max(worstExp, ulps(DeterministicMath.expm1(x), from: Glibc.expm1(Float80(x))))
+        worstLog = max(worstLog, ulps(DeterministicMath.log1p(x), from: Glibc.log1p(Precise(x))))
+        worstExp = max(worstExp, ulps(DeterministicMath.expm1(x), from: Glibc.expm1(Precise(x))))
       }
     }
     #expect(worstLog < 2, "\(worstLog)")
@@ -76,8 +84,8 @@ private func ulps(_ value: Double, from reference: Float80) -> Double {
         (rank, stream.uniform(from: -2, to: 2)), (rank, Double(Int(stream.below(40)) - 20)),
       ]
       for (x, y) in cases {
-        let reference = Glibc.pow(Float80(x), Float80(y))
-        guard reference < Float80(Double.greatestFiniteMagnitude), reference > 0x1p-1074 else { continue }
+        let reference = Glibc.pow(Precise(x), Precise(y))
+        guard reference < Precise(Double.greatestFiniteMagnitude), reference > 0x1p-1074 else { continue }
         worst = max(worst, ulps(DeterministicMath.pow(x, y), from: reference))
       }
     }

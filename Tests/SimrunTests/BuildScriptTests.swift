@@ -70,7 +70,8 @@ struct BuildScriptTests {
     try install("uname", "echo Darwin")
     let result = try call("make test")
     #expect(result.status != 0 && !result.output.contains("swift build"))
-    #expect(result.output.contains("docker run ") && result.output.contains("&& make test'\n"))
+    #expect(result.output.contains("docker run ") && result.output.contains("&& make test; "))
+    #expect(result.output.contains(" PATH=/simrun/.build/release:$PATH exec bash'\n"))
   }
 
   @Test(

@@ -45,7 +45,9 @@ struct DocumentationTests {
     ].filter { words.contains($0) }
   }
 
-  @Test("docs/reference is current; `make reference` regenerates it", arguments: ["cli", "scenario-keys", "metrics"])
+  @Test(
+    "docs/reference is current; `make reference` regenerates it",
+    arguments: ["cli", "scenario-keys", "metrics", "tables"])
   func reference(name: String) throws {
     let made = try Tool.shell("scripts/generate/make-reference '\(Tool.executable.path)' \(name)", in: Tool.root.path)
     #expect(made.status == 0, "\(made.errors)")

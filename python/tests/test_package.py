@@ -272,6 +272,14 @@ def test_a_plugin_is_ranked_between_lru_and_the_bounds() -> None:
     assert ranking["rank"].count() == 3
 
 
+def test_a_policy_must_be_a_file() -> None:
+    class Policy:
+        pass
+
+    with pytest.raises(TypeError, match=r"plugins\['mine'\] must be the path of a Python file.*save the class"):
+        simrun.run(simrun.example("smoke"), days=2, plugins={"mine": Policy})
+
+
 def test_the_types_hold() -> None:
     pytest.importorskip("mypy")
     source = Path(__file__).parents[1]

@@ -8,6 +8,7 @@ extension CommandTable {
   /// What the tool is, its verbs, and commands to try.
   var overview: String {
     var text = "\(name) \(version)\n" + Self.wrapped(summary, indent: 0)
+    if !discussion.isEmpty { text += Self.wrapped(discussion, indent: 0) }
     let grouped = groups.flatMap(\.names)
     text += "\nVerbs:\n" + Self.columns(verbs.filter { !grouped.contains($0.name) }.map { ($0.name, $0.summary) })
     if !examples.isEmpty { text += "\nTry:\n" + Self.list(examples) }

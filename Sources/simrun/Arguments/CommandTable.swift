@@ -7,6 +7,8 @@ struct CommandTable: Sendable {
   var name: String
   /// What the tool is, one sentence.
   var summary: String
+  /// What the overview adds to that.
+  var discussion: String
   /// Version shown by `--version`.
   var version: String
   /// The verbs, in the order in which help lists them.
@@ -21,11 +23,13 @@ struct CommandTable: Sendable {
   var groups: [(title: String, names: [String])]
 
   init(
-    name: String, summary: String, version: String, verbs: [Verb], commonOptions: [Option] = [],
+    name: String, summary: String, discussion: String = "", version: String, verbs: [Verb],
+    commonOptions: [Option] = [],
     verbForFiles: String? = nil, examples: [Example] = [], groups: [(title: String, verbs: [Verb])] = []
   ) {
     self.name = name
     self.summary = summary
+    self.discussion = discussion
     self.version = version
     self.verbs = verbs + groups.flatMap(\.verbs)
     self.groups = groups.map { ($0.title, $0.verbs.map(\.name)) }

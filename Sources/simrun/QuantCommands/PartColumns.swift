@@ -1,12 +1,11 @@
+import Findings
 import QuantEval
 import Reporting
 import TextFormats
 
 /// The columns and the warning about the parts of an output, for `quant compare` and `quant eval`.
 enum PartColumns {
-  static let numbers = ["worst_part_sqnr_db", "lost_parts"]
-  static let text = "worst_part"
-  static let names = numbers + [text]
+  static let numbers = QuantSchemas.parts.filter { $0.kind != .string }.map(\.name)
   static let requirement = "an output with several channels, and rows that give each \(OutputParts.leastValues) values"
 
   static func cells(_ score: ModelScore) -> [Table.Cell] {

@@ -1,5 +1,6 @@
 import QuantEval
 import Reporting
+import Studies
 import TextFormats
 
 /// The files that `quant eval --out` leaves.
@@ -90,10 +91,13 @@ enum QuantPage {
         "Calibration rows",
         [.figure(sweepChart(points), dataFile: "calibration_size.csv"), .foldedTable("Every draw", sweep)]))
     sections.append(.init("Divergence rules", try divergenceFigures(study)))
+    let links = QuantSchemas.evaluation.links { name in tables.contains { $0.1 == name } }
+    sections.append(.init("Files", [.links(links)], isFolded: true))
     let page = ReportPage(
       title: "Quantization of \(model)", subtitle: "\(whole.rows.count) rows", sections: sections)
     try folder.store(.quantEval) { stage in
       for (table, name) in tables { try stage.write(table, to: name) }
+      try QuantSchemas.evaluation.write(to: stage)
       try stage.write(page.html, to: "report.html")
     }
   }

@@ -1,3 +1,4 @@
+import Findings
 import QuantEval
 import Reporting
 import TextFormats
@@ -17,19 +18,14 @@ enum QuantTables {
     return outcomes.max { rank($0.score) < rank($1.score) }
   }
 
-  private static let nameColumns = ["wbits", "abits", "weights", "activation"]
-  private static let scoreColumns = [
-    "correct", "total", "accuracy", "agree_with_fp32", "logit_cosine", "logit_sqnr_db", "top5_accuracy", "logit_mse",
-    "size_bytes", "runtime_ms", "pooled_cosine", "neighbour_overlap",
-  ]
   /// The columns of the grid that `--fail-if` can test; only an exported file has a run time.
-  static let testedColumns = scoreColumns.filter { $0 != "runtime_ms" } + PartColumns.numbers
+  static let testedColumns = QuantSchemas.scores.map(\.name).filter { $0 != "runtime_ms" } + PartColumns.numbers
 
   /// A row a configuration, the float model first and what was exported last.
   static func grid(
     _ study: EvaluationStudy, _ outcomes: [EvaluationStudy.Outcome], export: QuantExport? = nil
   ) -> Table {
-    var table = Table(nameColumns + scoreColumns + PartColumns.names, text: nameColumns + [PartColumns.text])
+    var table = Table(fields: QuantSchemas.grid.fields)
     func append(_ names: [Table.Cell], _ score: ModelScore, bytes: Int, milliseconds: Double? = nil) {
       table.append(
         names + cells(score) + [
@@ -77,12 +73,7 @@ enum QuantTables {
 
   /// Every layer of every configuration.
   static func layers(_ study: EvaluationStudy, _ outcomes: [EvaluationStudy.Outcome]) -> Table {
-    var table = Table(
-      [
-        "wbits", "abits", "weights", "activation", "layer", "graphwise_cosine", "graphwise_sqnr_db", "layerwise_cosine",
-        "layerwise_sqnr_db", "final_sqnr_db", "only_this_layer_correct", "input_scale", "input_zero_point",
-        "input_saturation", "weight_scale_min", "weight_scale_max",
-      ], text: ["weights", "activation", "layer"])
+    var table = Table(fields: QuantSchemas.layers.fields)
     for outcome in outcomes {
       let configuration = outcome.configuration
       for report in LayerReport.reports(outcome.network, plan: outcome.plan, rows: study.rows, logits: study.logits) {
@@ -105,8 +96,7 @@ enum QuantTables {
 
   /// Layers by what they cost alone at low precisions, the worst first.
   static func sensitivity(_ ranking: [LayerSensitivity]) -> Table {
-    var table = Table(
-      ["bits", "layer", "correct", "agree_with_fp32", "logit_sqnr_db", "parameters"], text: ["layer"])
+    var table = Table(fields: QuantSchemas.sensitivity.fields)
     for row in ranking {
       table.append([
         .integer(Int64(row.bits)), .text(row.layer), .integer(Int64(row.score.correct)), .metric(row.score.agreement),
@@ -118,7 +108,7 @@ enum QuantTables {
 
   /// Remedies and what they give.
   static func fixes(_ fixes: [FixProposal]) -> Table {
-    var table = Table(["fix", "correct", "agree_with_fp32", "logit_sqnr_db"], text: ["fix"])
+    var table = Table(fields: QuantSchemas.fixes.fields)
     for row in fixes {
       table.append([
         .text(row.fix), .integer(Int64(row.score.correct)), .metric(row.score.agreement),
@@ -130,9 +120,7 @@ enum QuantTables {
 
   /// The steps of the mixed precision search.
   static func mixed(_ steps: [MixedPrecision.Step]) -> Table {
-    var table = Table(
-      ["step", "lowered_layer", "bits", "size_bytes", "correct", "logit_sqnr_db", "on_front"],
-      text: ["lowered_layer", "bits", "on_front"])
+    var table = Table(fields: QuantSchemas.mixed.fields)
     for (index, step) in steps.enumerated() {
       table.append([
         .integer(Int64(index)), .text(step.lowered), .text(step.bits.map(String.init).joined(separator: "/")),
@@ -145,7 +133,7 @@ enum QuantTables {
 
   /// How accuracy depends on the number of calibration rows.
   static func sweep(_ points: [CalibrationSweep.Point]) -> Table {
-    var table = Table(["calibration_rows", "draw", "correct", "logit_sqnr_db"])
+    var table = Table(fields: QuantSchemas.sweep.fields)
     for point in points {
       table.append([
         .integer(Int64(point.rows)), .integer(Int64(point.draw)), .integer(Int64(point.score.correct)),

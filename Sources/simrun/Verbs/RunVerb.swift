@@ -216,7 +216,9 @@ enum RunVerb {
           return .interrupted
         }
         if let gap {
-          try OutputDirectory(run.directory).addToResult { try $0.write(gap.table, to: GapExplanation.tableName) }
+          try OutputDirectory(run.directory).addToDescribedResult {
+            try $0.write(gap.table, to: GapExplanation.tableName)
+          }
           if verdict.hasDifferences { print(gap.text, terminator: "") }
         }
         SummaryOption.show(Screen(), folder: run.directory, invocation)
@@ -227,7 +229,7 @@ enum RunVerb {
     }
     if let baseline {
       let comparison = BaselineComparison(try ResultFolder(run.directory), baseline: baseline)
-      try OutputDirectory(run.directory).addToResult {
+      try OutputDirectory(run.directory).addToDescribedResult {
         try $0.write(comparison.table(configuration: "run"), to: "baseline.csv")
       }
       if !isQuiet { print(comparison.verdict(against: baseline.path), terminator: "") }

@@ -30,11 +30,20 @@ enum ValidateVerb {
 enum SchemaVerb {
   static let verb = Verb(
     "schema", "Print the JSON Schema (2020-12) of scenario files.",
-    options: [.flag("markdown", "Print all keys as Markdown tables instead.")],
+    options: [
+      .flag("markdown", "Print all keys as Markdown tables instead."),
+      .flag("tables", "Print the columns of the CSV files of results instead, as Markdown."),
+    ],
     examples: [Example("simrun schema > simrun.schema.json", "Editors complete and check scenarios with it.")])
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
-    if invocation.flag("markdown") {
+    if invocation.flag("tables") {
+      let sections = [
+        DataPackage.simulation.markdown(title: "Runs, comparisons and headroom"),
+        QuantSchemas.evaluation.markdown(title: "quant eval"), QuantSchemas.comparison.markdown(title: "quant compare"),
+      ]
+      printData(sections.joined(separator: "\n"), terminator: "")
+    } else if invocation.flag("markdown") {
       printData(Scenario.settings.markdown(title: "Scenario keys") + "\n" + Feature.markdown, terminator: "")
     } else {
       printData(Scenario.settings.schema(title: "simrun scenario").text(indented: true))

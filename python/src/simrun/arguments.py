@@ -74,6 +74,12 @@ def options(
 
 def plugin_options(plugins: Mapping[str, Path | str] | None) -> list[str]:
     """The options that define plug-ins; simrun runs in the scenario's folder, so their paths are made absolute."""
+    for name, file in (plugins or {}).items():
+        if not isinstance(file, (str, os.PathLike)):
+            raise TypeError(
+                f"plugins[{name!r}] must be the path of a Python file, not {file!r}. simrun runs a policy in a "
+                f"process of its own, so save the class in a file and pass plugins={{{name!r}: 'my_policy.py'}}"
+            )
     return [f"--plugin={name}={Path(file).absolute()}" for name, file in (plugins or {}).items()]
 
 

@@ -56,11 +56,7 @@ extension Billing {
         .number(0), .number(0), .text(""), .text("missing"),
       ]
     }
-    let columns = [
-      "part", "item", "tier_above_gb", "quantity", "price", "price_unit", "write_off_months", "cost_per_month",
-      "cost_of_period", "price_key", "price_source",
-    ]
-    return ComponentTable(name: PlatformResults.billTableName, columns: columns, rows: rows)
+    return ComponentTable(.bill, rows: rows)
   }
 
   var capacityRows: [MetricRow] {

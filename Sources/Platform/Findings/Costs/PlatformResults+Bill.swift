@@ -4,7 +4,7 @@ import Scenarios
 import SimEngine
 
 extension PlatformResults {
-  package static let billTableName = "bill"
+  package static let billTableName = TableSchema.bill.name
 
   /// The bill of the measured period and of a month, at the prices of the scenario.
   var bill: DeliveryBill { billing.bill }

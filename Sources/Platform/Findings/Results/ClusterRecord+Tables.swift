@@ -79,7 +79,7 @@ extension ClusterRecord {
 
   private var table: ComponentTable {
     ComponentTable(
-      name: "cluster_events", columns: ["time_s", "node", "event", "about", "value", "detail"],
+      .clusterEvents,
       rows: events.map { event in
         [
           .number(event.time.seconds), .text("node-\(event.node)"), .text(event.kind.rawValue),

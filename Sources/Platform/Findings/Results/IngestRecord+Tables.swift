@@ -78,13 +78,7 @@ extension IngestRecord {
 
   /// ingest.csv: a row a title, in order of arrival, warm-up included; with weighted tasks, only planned and released ones.
   private var table: ComponentTable {
-    var table = ComponentTable(
-      name: "ingest",
-      columns: [
-        "title", "name", "priority", "stage", "failure", "length_s", "source_bytes", "visits", "arrived_s",
-        "uploaded_s", "inspected_s", "cut_s", "chunks", "tasks", "first_chunk_s", "first_highlight_s", "highlights_s",
-        "published_s", "deadline_s", "missed", "core_s", "catalog_title",
-      ])
+    var table = ComponentTable(.ingest)
     for title in titles where weights.workers == 1 || title.planned != nil || title.catalogTitle != nil {
       func time(_ time: SimTime?) -> ComponentTable.Field { .number(time?.seconds) }
       func count(_ count: some BinaryInteger) -> ComponentTable.Field { .integer(Int64(count)) }

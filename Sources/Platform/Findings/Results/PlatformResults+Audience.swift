@@ -8,20 +8,27 @@ package struct ViewerColumn: Sendable {
   package let unit: String
   /// What a page calls it.
   package let words: String
+  /// What the description of a table says about it.
+  let meaning: String
   package let better: Better
   let value: @Sendable (SiteCounters) -> Double
 
   package static let all = [
-    ViewerColumn(name: "startup_mean_s", unit: "s", words: "mean start-up", better: .less) {
-      Double($0.startupNs) / 1e9 / Double($0.starts)
-    },
-    ViewerColumn(name: "rebuffer_ratio", unit: "", words: "rebuffering", better: .less) {
-      Double($0.stallNs) / (Double($0.stallNs) + Double($0.playNs))
-    },
-    ViewerColumn(name: "mean_bitrate_kbps", unit: "kbit/s", words: "bit rate", better: .more) {
-      $0.playedKbit / (Double($0.playNs) / 1e9)
-    },
-    ViewerColumn(name: "abandoned_share", unit: "", words: "abandoned, of ended sessions", better: .less) {
+    ViewerColumn(
+      name: "startup_mean_s", unit: "s", words: "mean start-up", meaning: "The mean start-up time.", better: .less
+    ) { Double($0.startupNs) / 1e9 / Double($0.starts) },
+    ViewerColumn(
+      name: "rebuffer_ratio", unit: "", words: "rebuffering",
+      meaning: "The rebuffering time over the time spent playing or rebuffering.", better: .less
+    ) { Double($0.stallNs) / (Double($0.stallNs) + Double($0.playNs)) },
+    ViewerColumn(
+      name: "mean_bitrate_kbps", unit: "kbit/s", words: "bit rate", meaning: "The mean bit rate of what was played.",
+      better: .more
+    ) { $0.playedKbit / (Double($0.playNs) / 1e9) },
+    ViewerColumn(
+      name: "abandoned_share", unit: "", words: "abandoned, of ended sessions",
+      meaning: "The share of the ended sessions that were abandoned while waiting.", better: .less
+    ) {
       let lost = $0.lostAtStartup + $0.lostInStall + $0.lostAfterJump
       return Double(lost) / Double(lost + $0.completions)
     },
@@ -29,7 +36,7 @@ package struct ViewerColumn: Sendable {
 }
 
 extension PlatformResults {
-  package static let audienceTableName = "audience"
+  package static let audienceTableName = TableSchema.audience.name
 
   /// audience.csv: the viewers of the platform, of each region and of each site, with the standard errors of the metrics.
   ///
@@ -54,6 +61,7 @@ extension PlatformResults {
         .number(group.map { peaks[$0] }.max()),
       ]
         + ViewerColumn.all.flatMap { column -> [ComponentTable.Field] in
+          guard !isCachesOnly else { return [.number(nil), .number(nil)] }
           let values = subsamples.map { column.value($0.totals) }.filter(\.isFinite)
           return [.number(column.value(totals)), .number(Self.standardError(of: values))]
         }
@@ -63,11 +71,6 @@ extension PlatformResults {
       rows.append(row("region", region, region: region, members[region] ?? []))
     }
     rows += sites.indices.map { row("site", siteNames[$0], region: regions[$0], [$0]) }
-    let columns = ["level", "entity", "region", "sessions", "byte_hit_ratio", "edge_utilisation_peak"]
-    return [
-      ComponentTable(
-        name: Self.audienceTableName, columns: columns + ViewerColumn.all.flatMap { [$0.name, $0.name + "_se"] },
-        rows: rows)
-    ]
+    return [ComponentTable(.audience, rows: rows)]
   }
 }

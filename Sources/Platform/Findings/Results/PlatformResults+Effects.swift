@@ -3,7 +3,7 @@ import Scenarios
 import SimEngine
 
 extension PlatformResults {
-  package static let effectTableName = "effects"
+  package static let effectTableName = TableSchema.effects.name
 
   /// The windows that a failure is compared with, unless it lasts longer.
   private static let referenceWindows = 15
@@ -14,12 +14,8 @@ extension PlatformResults {
 
   /// effects.csv: what each failure changed, and whether that exceeds the noise.
   func effectTable(_ incidents: [Incident]) -> ComponentTable {
-    let columns = [
-      "failure", "what", "start_s", "end_s", "group", "phase", "metric", "unit", "expected", "observed", "noise",
-      "is_significant", "viewers", "window_s",
-    ]
     let rows = incidents.flatMap { effectRows(of: $0, among: incidents) + unservedRows(of: $0, among: incidents) }
-    return ComponentTable(name: Self.effectTableName, columns: columns, rows: rows + ingestEffects)
+    return ComponentTable(.effects, rows: rows + ingestEffects)
   }
 
   private func effectRows(of incident: Incident, among all: [Incident]) -> [[ComponentTable.Field]] {

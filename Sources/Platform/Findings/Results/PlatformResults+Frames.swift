@@ -25,26 +25,22 @@ extension PlatformResults {
   /// frames.csv, a row a session, and frame_stages.csv, the stages of the first session of each site.
   var frameTables: [ComponentTable] {
     guard !frameRecords.isEmpty else { return [] }
-    var frames = ComponentTable(
-      name: "frames",
-      columns: [
-        "site", "process", "session", "device", "codec", "startup_s", "first_frame_s", "stalled_s", "buffering_s",
-        "demuxed", "dropped_before_decode", "decoded", "rendered", "dropped_late", "skipped", "given_up",
-      ])
+    var frames = ComponentTable(.frames)
+    let weights = weights(ofShare: scenario.player.frameSample)
     for record in frameRecords {
       let counts = [
         record.video.demuxed, record.video.droppedBeforeDecode, record.video.decoded, record.video.rendered,
         record.video.droppedLate, record.video.skipped, record.video.flushedInput + record.video.flushedOutput,
       ]
-      frames.rows.append(
-        [
-          .text(siteNames[record.site]), .text(record.process), .integer(Int64(clamping: record.number)),
-          .text(record.device), .text(record.codec), .number(record.startup?.seconds),
-          .number(record.firstFrame?.seconds), .number(record.stalled.seconds), .number(record.buffering.seconds),
-        ] + counts.map { .integer(Int64($0)) })
+      let session: [ComponentTable.Field] = [
+        .text(siteNames[record.site]), .text(record.process), .integer(Int64(clamping: record.number)),
+        .text(record.device), .text(record.codec), .number(record.startup?.seconds),
+        .number(record.firstFrame?.seconds), .number(record.stalled.seconds), .number(record.buffering.seconds),
+      ]
+      let weight = ComponentTable.Field.number(weights[record.site])
+      frames.rows.append(session + counts.map { ComponentTable.Field.integer(Int64($0)) } + [weight])
     }
-    var stages = ComponentTable(
-      name: "frame_stages", columns: ["site", "process", "session", "t_ms", "component", "stage", "detail"])
+    var stages = ComponentTable(.frameStages)
     for site in playedSites {
       guard let record = site.replays.records.first else { continue }
       for stage in site.replays.stages {

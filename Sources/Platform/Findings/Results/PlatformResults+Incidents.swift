@@ -3,7 +3,7 @@ import Scenarios
 import SimEngine
 
 extension PlatformResults {
-  package static let incidentTableName = "incidents"
+  package static let incidentTableName = TableSchema.incidents.name
 
   /// A failure that the run has simulated, with the sites and windows that it concerns.
   struct Incident {
@@ -64,14 +64,7 @@ extension PlatformResults {
       return rows
     }
     guard !rows.isEmpty else { return ingestEffects.isEmpty ? [] : [effectTable([])] }
-    let columns = [
-      "failure", "what", "start_s", "end_s", "group", "sites", "names", "phase", "concurrency_mean", "edge_gbps",
-      "edge_utilisation_peak", "byte_hit_ratio",
-    ]
-    return [
-      ComponentTable(name: Self.incidentTableName, columns: columns + ViewerColumn.all.map(\.name), rows: rows),
-      effectTable(incidents),
-    ]
+    return [ComponentTable(.incidents, rows: rows), effectTable(incidents)]
   }
 
   /// Whether a failure hits the site, cache or provider with a number.

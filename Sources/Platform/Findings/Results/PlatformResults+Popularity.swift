@@ -3,8 +3,8 @@ import Scenarios
 import SimEngine
 
 extension PlatformResults {
-  package static let popularityTableName = "popularity"
-  package static let hotTitleTableName = "hot_titles"
+  package static let popularityTableName = TableSchema.popularity.name
+  package static let hotTitleTableName = TableSchema.hotTitles.name
 
   private var rankedPlays: RankedPlays {
     siteNames.indices.reduce(into: RankedPlays()) { $0.add(counters.titles(of: $1)) }
@@ -33,21 +33,14 @@ extension PlatformResults {
         scenario.titleRouting == nil ? .number(nil) : ratio(counts.hotPlays[band], counts.plays[band]),
       ]
     }
-    let popularity = ComponentTable(
-      name: Self.popularityTableName,
-      columns: [
-        "first_rank", "last_rank", "plays", "play_share", "requested_bytes", "byte_share", "byte_hit_ratio",
-        "hot_play_share",
-      ], rows: bands)
+    let popularity = ComponentTable(.popularity, rows: bands)
     let nights = hotSetChanges.map { night -> [ComponentTable.Field] in
       [
         .number(night.at.seconds), .text(siteNames[night.site]), .integer(Int64(night.hotTitles)),
         .integer(Int64(night.promoted)), .integer(Int64(night.demoted)),
       ]
     }
-    let changes = ComponentTable(
-      name: Self.hotTitleTableName, columns: ["t_s", "site", "hot_titles", "promoted", "demoted"], rows: nights)
-    return nights.isEmpty ? [popularity] : [popularity, changes]
+    return nights.isEmpty ? [popularity] : [popularity, ComponentTable(.hotTitles, rows: nights)]
   }
 
   /// Rows of summary.csv on routing by title.

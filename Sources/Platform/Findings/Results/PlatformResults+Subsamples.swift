@@ -9,7 +9,7 @@ import SimEngine
 
 extension PlatformResults {
   /// The name of the table with the values of the subsamples.
-  package static let subsampleTableName = "subsamples"
+  package static let subsampleTableName = TableSchema.subsamples.name
 
   /// The rows that say who was played, and the standard errors.
   @_optimize(none)
@@ -50,8 +50,7 @@ extension PlatformResults {
         ]
       }
     }
-    let columns = ["component", "metric", "unit", "subsample", "deviation"]
-    return [ComponentTable(name: Self.subsampleTableName, columns: columns, rows: rows)]
+    return [ComponentTable(.subsamples, rows: rows)]
   }
 
   static func deviations(of values: [Double]) -> [Double] {

@@ -60,7 +60,7 @@ public final class PlatformResults: Sendable {
   /// Who was played.
   let viewerSample: ViewerSample
   /// Whether nobody was played, and what else was left out then.
-  var isCachesOnly: Bool { cacheRun != nil }
+  package var isCachesOnly: Bool { cacheRun != nil }
   let omissions: [Omission]
   /// Whether some tier places files by the true demand.
   let hasOracle: Bool
@@ -216,6 +216,15 @@ public final class PlatformResults: Sendable {
 
   /// The sites that have rows in the tables; those of a platform without own sites only stand for its viewers.
   var ownSites: Range<Int> { scenario.cdn.edge.ownsSites ? sites : 0..<0 }
+
+  /// By home site: the number of sessions that one in `sessions` or in `requests` stands for.
+  package var sessionWeights: [Double] { weights(ofShare: scenario.output.sessionSample) }
+  package var requestWeights: [Double] { weights(ofShare: scenario.player.cmcdSample) }
+
+  /// A table that asks for a share of the sessions can list only played ones.
+  func weights(ofShare share: Double) -> [Double] {
+    siteNames.indices.map { max(1 / share, Double(viewerSample.rate(ofSite: $0))) }
+  }
 
   /// What players have found at the sites, and at the providers.
   var playedSites: ArraySlice<SiteResults> { played.prefix(sites.count) }

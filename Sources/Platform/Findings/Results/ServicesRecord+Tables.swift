@@ -23,7 +23,7 @@ extension ServicesRecord {
     if !incidents.isEmpty {
       results.tables.append(
         ComponentTable(
-          name: "service_events", columns: ["t_s", "component", "event"],
+          .serviceEvents,
           rows: incidents.map { [.number($0.at.seconds), .text($0.component), .text($0.what)] }))
     }
     return results

@@ -6,11 +6,7 @@ extension Scenario {
   func siteTables(simulated: Int) -> [ComponentTable] {
     guard !cdn.edge.listed.isEmpty, cdn.edge.ownsSites else { return [] }
     let shares = cdn.edge.siteShares
-    var table = ComponentTable(
-      name: "sites",
-      columns: [
-        "site", "region", "share", "latitude", "longitude", "link_gbps", "disk_bytes", "servers", "regional",
-      ])
+    var table = ComponentTable(.sites)
     for (number, site) in cdn.edge.listed.prefix(simulated).enumerated() {
       let cache = cdn.edge.cache(ofSite: number)
       table.rows.append([

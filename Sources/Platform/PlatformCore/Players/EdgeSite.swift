@@ -14,11 +14,10 @@ import SimEngine
 /// the backhaul latency after they were sent.
 typealias EdgeSite = StatePartition<EdgeSiteState>
 
-/// The site's state: its parts, and who hears of what.
+/// The state of an edge site: its audience, its cache requests and its session setup.
 ///
-/// Each part is a value of its own that can be driven without a site; this one dispatches. What happens to a viewer
-/// besides watching is told in EdgeSite+Journey.swift; outages, pauses and running ahead have files of their own too, which
-/// together is more than elsewhere.
+/// Each part is a value that can be tested without a site, and this type dispatches events to them.
+/// EdgeSite+Journey.swift has the life cycle of a session. Other extensions add outages, pauses and fast mode.
 struct EdgeSiteState: PartitionState {
   let index: Int
   /// What tables call it.

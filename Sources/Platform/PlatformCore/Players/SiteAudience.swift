@@ -15,8 +15,8 @@ import SimEngine
 
 /// The viewers at a site, their players, and the link that they share.
 ///
-/// Each step of a request plans the next one and needs viewer, player, link and observer, so all steps stand here: more lines
-/// than elsewhere. What a full link and the start of a run add is in files of their own.
+/// This file follows a segment request from its planning to its last byte, as in the diagram above. Extensions add the
+/// handling of a full link, and the viewers who are already watching when the run starts.
 struct SiteAudience {
   let profile: PlayerProfile
   /// The clock by which events are ordered now.

@@ -5,10 +5,10 @@ import Scenarios
 import SimEngine
 import ViewingData
 
-/// One viewer at a site: what they came for, the player, and the request in flight.
+/// One viewer at a site: the chosen title, the player, and the request in flight.
 ///
-/// A value that whoever owns clock, link and cache drives; it knows none of them. All that a viewer has is in it, more
-/// properties than elsewhere, because it is copied, taken back and moved to other sites as a whole.
+/// It has no reference to the clock, the link or the cache; `SiteAudience` drives it. It is plain data, so that fast mode
+/// can copy it for a rollback, and steering can move it to another site.
 package struct Viewer: BitwiseCopyable {
   /// How far a viewer has come.
   enum Stage: BitwiseCopyable {

@@ -64,6 +64,13 @@ package struct EventCalendar: Sendable {
     }
   }
 
+  /// The numbered day of a time since the start of the run, and its time of day as `21:05:00`.
+  package func dayAndTime(atSeconds elapsed: Double) -> (day: Int, time: String) {
+    let (days, seconds) = Int(start.seconds + elapsed + 1e-6).quotientAndRemainder(dividingBy: 86_400)
+    let parts = [seconds / 3_600, seconds / 60 % 60, seconds % 60]
+    return (firstDay + days, parts.map { $0 < 10 ? "0\($0)" : "\($0)" }.joined(separator: ":"))
+  }
+
   /// The numbered day on which a clock time comes at a simulated time.
   func day(of clock: SimDuration, at time: SimTime) -> NumberOrName {
     .number(firstDay + Int(((time.sinceStart + start - clock) / .day).rounded()))
@@ -90,7 +97,7 @@ extension SettingsTable {
 }
 
 extension Scenario {
-  var calendar: EventCalendar { EventCalendar(self) }
+  package var calendar: EventCalendar { EventCalendar(self) }
 
   /// The simulated time of something that has a time of day, and no day.
   package func moment(_ clock: SimDuration) -> SimTime { calendar.moment(clock) }

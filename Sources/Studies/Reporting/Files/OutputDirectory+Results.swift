@@ -75,6 +75,11 @@ extension OutputDirectory {
     return names.allSatisfy { contents.checksums.entries[$0] != nil && contents.isUnchanged($0) }
   }
 
+  /// Whether a file is there as some release of simrun wrote it.
+  package func isOwnAndUnchanged(_ name: String) -> Bool {
+    contains(name) && FolderContents(of: path).isUnchanged(name)
+  }
+
   /// Whether the checksums of the folder list a file.
   package func hasChecksum(of name: String) -> Bool { OutputChecksums(in: path).entries[name] != nil }
 

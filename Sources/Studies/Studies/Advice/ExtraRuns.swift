@@ -8,7 +8,7 @@ import TextFormats
 ///
 /// Only their summaries and subsamples are kept.
 struct ExtraRuns: Sendable {
-  static let fileName = "recommendation_runs.csv"
+  static let fileName = TableSchema.extraRuns.fileName
 
   struct Run: Sendable {
     let configuration: String
@@ -20,7 +20,7 @@ struct ExtraRuns: Sendable {
 
   private(set) var runs: [Run] = []
 
-  static let subsampleColumns = ["component", "metric", "unit", "subsample", "deviation"]
+  static let subsampleColumns = TableSchema.subsamples.names
 
   init() {}
 
@@ -59,7 +59,7 @@ struct ExtraRuns: Sendable {
 
   /// A row with a subsample has that subsample's deviation as its value.
   func table(scenario: String) -> Table {
-    var table = Table(ResultFiles.identityColumns + ["stress", "input"] + ResultFiles.metricColumns + ["subsample"])
+    var table = Table(fields: TableSchema.extraRuns.fields)
     for run in runs {
       let identity: [Table.Cell] = [
         .text(scenario), .text(run.configuration), .integer(Int64(run.replication.number)),

@@ -139,7 +139,7 @@ struct RecordedSaving {
       guard perYear > 0 else { return opening }
       return opening + "; the saving "
         + (abs(withoutAudience) < 0.01 * perYear
-          ? "vanishes only without viewers" : "is not expected to vanish at another")
+          ? "stays positive with any audience" : "is expected to stay positive with other audiences")
     }
     let side = (factor < 1) == (perYear > 0) ? "below" : "above"
     return "\(opening); the saving \(perYear > 0 ? "vanishes" : "begins") \(side) about \(plays(factor * playsPerDay))"

@@ -138,7 +138,7 @@ package struct GapExplanation: Sendable {
 
   /// against_parameters.csv.
   package var table: Table {
-    var table = Table(["parameter", "factor", "explained_share"], text: ["parameter"])
+    var table = Table(fields: TableSchema.againstParameters.fields)
     for part in parts {
       table.append([.text(part.parameter.place), .number(part.factor), .number(part.explained)])
     }

@@ -1,5 +1,6 @@
 import Findings
 package import Reporting
+import Scenarios
 package import SimEngine
 package import TextFormats
 
@@ -76,11 +77,7 @@ package struct MeasuredComparison: Sendable {
 
   /// against.csv.
   package var table: Table {
-    var table = Table(
-      [
-        "component", "entity", "metric", "unit", "measured", "simulated", "half_width_95", "difference",
-        "relative_difference", "difference_half_width_95",
-      ], text: ["component", "entity", "metric", "unit"])
+    var table = Table(fields: TableSchema.against.fields)
     for row in rows {
       table.append([
         .text(row.key.component), .text(row.key.entity), .text(row.key.metric), .text(row.unit), .number(row.measured),
@@ -93,9 +90,8 @@ package struct MeasuredComparison: Sendable {
 
   /// against_timeseries.csv: every window that both have, the run as the mean of its replications.
   var series: Table {
-    var table = Table(
-      ["t_s", "component", "entity", "metric", "unit", "measured", "simulated"],
-      text: ["component", "entity", "metric", "unit"])
+    var table = Table(fields: TableSchema.againstSeries.fields)
+    let calendar = ScenarioTimeline(scenario: run.manifest?["scenario"]).calendar
     for series in measured.series {
       guard let entity = entities[series.key.entity], let points = series.points.first,
         let found = run.timeSeries(series.key.component, series.key.metric, entity: entity)
@@ -107,9 +103,10 @@ package struct MeasuredComparison: Sendable {
       }
       for point in points {
         guard let mean = simulated[point.x] else { continue }
+        let (day, time) = calendar.dayAndTime(atSeconds: point.x)
         table.append([
           .number(point.x), .text(series.key.component), .text(series.key.entity), .text(series.key.metric),
-          .text(series.unit), .known(point.y), .number(mean.sum / mean.count),
+          .text(series.unit), .known(point.y), .number(mean.sum / mean.count), .integer(Int64(day)), .text(time),
         ])
       }
     }
@@ -119,7 +116,7 @@ package struct MeasuredComparison: Sendable {
   /// Writes both tables into the folder of the run, and the measured curves over the simulated ones on its page.
   package func write(redrawingPage hasPage: Bool) throws {
     let directory = try OutputDirectory(run.path)
-    try directory.addToResult { folder in
+    try directory.addToDescribedResult { folder in
       try folder.write(table, to: Self.tableName)
       try folder.write(series, to: Self.seriesName)
     }

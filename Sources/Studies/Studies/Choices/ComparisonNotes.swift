@@ -113,7 +113,7 @@ extension RankedChoices {
         return "Each design ran with \(FollowUpStudy.replications) catalogs. Significance is at 95 %."
       }
       return "Each design ran once, and \(subject(finalists)) ran with \(FollowUpStudy.replications) catalogs. The "
-        + "cost and the ranked figure of the others are placed between theirs, as in the first run. Significance is at 95 %."
+        + "figures of the other designs are scaled, so that they keep their distance from these. Significance is at 95 %."
     }
     if results.replications > 1 {
       return "\(results.replications) replications with the same \(common). Significance is at 95 %."

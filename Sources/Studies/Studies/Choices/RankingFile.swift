@@ -6,18 +6,17 @@ import SimEngine
 package import TextFormats
 
 extension RankedChoices {
-  package static let fileName = "ranking.csv"
+  package static let fileName = TableSchema.ranking.fileName
 
   /// A row for each configuration, the best first, with the figures of the table's metrics in their own units.
   ///
   /// Bounds follow, without a rank.
   package var file: Table {
-    let texts = ["configuration", "ranked_by", "objection"]
-    var table = Table(
-      ["rank", "configuration", "is_baseline", "is_scenario", "is_contender", "ranked_by", "objection"]
-        + columns.map { metric in Metrics.all.count { $0.name == metric.name } > 1 ? metric.fullName : metric.name }
-        + ["cure_per_month"],
-      text: texts)
+    var fields = TableSchema.ranking.fields
+    let names = columns.map { metric in Metrics.all.count { $0.name == metric.name } > 1 ? metric.fullName : metric.name
+    }
+    fields.insert(contentsOf: zip(names, columns).map { .number($0, $1.phrase) }, at: fields.count - 1)
+    var table = Table(fields: fields)
     for row in rows {
       guard let number = row.number else { continue }
       let flags = [row.design == results.baseline, row.design == results.own, row.isContender]
@@ -33,7 +32,7 @@ extension RankedChoices {
         [.empty, .text(bound.name + rows), .integer(0), .integer(0), .integer(0), .text(""), .text("")]
           + columns.map { $0 == Metrics.edge.byteHitRatio ? .known(bound.byteHitRatio) : .empty } + [.empty])
     }
-    return table
+    return DesignColumns(results.configurations).appended(to: table)
   }
 }
 

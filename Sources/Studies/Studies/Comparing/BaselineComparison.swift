@@ -75,11 +75,7 @@ package struct BaselineComparison: Sendable {
 
   /// baseline.csv, with the columns of compare.csv.
   package func table(configuration: String) -> Table {
-    var table = Table(
-      [
-        "metric", "unit", "configuration", "n", "mean", "half_width_95", "baseline", "difference",
-        "difference_half_width_95", "relative_difference", "variance_reduction", "p_holm", "component",
-      ], text: ["metric", "unit", "configuration", "component"])
+    var table = Table(fields: TableSchema.baseline.fields)
     for row in rows {
       table.append([
         .text(row.metric), .text(row.unit), .text(configuration), .integer(Int64(row.estimate.count)),

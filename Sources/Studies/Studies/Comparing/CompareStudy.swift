@@ -243,7 +243,7 @@ package struct CompareStudy {
     try ResultFiles.replace(kind, in: directory, isComplete: isComplete) { folder in
       let files = ResultFiles(directory: folder, scenario: scenario, seed: UInt64(scenario.seed))
       let tables = try files.writeTables(results.configurations)
-      try folder.write(results.table(), to: "compare.csv")
+      try folder.write(results.file, to: TableSchema.compare.fileName)
       try results.backTest?.write(to: folder)
       if !results.extra.runs.isEmpty {
         try folder.write(results.extra.table(scenario: scenario.name), to: ExtraRuns.fileName)

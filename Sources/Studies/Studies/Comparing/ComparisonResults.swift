@@ -220,12 +220,11 @@ package struct ComparisonResults: Sendable {
   }
 
   /// compare.csv.
+  var file: Table { DesignColumns(configurations).appended(to: table()) }
+
+  /// Some metrics of every configuration against the baseline; by default all.
   package func table(metrics: [Metric] = []) -> Table {
-    var table = Table(
-      [
-        "metric", "unit", "configuration", "n", "mean", "half_width_95", "baseline", "difference",
-        "difference_half_width_95", "relative_difference", "variance_reduction", "p_holm", "component",
-      ], text: ["metric", "unit", "configuration", "component"])
+    var table = Table(fields: TableSchema.compare.fields)
     for row in rows(metrics: metrics) {
       table.append([
         .text(row.metric), .text(row.unit), .text(row.configuration), .integer(Int64(row.count)), .known(row.mean),

@@ -13,7 +13,8 @@ extension ResultFiles.Configuration {
     self.init(
       name: name ?? (settings.isEmpty ? ResultFiles.baseName : ExperimentDesign.name(settings)),
       replications: replications, settings: settings, equipment: Equipment.list(file.scenario),
-      defaults: file.assumedDefaults, providerNames: file.scenario.cdn.providers.map(\.name))
+      defaults: file.assumedDefaults, providerNames: file.scenario.cdn.providers.map(\.name),
+      calendar: file.scenario.calendar)
   }
 
   var json: JSONValue {

@@ -13,7 +13,22 @@ package struct Deployment {
     let fact: Fact
   }
 
-  private static let fileName = "deploy.csv"
+  private static let fileName = schema.fileName
+
+  static let schema = TableSchema(
+    "deploy", "how to get a design on real cache servers",
+    notes: "It is written if server settings or placement are compared.", fields: columns.flatMap(\.fields))
+
+  private static var columns: [RecordColumn<Step>] {
+    [
+      .text("step", "The label of the line in the summary.") { $0.fact.label },
+      .text("configuration", "The design.") { $0.decision.name($0.candidate) },
+      .number("saving_per_year", "Its saving, from the same runs as ranking.csv.") {
+        Self.saving(of: $0.candidate, in: $0.decision)
+      },
+      .text("text", "The line of the summary.") { $0.fact.text },
+    ]
+  }
 
   private var steps: [Step] = []
   private var directives: [(name: String, text: String)] = []
@@ -55,11 +70,7 @@ package struct Deployment {
 
   package func write(to folder: OutputDirectory) throws {
     guard !steps.isEmpty else { return }
-    let columns: [RecordColumn<Step>] = [
-      .text("step", \.fact.label), .text("configuration") { $0.decision.name($0.candidate) },
-      .number("saving_per_year") { Self.saving(of: $0.candidate, in: $0.decision) }, .text("text", \.fact.text),
-    ]
-    try folder.write(Table(steps, columns), to: Self.fileName)
+    try folder.write(Table(steps, Self.columns), to: Self.fileName)
     for (name, text) in directives { try folder.write(text, to: name) }
     try plan?.write(to: folder)
   }

@@ -1,3 +1,4 @@
+import Findings
 import Platform
 import Reporting
 import Scenarios
@@ -47,8 +48,7 @@ package struct PlacementPlan {
 
   func write(to folder: OutputDirectory) throws {
     guard let night else { return }
-    let empty = Table(
-      ["site", "title", "rendition", "bytes", "action", "server"], text: ["site", "title", "rendition"])
+    let empty = Table(fields: TableSchema.placement.fields)
     let output = try folder.file(Self.fileName)
     var writer = TableWriter(empty.columns, as: .csv, to: output)
     for (site, name) in night.siteNames.enumerated() {

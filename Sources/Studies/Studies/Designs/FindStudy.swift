@@ -127,13 +127,15 @@ extension FindStudy {
       return Estimate(known: outcome.replications.map { $0.value(promise.metric) ?? .nan })
     }
     let tried = answer.trials.compactMap { trial in runs[trial.value].map { (trial.value, $0) } }
-    let configurations = tried.map { value, run in
-      ResultFiles.Configuration(name: "\(path)=\(value)", replications: run.replications, settings: [(path, value)])
+    let configurations = try tried.map { value, run in
+      ResultFiles.Configuration(
+        name: "\(path)=\(value)", replications: run.replications, settings: [(path, value)],
+        calendar: try self.file(value).scenario.calendar)
     }
     try ResultFiles.replace(.find, in: directory) { folder in
       let files = ResultFiles(directory: folder, scenario: file.scenario, seed: UInt64(file.scenario.seed))
       let tables = try files.writeTables(configurations)
-      try folder.write(table(answer), to: "find.csv")
+      try folder.write(table(answer), to: TableSchema.find.fileName)
       try files.writeManifest(
         configurations, inputs: tried.map(\.1.input), files: file.inputs, warnings: configurations.flatMap(\.warnings),
         tables: tables, version: version, arguments: arguments,
@@ -148,8 +150,7 @@ extension FindStudy {
   }
 
   private func table(_ answer: Answer) -> Table {
-    var table = Table(
-      ["path", "value", "metric", "n", "mean", "half_width_95", "keeps"], text: ["path", "value", "metric"])
+    var table = Table(fields: TableSchema.find.fields)
     for trial in answer.trials {
       table.append([
         .text(path), .text(trial.value), .text(promise.metric.name), .integer(Int64(trial.estimate.count)),

@@ -6,7 +6,7 @@ import TextFormats
 
 /// The result of `headroom --growth`: its tables, its part of the page, and its text for a terminal.
 struct GrowthReport {
-  static let (fileName, billName) = ("growth.csv", "growth_bill.csv")
+  static let (fileName, billName) = (schema.fileName, billSchema.fileName)
 
   let study: GrowthStudy
   /// Whether some failure leaves viewers unserved, however large the links are.
@@ -24,28 +24,46 @@ struct GrowthReport {
     upgrades = (0...study.growth.months).map { study.plan(until: $0).monthly }
   }
 
+  static let schema = TableSchema(
+    "growth", "the upgrades that a growing audience needs", notes: "It is written by `headroom --growth`.",
+    fields: stepColumns.flatMap(\.fields))
+
+  static let billSchema = TableSchema(
+    "growth_bill", "the bill of each month, as the audience grows", notes: "It is written by `headroom --growth`.",
+    fields: monthColumns.flatMap(\.fields))
+
   /// growth.csv.
-  var file: Table {
-    let columns: [RecordColumn<GrowthStudy.Step>] = [
-      .count("month") { $0.month }, .text("resource", \.order.resource.rawValue),
-      .text("entity", \.order.link.name), .number("audience_factor") { $0.factor },
-      .text("audience") { ExperimentDesign.name(study.audience($0.factor)) },
-      .text("metric") { Self.metric(of: $0.order).name }, .number("limit") { $0.limit },
-      .number("utilisation_today") { $0.today.normal }, .number("utilisation_then") { $0.simulated?.normal },
-      .text("upgrade", \.order.text), .number("investment") { $0.order.investment },
-      .number("cost_per_month") { $0.order.monthly }, .number("worst_utilisation_today") { $0.today.worst },
+  var file: Table { Table(study.steps.map { (study: study, step: $0) }, Self.stepColumns) }
+
+  /// growth_bill.csv.
+  var billFile: Table { Table((1...months).map { (report: self, month: $0) }, Self.monthColumns) }
+
+  private static var stepColumns: [RecordColumn<(study: GrowthStudy, step: GrowthStudy.Step)>] {
+    [
+      .count("month", "The month in which the upgrade is due; 0 is today.") { $0.step.month },
+      .text("resource", "link, server or disk.") { $0.step.order.resource.rawValue },
+      .text("entity", "The site, cache or vendor.") { $0.step.order.link.name },
+      .number("audience_factor", "The audience at which it reaches the target, over today's.") { $0.step.factor },
+      .text("audience", "The settings for that audience.") { ExperimentDesign.name($0.study.audience($0.step.factor)) },
+      .text("metric", "The metric of summary.csv that has its utilisation.") { Self.metric(of: $0.step.order).name },
+      .number("limit", "The normal utilisation that leaves room for the worst failure.") { $0.step.limit },
+      .number("utilisation_today", "Its normal peak utilisation today.") { $0.step.today.normal },
+      .number("utilisation_then", "The same with that audience, if it was simulated.") { $0.step.simulated?.normal },
+      .text("upgrade", "What to buy.") { $0.step.order.text },
+      .number("investment", "Its purchase price.", unit: "$") { $0.step.order.investment },
+      .number("cost_per_month", "Its monthly cost.") { $0.step.order.monthly },
+      .number("worst_utilisation_today", "Today's peak utilisation in the worst failure.") { $0.step.today.worst },
     ]
-    return Table(study.steps, columns)
   }
 
-  /// growth_bill.csv: a row for each month.
-  var billFile: Table {
-    let columns: [RecordColumn<Int>] = [
-      .count("month") { $0 }, .number("audience_factor") { study.growth.factor(inMonth: $0) },
-      .number("upgrades_per_month") { upgrades[$0] }, .number("cost_per_month") { cost(of: $0...$0) },
-      .number("cost_so_far") { cost(of: 1...$0) },
+  private static var monthColumns: [RecordColumn<(report: GrowthReport, month: Int)>] {
+    [
+      .count("month", "The month, from 1.") { $0.month },
+      .number("audience_factor", "Its audience over today's.") { $0.report.study.growth.factor(inMonth: $0.month) },
+      .number("upgrades_per_month", "The cost of all upgrades so far.") { $0.report.upgrades[$0.month] },
+      .number("cost_per_month", "The bill with these upgrades.") { $0.report.cost(of: $0.month...$0.month) },
+      .number("cost_so_far", "The sum of the bills since month 1.", unit: "$") { $0.report.cost(of: 1...$0.month) },
     ]
-    return Table(Array(1...months), columns)
   }
 
   private func cost(of months: ClosedRange<Int>) -> Double {

@@ -33,7 +33,9 @@ package struct HeadroomReport {
       let (place, isAll) = ("at \(vendors) vendor\(vendors == 1 ? "" : "s")", vendors == study.plan.orders.count)
       let isSlice = scenario.simulatedEdgeSites < scenario.cdn.edge.sites && scenario.cdn.edge.listed.isEmpty
       let items = purchase.items(
-        ports: isSlice ? "of ports" : "to \(portCount) of \(study.links.count { $0.link.kind != .provider }) links",
+        ports: isSlice
+          ? "of ports"
+          : "\(portCount > 1 ? "in total " : "")to \(portCount) of \(study.links.count { $0.link.kind != .provider }) links",
         reserved: isAll ? "more \(place)" : place)
       return "\(isAll ? "Reserve" : "Add") \(items)\(isSlice ? " on the whole platform" : ""), to keep each within "
         + target + when
@@ -147,8 +149,8 @@ package struct HeadroomReport {
   private var method: [String] {
     let start = scenario.viewers.recording == nil ? study.simulated.warmup : .zero
     return [
-      "Peaks are five-minute means in \(MetricSummary.duration((study.simulated.duration - start).seconds)) "
-        + "from \(timeline.text(start.seconds)). A worst peak is the demand if no link were too small.",
+      "Peaks are five-minute means. The measured period begins at \(timeline.text(start.seconds)), and lasts "
+        + "\(MetricSummary.duration((study.simulated.duration - start).seconds)). A worst peak is the demand if no link were too small.",
       "Disks are sized only for their drive_writes_per_day.",
       !study.simulated.events.isEmpty ? "Each event is measured in full, on its own weekday." : nil,
       scenario.failures.isEmpty ? nil : "The additions are not sized for the scenario's own failures.",
@@ -267,10 +269,8 @@ package struct HeadroomReport {
     if scenario.cdn.edge.ownsSites {
       figures.append((Self.gbps(study.failures.map(\.overflow).max() ?? 0), "most overflow to a third-party CDN today"))
     }
-    let files = [
-      (HeadroomStudy.linksName, "every link"), (HeadroomStudy.failuresName, "every failure"),
-      (HeadroomStudy.overridesName, "the additions as --set options, to try them in a run"),
-    ]
+    var files = DataPackage.simulation.links(to: directory.contains)
+    files.insert((HeadroomStudy.overridesName, "the additions as --set options, to try them in a run"), at: 2)
     var page = ReportPage(
       title: headline,
       subtitle: subtitle + ".",

@@ -118,12 +118,7 @@ package final class HeadroomStudy {
 
   /// headroom.csv.
   package var linkTable: Table {
-    var table = Table(
-      [
-        "link", "kind", "capacity_gbps", "normal_peak_gbps", "worst_peak_gbps", "worst_utilisation", "worst_failure",
-        "worst_t_s", "add_gbps", "add_cost_per_month", "add_ports_gbps", "add_ports", "worst_phase", "add_servers",
-        "add_disk_bytes", "add_investment", "add_total_cost_per_month", "needed_gbps",
-      ], text: ["link", "kind", "worst_failure", "add_ports", "worst_phase"])
+    var table = Table(fields: TableSchema.headroom.fields)
     let pricesPorts = file.scenario.cdn.prices.owned?.portPerGbps ?? 0 > 0
     for need in links {
       let (link, ports, all) = (need.link, plan.order(.link, at: need.link), orders(at: need.link))
@@ -148,9 +143,7 @@ package final class HeadroomStudy {
 
   /// failures.csv.
   var failureTable: Table {
-    var table = Table(
-      ["failure", "kind", "displaced_gbps", "overflow_gbps", "unserved_gbps", "busiest_link", "busiest_utilisation"],
-      text: ["failure", "kind", "busiest_link"])
+    var table = Table(fields: TableSchema.failures.fields)
     for effect in failures {
       table.append(
         [.text(effect.failed?.name ?? ""), .text(effect.failed?.kind.rawValue ?? "none")]
@@ -162,7 +155,7 @@ package final class HeadroomStudy {
 
   /// Refuses a folder before anything is simulated, if the result would replace somebody else's file.
   package static func checkReplaceable(_ directory: OutputDirectory, hasPage: Bool) throws {
-    let names = [ResultFiles.manifestName, linksName, failuresName, overridesName]
+    let names = [ResultFiles.manifestName, linksName, failuresName, overridesName, DataPackage.fileName]
     try directory.checkReplaceable(names + (hasPage ? [ReportFiles.pageName] : []), by: .headroom)
   }
 
@@ -175,12 +168,13 @@ package final class HeadroomStudy {
         try folder.write(growth.file, to: GrowthReport.fileName)
         try folder.write(growth.billFile, to: GrowthReport.billName)
       }
+      try folder.write(linkTable, to: Self.linksName)
+      try DataPackage.simulation.write(to: folder)
       if hasPage { try HeadroomReport(self).write(to: folder) }
       try ResultFiles(directory: folder, scenario: file.scenario, seed: UInt64(file.scenario.seed)).writeManifest(
         [run], inputs: [input], files: file.inputs, warnings: warnings, tables: [], version: version,
         arguments: arguments,
         machine: ProcessMeasure(since: start))
-      try folder.write(linkTable, to: Self.linksName)
     }
   }
 }

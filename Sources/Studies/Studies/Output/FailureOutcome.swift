@@ -182,7 +182,8 @@ struct FailureOutcome {
       (all[index].measure.concernsViewers ? 0 : all[index].measure.name == FailureMeasure.traffic.name ? 2 : 1, index)
     }
     let kept = all.indices.sorted { rank($0) < rank($1) }.prefix(limit).sorted().map { all[$0] }
-    var table = MarkedTable([.init("", .text), .init("", .text), .init("before"), .init("during")])
+    let phase = kept.contains { $0.isAfter } ? "during/after" : "during"
+    var table = MarkedTable([.init("", .text), .init("", .text), .init("before"), .init(phase)])
     table.isNarrow = true
     var last: String?
     for effect in kept.filter({ !$0.isAtReceivers }) + kept.filter(\.isAtReceivers) {

@@ -33,11 +33,13 @@ package struct ResultFiles {
     /// The defaults that its scenario uses; empty in the results of earlier releases.
     var defaults: [AssumedDefault] = []
     var providerNames: [String] = []
+    /// The clock of its scenario; `nil` if it was read back from a folder.
+    var calendar: EventCalendar?
   }
 
   /// The columns that say which run a row belongs to; every table begins with them.
-  package static let identityColumns = ["scenario", "configuration", "replication"]
-  package static let metricColumns = ["component", "entity", "metric", "unit", "value"]
+  package static let identityColumns = TableSchema.runKey.map(\.name)
+  package static let metricColumns = TableSchema.metricValue.map(\.name)
 
   /// Puts the results of a run into a folder, and takes out all that is left of an earlier one: only when everything is
   /// written, so that a full disk leaves the earlier ones as they were.
@@ -50,8 +52,12 @@ package struct ResultFiles {
   ) throws -> Result {
     _ = try RunManifest.readIfIntact(in: output.path)
     do {
-      return try output.store(
-        kind, temporary: isComplete ? Checkpoints.files(in: output) : [], last: manifestName, write)
+      let checkpoints = isComplete ? Checkpoints.files(in: output) : []
+      return try output.store(kind, temporary: checkpoints, last: manifestName) { folder in
+        let result = try write(folder)
+        try DataPackage.simulation.write(to: folder)
+        return result
+      }
     } catch let error as FileError {
       Checkpoints.setAside(in: output)
       throw error
@@ -90,7 +96,7 @@ package struct ResultFiles {
     if let source, case .array(let runs)? = manifest?["runs"], manifest?["seed"]?.plainText == "\(source.seed)" {
       isRepeat = Set(runs.map { $0["input_sha256"]?.plainText ?? "" }) == Set(source.inputs)
     }
-    var names = ["summary.csv", "timeseries.csv", "cdn.csv", "sessions.csv", manifestName]
+    var names = ["summary.csv", "timeseries.csv", "cdn.csv", "sessions.csv", DataPackage.fileName, manifestName]
     if scenario?.kind == .platform { names.append("bill.csv") }
     if scenario?.cdn.edge.listed.isEmpty == false { names.append("sites.csv") }
     if hasPage { names.append(ReportFiles.pageName) }
@@ -105,7 +111,7 @@ package struct ResultFiles {
   ) throws -> [String] {
     try output.store(.fingerprint) { folder in
       try ResultFiles(directory: folder, scenario: scenario, seed: seed).writeTables([
-        Configuration(name: baseName, replications: [replication])
+        Configuration(name: baseName, replications: [replication], calendar: scenario.calendar)
       ])
     }
   }
@@ -173,11 +179,7 @@ package struct ResultFiles {
     var rows = Table(leading + metricColumns)
     for metric in metrics {
       begin(&rows, metric)
-      rows.append(metric.component)
-      rows.append(metric.entity)
-      rows.append(metric.metric)
-      rows.append(metric.unit)
-      rows.append(known: metric.value)
+      rows.append(fieldsOf: metric)
       rows.endRow()
     }
     return rows

@@ -1,5 +1,6 @@
 import Findings
 import Reporting
+import Scenarios
 import TextFormats
 
 /// The CSV tables of some runs: summary.csv, timeseries.csv, cdn.csv, sessions.csv, and one for each component that has one.
@@ -9,7 +10,7 @@ struct RunTables {
   private let seed: UInt64
   /// The file name and the columns of each table, without those that identify the run.
   private var tables: [(name: String, columns: [String])] = [
-    ("summary.csv", ["seed"] + ResultFiles.metricColumns), ("timeseries.csv", ["t_s"] + ResultFiles.metricColumns),
+    ("summary.csv", TableSchema.summary.names), ("timeseries.csv", TableSchema.timeseries.names),
   ]
 
   init(_ configurations: [ResultFiles.Configuration], scenario: String, seed: UInt64) {
@@ -29,7 +30,7 @@ struct RunTables {
     var writer = TableWriter(Table(columns).columns, as: .csv, to: output)
     for configuration in configurations {
       for replication in configuration.replications {
-        guard let rows = rows(name, of: replication, seed: configuration.seed ?? seed) else { continue }
+        guard let rows = rows(name, of: replication, in: configuration) else { continue }
         try writer.rows(
           of: rows, after: [.text(scenario), .text(configuration.name), .integer(Int64(replication.number))])
       }
@@ -37,12 +38,43 @@ struct RunTables {
     try writer.end()
   }
 
-  private func rows(_ name: String, of replication: Replication, seed: UInt64) -> Table? {
-    switch name {
+  private func rows(_ name: String, of replication: Replication, in configuration: ResultFiles.Configuration) -> Table?
+  {
+    let seed = configuration.seed ?? seed
+    return switch name {
     case "summary.csv": ResultFiles.rows(replication.summary, leading: ["seed"]) { row, _ in row.append(seed) }
-    case "timeseries.csv":
-      ResultFiles.rows(replication.timeseries, leading: ["t_s"]) { row, metric in row.append(known: metric.timeS) }
+    case "timeseries.csv": Self.series(replication.timeseries, calendar: configuration.calendar)
     default: replication.tables.first { "\($0.name).csv" == name }?.rows
     }
+  }
+
+  /// - Parameter calendar: `nil` leaves the day and the time of day empty, as a checkpoint has them.
+  private static func series(_ metrics: [MetricRow], calendar: EventCalendar?) -> Table {
+    var rows = Table(fields: TableSchema.timeseries.fields)
+    var windowEnd: Double?
+    var clock: (day: Int, time: String)?
+    for metric in metrics {
+      if metric.timeS != windowEnd {
+        windowEnd = metric.timeS
+        clock = windowEnd.flatMap { calendar?.dayAndTime(atSeconds: $0) }
+      }
+      rows.append(known: metric.timeS)
+      rows.append(fieldsOf: metric)
+      if let clock { rows.append(Int64(clock.day)) } else { rows.appendEmpty() }
+      rows.append(clock?.time ?? "")
+      rows.endRow()
+    }
+    return rows
+  }
+}
+
+extension Table {
+  /// Adds the fields of `TableSchema.metricValue` to the row that was begun.
+  mutating func append(fieldsOf metric: MetricRow) {
+    append(metric.component)
+    append(metric.entity)
+    append(metric.metric)
+    append(metric.unit)
+    append(known: metric.value)
   }
 }

@@ -120,23 +120,9 @@ package struct CompareReport {
       }
       sections.append(.init("Over time", [.paragraph(introduction)] + overTime, isFolded: true))
     }
-    sections.append(
-      .init(
-        "All metrics and files",
-        [
-          .links(
-            [
-              (RankedChoices.fileName, "the ranking"),
-              (AdviceFiles.recommendation, "the winner, its saving and its investment"),
-              (AdviceFiles.breakEven, "the prices at which the winner changes"),
-              (AdviceFiles.stress, "the winner under other assumptions"),
-              (ExtraRuns.fileName, "summary metrics of the extra runs for the recommendation"),
-              ("compare.csv", "every metric of every configuration against the baseline"),
-              ("summary.csv", "summary metrics of every run"), ("timeseries.csv", "metrics of every time window"),
-              ("cdn.csv", "cache statistics of every run, by tier and site"), ("sessions.csv", "sessions of every run"),
-              ("run.json", "the settings of each configuration, the warnings, and the scenario"),
-            ].filter { folder.contains($0.0) }.map { (file: $0.0, meaning: $0.1) }), .table(results.table()),
-        ], isFolded: true))
+    let manifest = (file: "run.json", meaning: "the settings of each configuration, the warnings, and the scenario")
+    let links = DataPackage.simulation.links(to: folder.contains) + (folder.contains(manifest.file) ? [manifest] : [])
+    sections.append(.init("All metrics and files", [.links(links), .table(results.table())], isFolded: true))
     return (ReportPage(title: title, subtitle: subtitle, sections: sections), charts)
   }
 

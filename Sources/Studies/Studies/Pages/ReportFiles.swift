@@ -29,6 +29,6 @@ enum ReportFiles {
 extension OutputDirectory {
   /// Replaces the page of the result in this folder, with its charts; `write` may add tables.
   package func replacePage(_ write: (OutputDirectory) throws -> Void) throws {
-    try addToResult(supersedes: ReportFiles.isPartOfPage, write)
+    try addToDescribedResult(supersedes: ReportFiles.isPartOfPage, write)
   }
 }

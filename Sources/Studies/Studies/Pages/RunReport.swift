@@ -307,32 +307,12 @@ package struct RunReport {
   }
 
   private var files: ReportPage.Section {
-    let described = [
-      ("summary.csv", "metrics of the platform and its parts, excluding the warm-up"),
-      ("timeseries.csv", "metrics of every time window"),
-      ("against.csv", "measured and simulated values"),
-      (RecordBackTest.fileName, "the hit ratio of the record's second part, and what its first part predicts"),
-      ("bill.csv", "the lines of the bill: quantity, price and cost"),
-      ("sites.csv", "one row per edge site: location and capacity"),
-      ("audience.csv", "viewer metrics by region and site, with their standard errors"),
-      ("incidents.csv", "affected and other sites before, during and after each failure"),
-      ("effects.csv", "what each failure changed, and its noise"),
-      ("popularity.csv", "plays, bytes and hit ratio by popularity rank"),
-      ("hot_titles.csv", "titles that entered and left the hot set each night"),
-      ("cdn.csv", "tiers and sites: requests, hits, causes of misses, evictions"),
-      ("sessions.csv", "one row per session: what was requested, and the outcome"),
-      ("cmcd.csv", "requests of sampled sessions: CMCD keys (CTA-5004) and cache status"),
-      ("frames.csv", "sessions replayed at frame level"),
-      ("frame_stages.csv", "player pipeline stages of one session per site"),
-      ("cluster_events.csv", "session cluster events"),
-      ("service_events.csv", "service events"),
-      ("ingest.csv", "one row per title, from upload to publication"),
-      ("subsamples.csv", "the spread of the main metrics over subsamples of the viewers and segments"),
-      ("run.json", "version, arguments, seed, scenario with all its defaults, digest, machine"),
-      ("results.sqlite", "the same tables in SQLite"),
+    let others = [
+      (file: "run.json", meaning: "version, arguments, seed, scenario with all its defaults, digest, machine"),
+      (file: "results.sqlite", meaning: "the same tables in SQLite"),
     ]
-    return ReportPage.Section(
-      "Files", [.links(described.filter { folder.contains($0.0) }.map { (file: $0.0, meaning: $0.1) })], isFolded: true)
+    let links = DataPackage.simulation.links(to: folder.contains) + others.filter { folder.contains($0.file) }
+    return ReportPage.Section("Files", [.links(links)], isFolded: true)
   }
 }
 

@@ -20,6 +20,7 @@ struct ScenarioTimeline {
   let warmup: Double
 
   private let clock: Clock
+  var calendar: EventCalendar { clock.calendar }
 
   /// Turns times of day into seconds since the start.
   private struct Clock {

@@ -79,14 +79,22 @@ struct RecordBackTest: Sendable, Equatable {
     self.predicted = predicted
   }
 
-  func write(to folder: OutputDirectory) throws {
-    let columns: [RecordColumn<RecordBackTest>] = [
-      .text("configuration", \.configuration), .number("known_days") { $0.knownDays },
-      .number("predicted_days") { $0.predictedDays }, .number("recorded_byte_hit_ratio") { $0.recorded },
-      .number("predicted_byte_hit_ratio") { $0.predicted }, .number("error_points") { $0.error },
+  static let schema = TableSchema(
+    "back_test", "the hit ratio of the record's second part, and what its first part predicts",
+    notes: "It is written if a run extends a record of two weeks or more.", fields: columns.flatMap(\.fields))
+
+  private static var columns: [RecordColumn<RecordBackTest>] {
+    [
+      .text("configuration", "The design that was tested.") { $0.configuration },
+      .number("known_days", "The length of the first part.") { $0.knownDays },
+      .number("predicted_days", "The length of the second part.") { $0.predictedDays },
+      .number("recorded_byte_hit_ratio", "The byte hit ratio with the recorded demand.") { $0.recorded },
+      .number("predicted_byte_hit_ratio", "The one with the extension of the first part.") { $0.predicted },
+      .number("error_points", "Predicted minus recorded.", unit: "percentage points") { $0.error },
     ]
-    try folder.write(Table([self], columns), to: Self.fileName)
   }
+
+  func write(to folder: OutputDirectory) throws { try folder.write(Table([self], Self.columns), to: Self.fileName) }
 
   /// In points.
   var error: Double { 100 * (predicted - recorded) }

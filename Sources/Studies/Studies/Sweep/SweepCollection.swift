@@ -59,9 +59,9 @@ package struct SweepCollection {
       let (results, unpaired) = try compare(folder, baseline: baseline, of: runs)
       manifest.warnings = try commandWarnings(of: runs) + (results?.warnings ?? ResultFolder(folder.path).warnings)
       try folder.write(manifest.text, to: ResultFiles.manifestName)
+      try Money.adopt(from: [ResultFolder(folder.path)])
       if let results {
-        try folder.write(results.table(), to: "compare.csv")
-        try Money.adopt(from: [ResultFolder(folder.path)])
+        try folder.write(results.file, to: TableSchema.compare.fileName)
         let choices = RankedChoices(results, rankedBy: metric)
         try choices.write(to: folder)
         if writesPage {

@@ -1,5 +1,6 @@
 import QuantEval
 import Reporting
+import Studies
 import TextFormats
 
 /// The files of `quant compare --out`.
@@ -12,12 +13,12 @@ struct ComparePage {
   func write(to folder: OutputDirectory) throws {
     try folder.write(CompareTables.summary(models), to: "compare.csv")
     try folder.write(CompareTables.layers(models), to: "layers.csv")
+    try QuantSchemas.comparison.write(to: folder)
     var sections: [ReportPage.Section] = []
     if !warnings.isEmpty { sections.append(.init("Warnings", [.sentences(warnings)])) }
     if models.count > 1 { sections.append(.init("Overview", [.table(overview)])) }
     sections += models.map { .init(name($0), [.keyFigures(figures($0)), .sentences(findings($0))] + layers($0)) }
-    sections.append(
-      .init("Files", [.links([("compare.csv", "one row for each model"), ("layers.csv", "the error at every node")])]))
+    sections.append(.init("Files", [.links(QuantSchemas.comparison.links(to: folder.contains))]))
     let page = ReportPage(
       title: "Quantization loss against \(name(original))",
       subtitle: "\(reference.outputs.shape[0]) rows; the output is scored as \(reference.kind.rawValue)",

@@ -1,3 +1,4 @@
+import Findings
 import QuantEval
 import TextFormats
 
@@ -6,8 +7,7 @@ enum CompareTables {
   static let numericColumns = CompareColumn.allCases.map(\.rawValue) + PartColumns.numbers
 
   static func summary(_ models: [ComparedModel]) -> Table {
-    let texts = ["model", "quantization"]
-    var table = Table(texts + numericColumns + [PartColumns.text], text: texts + [PartColumns.text])
+    var table = Table(fields: QuantSchemas.models.fields)
     for model in models {
       let numbers = CompareColumn.allCases.map { column -> Table.Cell in
         column.value(of: model).map { column.isCount ? .integer(Int64($0)) : .number($0) } ?? .empty
@@ -18,9 +18,7 @@ enum CompareTables {
   }
 
   static func layers(_ models: [ComparedModel]) -> Table {
-    let texts = ["model", "layer", "operator", "matched_tensor", "matched_by"]
-    var table = Table(
-      texts + ["graphwise_sqnr_db", "graphwise_cosine", "layerwise_sqnr_db", "layerwise_cosine"], text: texts)
+    var table = Table(fields: QuantSchemas.modelLayers.fields)
     for model in models {
       for layer in model.layers {
         var row: [Table.Cell] = [.text(model.path), .text(layer.layer), .text(layer.operation)]

@@ -1,0 +1,127 @@
+import Foundation
+import Testing
+import TextFormats
+
+@Suite("Tables for analysts")
+struct TableTests {
+  private let scratch: Scratch
+  private static let smoke = Tool.path("scenarios/smoke.json")
+  private static let failure = #"failures=[{"at": "20:07", "what": "edge-site", "which": [1], "duration": "1min"}]"#
+
+  init() throws { scratch = try Scratch() }
+
+  private func run(_ arguments: [String]) throws {
+    let result = try Tool.call(arguments + ["--quiet", "--out", "out"], in: scratch.path)
+    try #require(result.status == 0, "\(result.errors)")
+  }
+
+  private func table(_ name: String) throws -> (columns: [String], rows: [[String: String]]) {
+    let reader = try TableReader(TextInput(path: "\(scratch.path)/out/\(name)"), columns: [])
+    var rows: [[String: String]] = []
+    while let row = try reader.next() { rows.append(Dictionary(zip(reader.header.names, row.texts)) { $1 }) }
+    return (reader.header.names, rows)
+  }
+
+  /// The fields of each file in datapackage.json.
+  private func described() throws -> [String: [[String: String]]] {
+    let data = try Data(contentsOf: URL(fileURLWithPath: "\(scratch.path)/out/datapackage.json"))
+    let package = try #require(try JSONSerialization.jsonObject(with: data) as? [String: Any])
+    var files: [String: [[String: String]]] = [:]
+    for resource in try #require(package["resources"] as? [[String: Any]]) {
+      let path = try #require(resource["path"] as? String)
+      files[path] = (resource["schema"] as? [String: Any])?["fields"] as? [[String: String]]
+    }
+    return files
+  }
+
+  private func expectAllDescribed() throws {
+    let files = try described()
+    #expect(try files.keys.sorted() == scratch.tables("out").keys.sorted())
+    for (name, fields) in files {
+      #expect(try fields.map { $0["name"] ?? "" } == table(name).columns, "\(name)")
+      for field in fields { #expect((field["description"] ?? "").count > 3, "\(name): \(field["name"] ?? "")") }
+    }
+  }
+
+  @Test(
+    "datapackage.json gives every column of every file a meaning",
+    arguments: [
+      ["run", smoke, "--until", "9min", "--set", failure, "--set", "player.cmcd_sample=0.01"],
+      ["headroom", smoke, "--growth", "20%"], ["run", Tool.path("scenarios/cluster-two-masters.json")],
+    ])
+  func everyColumn(command: [String]) throws {
+    try run(command)
+    try expectAllDescribed()
+  }
+
+  @Test("no declared column lacks a meaning")
+  func declarations() throws {
+    let rows = try Tool.call("schema", "--tables").output.split(separator: "\n").filter { $0.hasPrefix("| `") }
+    #expect(rows.count > 400)
+    #expect(rows.filter { !$0.hasSuffix(". |") } == [])
+  }
+
+  @Test("a table that is added to a result is described too")
+  func addedTable() throws {
+    let command = ["run", Self.smoke, "--days", "2", "--set", "cdn.prices.currency=€"]
+    try run(command)
+    try FileManager.default.moveItem(atPath: "\(scratch.path)/out", toPath: "\(scratch.path)/earlier")
+    try run(command + ["--baseline", "earlier"])
+    try expectAllDescribed()
+    #expect(try described()["baseline.csv"] != nil)
+    #expect(try described()["bill.csv"]?.first { $0["name"] == "cost_per_month" }?["unit"] == "€ a month")
+  }
+
+  @Test("a comparison has a column for each varied key, and leaves empty what a cache run does not simulate")
+  func comparison() throws {
+    try run([
+      "compare", Self.smoke, "--days", "2", "--replications", "1", "--vary", "cdn.edge.policy=lru,fifo", "--vary",
+      "cdn.edge.servers=1,2",
+    ])
+    try expectAllDescribed()
+    for name in ["ranking.csv", "compare.csv"] {
+      let (columns, rows) = try table(name)
+      #expect(columns.suffix(2) == ["cdn.edge.policy", "cdn.edge.servers"])
+      #expect(try described()[name]?.suffix(2).map { $0["type"] ?? "" } == ["string", "number"])
+      #expect(!rows.isEmpty)
+      for row in rows {
+        #expect(row["configuration"] == columns.suffix(2).map { "\($0)=\(row[$0] ?? "")" }.joined(separator: " "))
+      }
+    }
+    let audience = try table("audience.csv").rows
+    #expect(Set(audience.flatMap { [$0["mean_bitrate_kbps"], $0["rebuffer_ratio"]] }) == [""])
+    #expect(Set(try table("cdn.csv").rows.map { $0["broken_downloads"] }) == [""])
+    let page = try #require(try scratch.files("out")["report.html"])
+    let listed = page.matches(of: /<li><a href="(\w+\.csv)"/).map { String($0.1) }
+    #expect(listed.prefix(3) == ["ranking.csv", "recommendation.csv", "compare.csv"])
+  }
+
+  @Test("a time series has the day and the time of day, also after midnight")
+  func clock() throws {
+    try run([
+      "run", Self.smoke, "--until", "7min", "--no-html", "--set", "start=23:57", "--set", "viewers.premiere=null",
+      "--set", "output.interval=1min",
+    ])
+    let rows = try table("timeseries.csv").rows
+    func clock(at seconds: String) -> Set<[String?]> {
+      Set(rows.filter { $0["t_s"] == seconds }.map { [$0["day"], $0["time_of_day"]] })
+    }
+    #expect(clock(at: "120") == [["1", "23:59:00"]])
+    #expect(clock(at: "240") == [["2", "00:01:00"]])
+  }
+
+  @Test(
+    "a listed session stands for those that the table or the sample of viewers leaves out",
+    arguments: [("0.5", "5"), ("0.1", "10")])
+  func weights(share: String, weight: String) throws {
+    try run([
+      "run", Self.smoke, "--no-html", "--set", "fidelity=fast", "--set", "viewers.sample_rate=5", "--set", "warmup=0s",
+      "--set", "output.session_sample=\(share)",
+    ])
+    let sessions = try table("sessions.csv").rows
+    #expect(Set(sessions.map { $0["weight"] }) == [weight])
+    let begun = sessions.filter { Double($0["arrived_s"] ?? "") ?? 0 > 0 }.compactMap { Double($0["weight"] ?? "") }
+    let all = try #require(Double(try table("audience.csv").rows[0]["sessions"] ?? ""))
+    #expect(abs(begun.reduce(0, +) / all - 1) < 0.15)
+  }
+}
