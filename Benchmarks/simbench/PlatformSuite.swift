@@ -1,7 +1,7 @@
 // simbench platform [SCENARIO] [--compare | --unlike] [--set PATH=VALUE]... [--jobs N] [--out DIR]
 //
 // Runs a scenario once, scenarios/peak.json by default, and prints where its CPU time goes.
-//   --compare  the README's comparison of three policies and three disks on scenarios/national.json instead
+//   --compare  the guide's comparison of three policies and three disks on scenarios/national.json instead
 //   --unlike   250 sites of different sizes, none of which can copy the history of another
 import Reporting
 import Studies

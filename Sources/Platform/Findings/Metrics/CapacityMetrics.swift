@@ -37,7 +37,7 @@ package struct CapacityPlanMetrics: MetricGroup {
     "capacity_add_gbps", "port capacity to add, to stay within the target", unit: "Gbit/s", better: .less
   ) { $0.amount(of: .link) / 1e9 }
   package let reserved = Measure<CapacityPlan>(
-    "capacity_add_provider_gbps", "the part of that capacity to reserve at providers", unit: "Gbit/s", better: .less
+    "capacity_add_provider_gbps", "the part of that capacity to reserve at vendors", unit: "Gbit/s", better: .less
   ) { $0.reserved / 1e9 }
   package let servers = Measure<CapacityPlan>(
     "capacity_add_servers", "servers to add, to stay within the target", better: .less

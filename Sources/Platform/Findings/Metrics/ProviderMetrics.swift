@@ -27,47 +27,47 @@ package struct ProviderMetrics: MetricGroup {
   package typealias Subject = ProviderSpan
 
   package let sessions = Measure<ProviderSpan>(
-    "provider_sessions", "sessions sent to providers: third-party CDNs, and the origin where it serves viewers",
+    "provider_sessions", "sessions sent to vendors: third-party CDNs, and the origin where it serves viewers",
     in: [.summary, .eachSummary],
     .line(.overflow, "{} sessions")
   ) { Double($0.totals.steeredHere - $0.totals.returnedHere) }
   package let concurrencyPeak = Measure<ProviderSpan>(
-    "provider_concurrency_peak", "peak concurrent viewers at providers", in: [.summary, .eachSummary],
+    "provider_concurrency_peak", "peak concurrent viewers at vendors", in: [.summary, .eachSummary],
     when: { $0.viewers != nil }
   ) { $0.viewers ?? .nan }
   package let traffic = Measure<ProviderSpan>(
-    "provider_gbps", "provider egress rate", unit: "Gbit/s", in: [.summary, .series, .eachSummary, .eachSeries],
+    "provider_gbps", "vendor egress rate", unit: "Gbit/s", in: [.summary, .series, .eachSummary, .eachSeries],
     .chart(.edgeTraffic, as: "providers")
   ) { Double($0.totals.carriedBytes) * 8e-9 / $0.seconds }
   package let peakTraffic = Measure<ProviderSpan>(
-    "provider_peak_gbps", "peak provider egress rate", unit: "Gbit/s", in: [.summary, .eachSummary],
+    "provider_peak_gbps", "peak vendor egress rate", unit: "Gbit/s", in: [.summary, .eachSummary],
     .line(.overflow, "peak {}")
   ) { ($0.samples.max() ?? 0) / 1_000 }
   package let use = Measure<ProviderSpan>(
-    "provider_utilisation", "utilisation of a provider's capacity", in: [.eachSummary, .eachSeries],
+    "provider_utilisation", "utilisation of a vendor's capacity", in: [.eachSummary, .eachSeries],
     .chart(.providerUtilisation), when: { $0.possibleBytes != nil }
   ) { Double($0.totals.carriedBytes) / ($0.possibleBytes ?? .nan) }
   package let peakUse = Measure<ProviderSpan>(
-    "provider_utilisation_peak", "peak utilisation of the busiest provider", better: .less,
+    "provider_utilisation_peak", "peak utilisation of the busiest vendor", better: .less,
     in: [.summary, .eachSummary], .use(of: "the capacity at {where}"), when: { $0.possibleBytes != nil }
   ) { $0.link.peak }
   package let fullTime = Measure<ProviderSpan>(
-    "provider_full_s", "time with a full provider", unit: "s", better: .less, in: [.summary, .eachSummary],
+    "provider_full_s", "time with a full vendor", unit: "s", better: .less, in: [.summary, .eachSummary],
     .full("the link{s} of {where}"), when: { $0.possibleBytes != nil }
   ) { $0.link.fullSeconds }
   package let bypassedBytes = Measure<ProviderSpan>(
-    "provider_past_shield_bytes", "traffic that providers fetched past the shield by default", unit: "bytes",
+    "provider_past_shield_bytes", "traffic that vendors fetched past the shield by default", unit: "bytes",
     .line(
       .warning,
       "providers fetched {} from the origin past the shield (cdn.shield.for_providers=true sends that through it, and "
         + "false keeps it so)"), .quietAtZero, when: { $0.bypassedBytes != nil }
   ) { $0.bypassedBytes ?? 0 }
   package let bytes = Measure<ProviderSpan>(
-    "provider_bytes", "provider traffic", unit: "bytes", better: .less, in: [.summary, .eachSummary],
+    "provider_bytes", "vendor traffic", unit: "bytes", better: .less, in: [.summary, .eachSummary],
     .comparison
   ) { Double($0.totals.carriedBytes) }
   package let hitRatio = Measure<ProviderSpan>(
-    "provider_byte_hit_ratio", "provider byte hit ratio", in: [.summary, .eachSummary]
+    "provider_byte_hit_ratio", "vendor byte hit ratio", in: [.summary, .eachSummary]
   ) { Double($0.totals.cache.hitBytes) / Double($0.totals.cache.requestedBytes) }
 }
 
@@ -76,10 +76,10 @@ package struct ProviderBillMetrics: MetricGroup {
   package typealias Subject = [BillLine]
 
   package let billedRate = Measure<[BillLine]>(
-    "provider_billed_mbps", "rate billed by providers", unit: "Mbit/s", in: [.summary, .eachSummary]
+    "provider_billed_mbps", "rate billed by vendors", unit: "Mbit/s", in: [.summary, .eachSummary]
   ) { $0.reduce(0) { $0 + ($1.name.key.hasSuffix(".per_mbps") ? $1.quantity : 0) } }
   package let monthlyBill = Measure<[BillLine]>(
-    "provider_month", "monthly bill of providers", unit: "$", in: [.summary, .eachSummary],
+    "provider_month", "monthly bill of vendors", unit: "$", in: [.summary, .eachSummary],
     .line(.overflow, "{} per month")
   ) { $0.month }
 }
@@ -89,6 +89,6 @@ package struct ProviderCostMetrics: MetricGroup {
   package typealias Subject = Double
 
   package let cost = Measure<Double>(
-    "cost_by_provider", "delivery cost by provider", unit: "$", in: .eachSummary, .chart(.providerCost)
+    "cost_by_provider", "delivery cost by vendor", unit: "$", in: .eachSummary, .chart(.providerCost)
   ) { $0 }
 }

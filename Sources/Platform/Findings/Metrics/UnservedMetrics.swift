@@ -17,7 +17,7 @@ package struct UnservedMetrics: MetricGroup {
     when: { $0.share != nil }
   ) { $0.share ?? 0 }
   package let shareInOutages = Measure<UnservedDemand>(
-    "unserved_outage_share", "share of the demand that nobody delivers while a site or a provider is down",
+    "unserved_outage_share", "share of the demand that nobody delivers while a site or a vendor is down",
     better: .less, when: { $0.shareInOutages != nil }
   ) { $0.shareInOutages ?? 0 }
   package let throttledShare = Measure<UnservedDemand>(

@@ -64,7 +64,7 @@ public struct CDNSettings: SettingsGroup, Equatable {
       .marked(.called("regional caches"))
       .value(
         "shield", \.shieldKeys, .optional(.group, initial: ShieldKeys()),
-        "Origin shield: one cache in front of the origin, for own caches and for providers; optional."
+        "Origin shield: one cache in front of the origin, for own caches and for vendors; optional."
       )
       .marked(.called("origin shield"))
       .optionalGroup(

@@ -59,13 +59,13 @@ public struct EdgeSettings: SettingsGroup, Equatable {
       .countTableOrList(
         "sites", \.ownedSites, \.siteTable, \.listed, 0...1_000_000,
         "Edge sites of the whole platform: a number of equal sites, a list of sites, or a table with the keys of "
-          + "such a list as columns. With 0, providers serve all viewers."
+          + "such a list as columns. With 0, vendors serve all viewers."
       )
       .marked(.prefix("site"), .called("edge sites"))
       .assumed("one own site", under: .any)
       .flag(
         "owned", \.isOwned,
-        "Whether the sites are built. If not, they only say where the viewers are, and providers serve all of them."
+        "Whether the sites are built. If not, they only say where the viewers are, and vendors serve all of them."
       )
       .marked(.called("own sites"))
       .text(

@@ -47,7 +47,7 @@ struct ShieldKeys: SettingsGroup, Equatable {
       .including(\.tier)
       .value(
         "for_providers", \.tier.forProviders, .optional(.flag, initial: true),
-        "Whether providers fetch their misses from the shield, and not from the origin. If omitted, they do so only "
+        "Whether vendors fetch their misses from the shield, and not from the origin. If omitted, they do so only "
           + "on a platform without own sites.")
   }
 }

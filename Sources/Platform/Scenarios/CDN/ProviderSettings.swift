@@ -63,7 +63,7 @@ public struct ProviderSettings: SettingsGroup, Equatable {
       .marked(.prefix("contract"), .firstIsImplied)
       .value(
         "share", \.share, .optional(.fraction(0...1), initial: 0.5),
-        "Share of the viewers that it serves at all times. Own sites serve the rest; without them, the first provider "
+        "Share of the viewers that it serves at all times. Own sites serve the rest; without them, the first vendor "
           + "that has no share does."
       )
       .list("region_shares", \.regionShares, 0...1_000, "Its shares in single regions, in place of 'share'.")
@@ -204,11 +204,11 @@ public struct OverflowSettings: SettingsGroup, Equatable {
   /// The table of `cdn.overflow`.
   public static var settings: SettingsTable<OverflowSettings> {
     SettingsTable<OverflowSettings>("Overflow to a third-party CDN; 'cdn.steering' sets the reaction time.")
-      .text("to", \.to, "Name of the provider; if omitted, the first of 'cdn.providers'.")
+      .text("to", \.to, "Name of the vendor; if omitted, the first of 'cdn.providers'.")
       .fraction("above", \.above, 0...10, "Edge link utilisation above which new viewers overflow.")
       .choice("of", \.of, "Which utilisation counts: that of the viewer's own site, or of all sites together.")
       .fraction(
-        "share", \.share, "Share of viewers sent there at any load. Without own sites, the providers serve all viewers."
+        "share", \.share, "Share of viewers sent there at any load. Without own sites, the vendors serve all viewers."
       )
       .marked(.called("share of viewers at the third-party CDN"))
       .texts("regions", \.regions, 0...1_000, "Regions whose viewers may overflow; if omitted, all.")

@@ -8,7 +8,7 @@ package struct RegionShare: SettingsGroup, Equatable {
   package init() {}
 
   package static var settings: SettingsTable<RegionShare> {
-    SettingsTable<RegionShare>("A provider's share of the viewers of one region.")
+    SettingsTable<RegionShare>("A vendor's share of the viewers of one region.")
       .text("region", \.region, "Its name, as the sites in 'cdn.edge.sites' have it.")
       .fraction("share", \.share, "Share of its viewers.")
       .required("region", "share")

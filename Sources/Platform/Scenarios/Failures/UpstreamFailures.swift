@@ -35,7 +35,7 @@ package struct ShieldFailure: OutageKind {
 
   package init() {}
 
-  package static let settings = SettingsTable<ShieldFailure>("The origin shield fails; caches and providers bypass it.")
+  package static let settings = SettingsTable<ShieldFailure>("The origin shield fails; caches and vendors bypass it.")
     .including(\.span).keepsContent(\.keepsContent)
 }
 

@@ -34,7 +34,7 @@ extension TableSchema {
 
   static let timeseries = TableSchema(
     "timeseries", "the metrics of every time window, with the warm-up",
-    notes: "For example, the viewers are the metric concurrency_mean of the entity all.",
+    notes: "For example, the viewers are the metric concurrency of the entity all.",
     fields: [windowEnd] + metricValue + dayAndTime)
 
   private static let measuredAndSimulated: [Field] = [
