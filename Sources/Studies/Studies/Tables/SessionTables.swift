@@ -27,7 +27,7 @@ enum SessionTables {
     results.requests.map { Table($0, requestColumns(sites: results.siteNames, weights: results.requestWeights)) }
   }
 
-  private static func sessionColumns(sites: [String], weights: [Double]) -> [RecordColumn<SessionRecord>] {
+  private static func sessionColumns(sites: [String], weights: [Double]) -> [RecordColumn<PlatformCore.SessionRecord>] {
     [
       .cells(TableSchema.sessionKey) { session in
         let number = Int64(exactly: session.number).map(Table.Cell.integer) ?? .text("\(session.number)")
