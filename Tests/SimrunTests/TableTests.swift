@@ -8,6 +8,8 @@ struct TableTests {
   private static let smoke = Tool.path("scenarios/smoke.json")
   private static let failure = #"failures=[{"at": "20:07", "what": "edge-site", "which": [1], "duration": "1min"}]"#
 
+  private static let fewViewers = ["--set", "viewers.memberships=300"]
+
   init() throws { scratch = try Scratch() }
 
   private func run(_ arguments: [String]) throws {
@@ -47,7 +49,7 @@ struct TableTests {
     "datapackage.json gives every column of every file a meaning",
     arguments: [
       ["run", smoke, "--until", "9min", "--set", failure, "--set", "player.cmcd_sample=0.01"],
-      ["headroom", smoke, "--growth", "20%"], ["run", Tool.path("scenarios/cluster-two-masters.json")],
+      ["headroom", smoke, "--growth", "20%"] + fewViewers, ["run", Tool.path("scenarios/cluster-two-masters.json")],
     ])
   func everyColumn(command: [String]) throws {
     try run(command)
@@ -63,7 +65,7 @@ struct TableTests {
 
   @Test("a table that is added to a result is described too")
   func addedTable() throws {
-    let command = ["run", Self.smoke, "--days", "2", "--set", "cdn.prices.currency=€"]
+    let command = ["run", Self.smoke, "--days", "2", "--set", "cdn.prices.currency=€"] + Self.fewViewers
     try run(command)
     try FileManager.default.moveItem(atPath: "\(scratch.path)/out", toPath: "\(scratch.path)/earlier")
     try run(command + ["--baseline", "earlier"])
@@ -74,10 +76,11 @@ struct TableTests {
 
   @Test("a comparison has a column for each varied key, and leaves empty what a cache run does not simulate")
   func comparison() throws {
-    try run([
-      "compare", Self.smoke, "--days", "2", "--replications", "1", "--vary", "cdn.edge.policy=lru,fifo", "--vary",
-      "cdn.edge.servers=1,2",
-    ])
+    try run(
+      [
+        "compare", Self.smoke, "--days", "2", "--replications", "1", "--vary", "cdn.edge.policy=lru,fifo", "--vary",
+        "cdn.edge.servers=1,2",
+      ] + Self.fewViewers)
     try expectAllDescribed()
     for name in ["ranking.csv", "compare.csv"] {
       let (columns, rows) = try table(name)
