@@ -16,9 +16,8 @@ struct RunTests {
     var (a, b, c) = (try scratch.files("a"), try scratch.files("b"), try scratch.files("c"))
     #expect(
       a.keys.sorted() == [
-        "audience.csv", "bill.csv", "cdn.csv", "popularity.csv", "report.html", "run.json", "sessions.csv",
-        "summary.csv",
-        "timeseries.csv",
+        "audience.csv", "bill.csv", "cdn.csv", "datapackage.json", "popularity.csv", "report.html", "run.json",
+        "sessions.csv", "summary.csv", "timeseries.csv",
       ])
     let digest = { (files: [String: String]) in
       files["run.json"]?.split(separator: "\n").first { $0.contains("\"digest\"") }

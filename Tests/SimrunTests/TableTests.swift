@@ -63,14 +63,16 @@ struct TableTests {
     #expect(rows.filter { !$0.hasSuffix(". |") } == [])
   }
 
-  @Test("a table that is added to a result is described too")
-  func addedTable() throws {
-    let command = ["run", Self.smoke, "--days", "2", "--set", "cdn.prices.currency=€"] + Self.fewViewers
+  @Test(
+    "a table that is added to a result is described too",
+    arguments: [("--baseline-dir", "baseline.csv"), ("--against", "against_timeseries.csv")])
+  func addedTable(option: String, file: String) throws {
+    let command = ["run", Self.smoke, "--until", "7min", "--set", "cdn.prices.currency=€"] + Self.fewViewers
     try run(command)
     try FileManager.default.moveItem(atPath: "\(scratch.path)/out", toPath: "\(scratch.path)/earlier")
-    try run(command + ["--baseline", "earlier"])
+    try run(command + [option, "earlier"])
     try expectAllDescribed()
-    #expect(try described()["baseline.csv"] != nil)
+    #expect(try !table(file).rows.isEmpty)
     #expect(try described()["bill.csv"]?.first { $0["name"] == "cost_per_month" }?["unit"] == "€ a month")
   }
 

@@ -61,8 +61,8 @@ struct SizeTable: BitwiseCopyable {
   @inline(__always)
   func sum(ofColumn column: Int, position: Int, count: Int) -> Double {
     let first = row(at: position)
-    let (rounds, last) =
-      first + count < rows ? (0, first + count) : (first + count).quotientAndRemainder(dividingBy: rows)
+    let rounds = first + count < rows ? 0 : Int(UInt32(first + count) / UInt32(truncatingIfNeeded: rows))
+    let last = first + count - rounds * rows
     let running = sums + column * (rows + 1)
     return Double(rounds) * running[rows] + running[last] - running[first]
   }

@@ -18,5 +18,8 @@ struct StallPatience: BitwiseCopyable, Sendable, Equatable {
   }
 
   @inline(__always)
-  func isExceeded(by stall: SimDuration) -> Bool { stall > .zero && stall > length }
+  func isExceeded(by stall: SimDuration) -> Bool {
+    // The variate is at least `mean * uniform`, so most stalls need no logarithm.
+    stall > .zero && Double(stall.nanoseconds) > 0.99 * Double(mean.nanoseconds) * uniform && stall > length
+  }
 }

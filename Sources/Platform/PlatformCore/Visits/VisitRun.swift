@@ -63,7 +63,7 @@ struct VisitRun: BitwiseCopyable {
   mutating func setSize(from catalog: borrowing Catalog) {
     var bytes = catalog.bytes(from: next, count: count)
     if let audioFile { bytes += catalog.bytes(from: next.inFile(audioFile), count: count) }
-    segmentBytes = Int32(clamping: bytes / Int64(count))
+    segmentBytes = Int32(min(Double(Int32.max), Double(bytes) / Double(count)))
   }
 
   /// When a segment is requested, counted from the next one.

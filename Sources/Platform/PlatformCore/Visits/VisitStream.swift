@@ -240,10 +240,11 @@ final class VisitStream: @unchecked Sendable {
 
   private func arrive(_ process: inout Process, _ index: UInt8, before end: SimTime, _ sink: inout some VisitSink) {
     guard process.nextArrival ?? end < end else { return }
-    let planner = process.demand.planner
-    let popularity = planner.catalog.popularity
+    // A copy of the planner would count references to all its tables.
+    let popularity = process.demand.planner.catalog.popularity
     let ranks = popularity.ranks
-    let timeline = planner.fixedTitle == nil && process.demand.arrivals.recorded == nil ? popularity.timeline : nil
+    let drawsTitles = process.demand.planner.fixedTitle == nil && process.demand.arrivals.recorded == nil
+    let timeline = drawsTitles ? popularity.timeline : nil
     while process.nextArrival ?? end < end {
       coming.removeAll(keepingCapacity: true)
       titleDraws.removeAll(keepingCapacity: true)
@@ -252,7 +253,8 @@ final class VisitStream: @unchecked Sendable {
         if process.played?.contains(number) != true {
           coming.append((number, at, process.demand.arrivals.session))
           if let timeline {
-            titleDraws.append(timeline.beginDraw(at: at, ranks: ranks, planner.titleStream(arrival: number)))
+            titleDraws.append(
+              timeline.beginDraw(at: at, ranks: ranks, process.demand.planner.titleStream(arrival: number)))
           }
         }
         process.nextArrival = process.demand.arrivals.next().map { $0 + start }
@@ -266,7 +268,7 @@ final class VisitStream: @unchecked Sendable {
       }
       for (place, (number, at, recorded)) in coming.enumerated() {
         let title = timeline == nil ? nil : titles[place]
-        let plan = planner.plan(arrival: number, at: at, recorded: recorded, drawn: title)
+        let plan = process.demand.planner.plan(arrival: number, at: at, recorded: recorded, drawn: title)
         arrived.append(VisitArrival(plan: plan, at: at, process: index, number: number, weight: process.weight))
       }
       if arrived.count == Self.sessionBatch { beginArrived(before: end, &sink) }

@@ -1,3 +1,4 @@
+import Findings
 import Reporting
 import TextFormats
 
@@ -23,8 +24,9 @@ enum AgainstSection {
     of folder: ResultFolder, timeAxis: ChartAxis
   ) throws -> (section: ReportPage.Section, charts: [ReportFiles.NamedChart])? {
     guard let table = try folder.table(MeasuredComparison.seriesName), !table.rows.isEmpty else { return nil }
-    let columns = ["t_s", "component", "entity", "metric", "unit", "measured", "simulated"]
-    guard table.columns == columns else {
+    // Earlier releases wrote no day and time.
+    let columns = TableSchema.againstSeries.names.dropLast(TableSchema.dayAndTime.count)
+    guard table.columns.starts(with: columns) else {
       throw InputError(
         InputPlace(source: "\(folder.path)/\(MeasuredComparison.seriesName)", line: 1),
         "the header is not \(columns.joined(separator: ","))")

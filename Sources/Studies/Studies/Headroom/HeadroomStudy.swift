@@ -155,7 +155,7 @@ package final class HeadroomStudy {
 
   /// Refuses a folder before anything is simulated, if the result would replace somebody else's file.
   package static func checkReplaceable(_ directory: OutputDirectory, hasPage: Bool) throws {
-    let names = [ResultFiles.manifestName, linksName, failuresName, overridesName, DataPackage.fileName]
+    let names = [ResultFiles.manifestName, linksName, failuresName, overridesName]
     try directory.checkReplaceable(names + (hasPage ? [ReportFiles.pageName] : []), by: .headroom)
   }
 

@@ -96,7 +96,7 @@ package struct ResultFiles {
     if let source, case .array(let runs)? = manifest?["runs"], manifest?["seed"]?.plainText == "\(source.seed)" {
       isRepeat = Set(runs.map { $0["input_sha256"]?.plainText ?? "" }) == Set(source.inputs)
     }
-    var names = ["summary.csv", "timeseries.csv", "cdn.csv", "sessions.csv", DataPackage.fileName, manifestName]
+    var names = ["summary.csv", "timeseries.csv", "cdn.csv", "sessions.csv", manifestName]
     if scenario?.kind == .platform { names.append("bill.csv") }
     if scenario?.cdn.edge.listed.isEmpty == false { names.append("sites.csv") }
     if hasPage { names.append(ReportFiles.pageName) }

@@ -45,7 +45,7 @@ extension TableSchema {
     fields: ofComparison)
 
   static let baseline = TableSchema(
-    "baseline", "every metric against an earlier result", notes: "It is written by `run --baseline`.",
+    "baseline", "every metric against an earlier result", notes: "It is written by `run --baseline-dir`.",
     fields: ofComparison)
 
   static let assumption = Field.text("assumption", "The varied assumptions that the row holds for, if there are any.")

@@ -75,10 +75,9 @@ struct DailyPlacement: PlacementPlanner {
       }
       // A replica has its part of the traffic, and one that is no longer wanted has none.
       let parts = copies.map { _ in Dictionary(uniqueKeysWithValues: ranking.map { ($0.file, Double($0.worth)) }) }
-      let worthHere: (SegmentKey) -> Double = parts.map { parts in { parts[$0] ?? 0 } } ?? worth
       let plan = PaybackPlan(
         ranking: ranking, placed: servers.placed(on: server), capacityBytes: servers.pinnedCapacityBytes(of: server),
-        window: window, payback: payback, worth: worthHere, bytes: bytes)
+        window: window, payback: payback, worth: { parts == nil ? worth($0) : parts?[$0] ?? 0 }, bytes: bytes)
       fills.add(plan.steps, missing: plan.missedBytes, on: server)
     }
     return fills

@@ -129,8 +129,9 @@ struct VisitLog: VisitSink, Sendable {
 
   @inline(__always)
   func period(at time: SimTime) -> Int {
-    time < ends[0]
-      ? 0 : min(ends.count - 1, 1 + Int((time - ends[0]).nanoseconds / periodNs))
+    guard time >= ends[0] else { return 0 }
+    // Doubles give the same quotient within a step, and older processors divide them several times faster.
+    return 1 + Int(min(Double(ends.count - 2), Double((time - ends[0]).nanoseconds) / Double(periodNs)))
   }
 
   @inline(__always)
@@ -229,7 +230,7 @@ struct VisitLog: VisitSink, Sendable {
     if offset > 0, !entriesOffEdge.isEmpty, let side = run.sideOffEdge { logSamples(count, of: run, at: side) }
     guard needsSizes else { return run.advance(by: count) }
     let segmentS = run.isAbandoned || catalog == nil ? 0 : run.playback.step.seconds * Double(run.weight)
-    if let catalog, measured.contains(run.time(ofSegment: 0)), offset > 0 || !isStranded {
+    if measured.contains(run.time(ofSegment: 0)), offset > 0 || !isStranded, let catalog {
       titles.count(bytes: Int64(run.segmentBytes) * Int64(count), of: run.next.title)
       if !run.isAbandoned {
         let seconds = Double(count) * segmentS
