@@ -53,6 +53,8 @@ struct Excuse: Sendable {
       Excuse("instant-overflow", ["edge_utilisation_peak"], .lower, by: 0.8),
       Excuse("instant-overflow", ["provider_utilisation_peak"] + bill, .lower, by: 0.3),
       Excuse("instant-overflow", ["edge_gbps", "provider_gbps", "audio_requests"], .either, by: 0.3),
+      // The same bytes are a larger part of a vendor that takes only the overflow, which can then get twice as much.
+      Excuse("instant-overflow", ["provider_gbps"], .lower, by: 0.5),
       // Prefetching turns nearly all misses into hits, and fetches segments that nobody plays.
       Excuse("omits_prefetch", hits, .lower, by: 0.75), Excuse("omits_prefetch", upstream, .lower, by: 0.2),
       // A spilled request misses, but a tier above may keep it from the origin.
