@@ -169,12 +169,8 @@ struct RunTests {
     let files = try scratch.files("peak")
     #expect(
       files.keys.sorted() == [
-        "audience.csv", "cdn.csv", "cluster_events.csv", "cmcd.csv", "ingest.csv", "popularity.csv",
-        "report.html",
-        "run.json",
-        "sessions.csv",
-        "summary.csv",
-        "timeseries.csv",
+        "audience.csv", "cdn.csv", "cluster_events.csv", "cmcd.csv", "datapackage.json", "ingest.csv", "popularity.csv",
+        "report.html", "run.json", "sessions.csv", "summary.csv", "timeseries.csv",
       ])
     #expect(files["run.json"]?.contains("\"incomplete\"") == true)
   }

@@ -47,7 +47,8 @@ struct SafetyTests {
     let hidden = try FileManager.default.contentsOfDirectory(atPath: "\(scratch.path)/killed").filter {
       $0.hasPrefix(".")
     }
-    #expect(hidden.sorted() == [".simrun-checksums", ".traffic"])
+    // The disposable traffic is written after the results, so a kill between the two leaves none.
+    #expect(hidden.filter { $0 != ".traffic" } == [".simrun-checksums"])
     let (whole, again) = (try scratch.files("whole"), try scratch.files("killed"))
     #expect(whole.keys.sorted() == again.keys.sorted())
     for name in whole.keys.sorted() where name != "run.json" { #expect(whole[name] == again[name], "\(name)") }
