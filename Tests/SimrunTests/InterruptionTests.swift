@@ -82,7 +82,9 @@ struct InterruptionTests {
     #expect(
       try scratch.files("o").filter { $0.key != "report.html" }
         == reference.files("o").filter { $0.key != "report.html" })
-    #expect(try scratch.shell("ls -A o o/charts").output == reference.shell("ls -A o o/charts").output)
+    // A kill just after the results are in place leaves no stored traffic, which is disposable.
+    let listing = "ls -A -I .traffic o o/charts"
+    #expect(try scratch.shell(listing).output == reference.shell(listing).output)
   }
 
   @Test("after signals at random moments, repeating the command gives the same bytes", arguments: studies)
