@@ -25,7 +25,7 @@ struct StudyVerbTests {
     #expect(
       csv.hasPrefix(
         "metric,unit,configuration,n,mean,half_width_95,baseline,difference,difference_half_width_95,"
-          + "relative_difference,variance_reduction,p_holm,component\n"))
+          + "relative_difference,variance_reduction,p_holm,component,cdn.edge.disk\n"))
   }
 
   @Test("an explanation beside a run of other viewers says so")
