@@ -13,9 +13,10 @@ struct NightlyTests {
     var ranking = worths.indices.map { RankedFile(file($0), worth: worths[$0]) }
     ranking.rank()
     return PaybackPlan(
-      ranking: ranking, placed: placed, capacityBytes: 300,
+      ranking: ranking, placed: placed, held: placed.mapFiles { RankedFile($0, worth: worths[$0.title]) },
+      capacityBytes: 300,
       window: windowBytes.map { FillWindow(startSecond: 0, lengthSeconds: 8, bitsPerSecond: $0) }, payback: 4,
-      worth: { worths[$0.title] }, bytes: { _ in 100 })
+      bytes: { _ in 100 })
   }
 
   @Test("a file is filled only if it saves more than its size, beyond what the file that makes room would have saved")

@@ -65,16 +65,23 @@ public struct PlacedTitles: Sendable {
   }
 
   /// The placed files, by title and representation.
-  package var files: [SegmentKey] {
-    var files: [SegmentKey] = []
-    files.reserveCapacity(fileCount)
-    for (title, var bits) in representations.enumerated() {
-      while bits != 0 {
-        files.append(.wholeFile(title: title, representation: bits.trailingZeroBitCount))
-        bits &= bits - 1
+  package var files: [SegmentKey] { mapFiles { $0 } }
+
+  /// `files.map`, in one pass.
+  @inlinable @inline(__always)
+  package func mapFiles<Value>(_ transform: (SegmentKey) -> Value) -> [Value] {
+    Array(unsafeUninitializedCapacity: fileCount) { files, count in
+      var next = 0
+      for (title, var bits) in representations.enumerated() {
+        while bits != 0 {
+          let file = SegmentKey.wholeFile(title: title, representation: bits.trailingZeroBitCount)
+          files.initializeElement(at: next, to: transform(file))
+          next += 1
+          bits &= bits - 1
+        }
       }
+      count = next
     }
-    return files
   }
 
   /// Adds a file.

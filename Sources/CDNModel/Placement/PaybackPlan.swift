@@ -1,8 +1,10 @@
 /// A file, and how often each of its bytes is expected to be served in a day.
+@usableFromInline
 package struct RankedFile: Sendable, BitwiseCopyable {
-  package let file: SegmentKey
-  package let worth: Float
+  @usableFromInline package let file: SegmentKey
+  @usableFromInline package let worth: Float
 
+  @inlinable
   package init(_ file: SegmentKey, worth: Double) { (self.file, self.worth) = (file, Float(max(0, worth))) }
 }
 
@@ -42,15 +44,14 @@ package struct PaybackPlan {
 
   /// - Parameters:
   ///   - ranking: the files that may be placed, the most valuable first.
+  ///   - held: the files of `placed`, each with its worth.
   ///   - window: `nil` if fills are free and take no time.
   ///   - payback: the factor that turns a worth into the uses within the payback period.
-  ///   - worth: that of a placed file.
   package init(
-    ranking: [RankedFile], placed: PlacedTitles, capacityBytes: Int64, window: FillWindow?, payback: Double,
-    worth: (SegmentKey) -> Double, bytes: (SegmentKey) -> Int64
+    ranking: [RankedFile], placed: PlacedTitles, held: [RankedFile], capacityBytes: Int64, window: FillWindow?,
+    payback: Double, bytes: (SegmentKey) -> Int64
   ) {
     // A night replaces few files, so the more valuable ones are ranked only if the others do not make enough room.
-    let held = placed.files.map { RankedFile($0, worth: worth($0)) }
     let sample = stride(from: 0, to: held.count, by: 61).map { held[$0].worth }.sorted()
     var cutoff = sample.isEmpty ? .infinity : sample[sample.count / 8]
     var victims = held.filter { $0.worth <= cutoff }

@@ -99,9 +99,10 @@ final class PlacementReplay {
     ranking.rank()
     steps =
       PaybackPlan(
-        ranking: ranking, placed: cache.placed, capacityBytes: cache.pinnedCapacityBytes,
-        window: isFirst ? nil : window,
-        payback: payback, worth: { forecast.rates[$0.title] }, bytes: { sizes[$0.title] }
+        ranking: ranking, placed: cache.placed,
+        held: cache.placed.mapFiles { RankedFile($0, worth: forecast.rates[$0.title]) },
+        capacityBytes: cache.pinnedCapacityBytes, window: isFirst ? nil : window,
+        payback: payback, bytes: { sizes[$0.title] }
       ).steps[...]
     let filled = counts.filledBytes
     carryOutSteps(until: now)

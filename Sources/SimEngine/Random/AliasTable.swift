@@ -49,18 +49,20 @@ public struct AliasTable: Sendable {
   }
 
   /// Draws an index: the high word of one draw times n is the column, the low word the place inside it.
-  @inlinable
+  @inlinable @inline(__always)
   public func sample(_ stream: inout RandomStream) -> Int {
     let product = stream.next().multipliedFullWidth(by: UInt64(columns.count))
     let column = columns[Int(product.high)]
-    return product.low < column.threshold ? Int(product.high) : Int(column.alias)
+    // A mask chooses, because a branch on a random number is often mispredicted.
+    let keepsColumn = 0 &- UInt64(product.low < column.threshold ? 1 : 0)
+    return Int(truncatingIfNeeded: product.high & keepsColumn | UInt64(column.alias) & ~keepsColumn)
   }
 
-  /// Gives `body` the number and the address of the column that `sample` would read, so that it can be prefetched.
+  /// Gives `body` the address of the column that `sample` would read, so that it can be prefetched.
   @inlinable @inline(__always)
-  package func withColumn(for stream: RandomStream, _ body: (Int, UnsafeRawPointer?) -> Void) {
+  package func withColumn(for stream: RandomStream, _ body: (UnsafeRawPointer?) -> Void) {
     var stream = stream
     let index = Int(stream.next().multipliedFullWidth(by: UInt64(columns.count)).high)
-    columns.withUnsafeBufferPointer { body(index, $0.baseAddress?.advanced(by: index)) }
+    columns.withUnsafeBufferPointer { body($0.baseAddress?.advanced(by: index)) }
   }
 }

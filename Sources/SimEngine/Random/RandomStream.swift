@@ -55,13 +55,13 @@ public struct RandomStream: BitwiseCopyable, Sendable, RandomNumberGenerator {
   }
 
   /// A uniform number in [0, 1): a multiple of 2^-53.
-  @inlinable
+  @inlinable @inline(__always)
   public mutating func uniform() -> Double {
     Double(next() &>> 11) * 0x1p-53
   }
 
   /// A uniform number in (0, 1): an odd multiple of 2^-53, symmetric about one half.
-  @inlinable
+  @inlinable @inline(__always)
   public mutating func uniformOpen() -> Double {
     (Double(next() &>> 12) + 0.5) * 0x1p-52
   }
@@ -95,7 +95,7 @@ public struct RandomStream: BitwiseCopyable, Sendable, RandomNumberGenerator {
   }
 
   /// True with the given probability; always one draw.
-  @inlinable
+  @inlinable @inline(__always)
   public mutating func chance(_ probability: Double) -> Bool { uniform() < probability }
 
   /// Puts the elements into a uniformly random order (Fisher-Yates).

@@ -191,8 +191,8 @@ public struct SettingsPlaces: Sendable {
 public struct SettingsFindings: Sendable {
   /// Every finding so far.
   public var diagnostics: [InputDiagnostic] = []
-  /// Paths of all keys of the whole table (`cdn.edge.policy`), for suggestions.
-  var allPaths: [String] = []
+  /// The whole table, whose keys are suggested for an unknown one.
+  var root: SettingsDescription?
 
   /// Adds a finding.
   public mutating func report(_ place: InputPlace, _ message: String, suggestion: String? = nil) {
@@ -200,7 +200,7 @@ public struct SettingsFindings: Sendable {
   }
 
   mutating func reportUnknown(_ member: JSONMember, among siblings: [String]) {
-    let suggestion = KeySuggestion(siblings: siblings, allPaths: allPaths).phrase(for: member)
+    let suggestion = KeySuggestion(siblings: siblings, allPaths: root?.paths ?? []).phrase(for: member)
     report(member.keyPlace, "unknown key '\(member.key.shortened(to: 40))'", suggestion: suggestion)
   }
 }
@@ -214,7 +214,7 @@ public enum SettingsDecoder {
   ) throws(InputError) -> Group {
     let table = Group.settings
     var findings = SettingsFindings()
-    findings.allPaths = table.description.paths
+    findings.root = table.description
     var group = Group()
     table.decode(text.root, into: &group, &findings, isRoot: true)
     guard findings.diagnostics.isEmpty else { throw InputError(inOrder(findings.diagnostics).mergingRepeats) }

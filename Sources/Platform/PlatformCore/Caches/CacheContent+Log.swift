@@ -78,13 +78,13 @@ extension CacheContent {
     return upstream
   }
 
-  /// The size of each entry's object, for a log that the caches of several designs consume.
+  /// The size of each entry's object; faster than one by one.
   func sizes(in log: [LoggedRequest]) -> [Int64] {
     log.indices.map { index in
       if index.isMultiple(of: Self.batch) {
-        for entry in log[index...].prefix(Self.batch) where entry.kind != .sessionStart {
-          catalog.preloadSize(of: entry.key)
-        }
+        let batch = log[index...].prefix(Self.batch)
+        for entry in batch { catalog.preload(title: entry.key.title) }
+        for entry in batch where entry.kind != .sessionStart { catalog.preloadSize(of: entry.key) }
       }
       return log[index].kind == .sessionStart ? 0 : bytes(of: log[index].key)
     }

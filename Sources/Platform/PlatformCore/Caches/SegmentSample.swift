@@ -120,9 +120,10 @@ package struct SegmentSample: Sendable {
     guard rate > 1 else { return key.segment }
     let rate = rate * weight(of: key)
     let offset = UInt32(hash(key).multipliedFullWidth(by: UInt64(rate)).high)
-    if key.segment < rate { return Int(offset) + (Int(offset) < key.segment ? rate : 0) }
-    let behind = Int((UInt32(key.segment + rate) &- offset) % UInt32(rate))
-    return behind == 0 ? key.segment : key.segment + rate - behind
+    // The sign bit chooses, because a branch on the random offset is often mispredicted.
+    if key.segment < rate { return Int(offset) + (rate & ((Int(offset) - key.segment) >> 63)) }
+    let last = key.segment + rate - 1
+    return last - Int((UInt32(last) &- offset) % UInt32(rate))
   }
 
   /// The same for a request that is logged neither as a sample nor as a probe; `nil` for one that may be.
@@ -167,13 +168,11 @@ package struct SegmentSample: Sendable {
   /// Calls `body` with the probe and the samples that a run of segments requests, and with their positions in the run.
   @inline(__always)
   func forEach(from key: SegmentKey, count: Int, entersFile: Bool, _ body: (SegmentKey, _ position: Int) -> Void) {
-    let first = next(from: key.at(0))
-    if entersFile, mayBeProbed(key), first > key.segment { body(key.file, 0) }
-    guard first < key.segment + count else { return }
-    for segment in stride(
-      from: first >= key.segment ? first : next(from: key), to: key.segment + count, by: rate * weight(of: key))
-    {
-      body(key.at(segment), segment - key.segment)
+    if hasProbes, entersFile, isProbed(key) { body(key.file, 0) }
+    var position = next(from: key) - key.segment
+    while position < count {
+      body(key.at(key.segment + position), position)
+      position += rate * weight(of: key)
     }
   }
 

@@ -82,6 +82,9 @@ extension Catalog {
 
   // The tables are larger than the processor's cache. Loops start the loads of a whole batch before they read any.
 
+  /// Whether the running sums of the sizes are worth loading ahead; those of one encode on demand stay in the cache.
+  @inline(__always) var hasManySizeTables: Bool { encodes.count > 2 }
+
   /// A row may end in the next cache line, where the following row begins.
   @inline(__always)
   func prefetch(title: Int) {

@@ -33,6 +33,8 @@ extension CatalogInputs {
     record = RecordSchedule(scenario)
     guard scenario.kind == .platform else { return }
     settings = scenario.catalog
+    // `replication` has its whole effect, so the first replication shares its catalog either way.
+    settings.isRedrawn = false
     nextEpisodeShare = scenario.viewers.completeShare * (scenario.viewers.nextEpisode?.share ?? 0)
     premiere = scenario.viewers.premiere
     regionalPremieres = scenario.ownPremieres

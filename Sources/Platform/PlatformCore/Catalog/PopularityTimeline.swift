@@ -101,9 +101,11 @@ final class PopularityTimeline: Sendable {
       }
     }
     guides = boostSums.flatMap { sums in
-      (0..<Self.guideSize).map { part in
+      var place = 0
+      return (0..<Self.guideSize).map { part in
         let least = Double(part) / Double(Self.guideSize) * (sums.last ?? 0)
-        return Int32(sums.partitioningIndex { $0 > least })
+        while place < sums.count, sums[place] <= least { place += 1 }
+        return Int32(place)
       }
     }
     (self.hours, self.releases, self.firstReleases) = (hours, releases, firstReleases)
@@ -160,30 +162,31 @@ final class PopularityTimeline: Sendable {
     return boostedRelease(in: hour, &stream) ?? title(ofRank: ranks.sample(&stream), in: hour)
   }
 
-  /// A draw of a title in two steps, between which the tables that it needs arrive from memory.
+  /// A draw of a title in three steps, between which the tables that it needs arrive from memory.
   struct Draw {
     fileprivate let hour: Int
     fileprivate var stream: RandomStream
     fileprivate var release: Int?
+    fileprivate var rank = 0
   }
 
   @inline(__always)
   func beginDraw(at time: SimTime, ranks: AliasTable, _ stream: RandomStream) -> Draw {
     var draw = Draw(hour: knownHour(at: time), stream: stream)
     draw.release = boostedRelease(in: draw.hour, &draw.stream)
-    guard draw.release == nil else { return draw }
-    ranks.withColumn(for: draw.stream) { rank, column in
-      prefetch_line(column)
-      lastChanges.prefetch(rank)
-    }
+    ranks.withColumn(for: draw.stream) { prefetch_line($0) }
     return draw
   }
 
   @inline(__always)
-  func title(of draw: Draw, ranks: AliasTable) -> Int {
-    var stream = draw.stream
-    return draw.release ?? title(ofRank: ranks.sample(&stream), in: draw.hour)
+  func continueDraw(_ draw: inout Draw, ranks: AliasTable) {
+    draw.rank = ranks.sample(&draw.stream)
+    lastChanges.prefetch(draw.rank)
+    firstChanges.prefetch(draw.rank + 1)
   }
+
+  @inline(__always)
+  func title(of draw: Draw) -> Int { draw.release ?? title(ofRank: draw.rank, in: draw.hour) }
 
   /// The release that a session watches, if it is part of the extra demand for releases.
   @inline(__always)

@@ -61,16 +61,23 @@ struct SizeTable: BitwiseCopyable {
   @inline(__always)
   func sum(ofColumn column: Int, position: Int, count: Int) -> Double {
     let first = row(at: position)
-    let rounds = first + count < rows ? 0 : Int(UInt32(first + count) / UInt32(truncatingIfNeeded: rows))
-    let last = first + count - rounds * rows
+    let (rounds, last) = wrap(first + count)
     let running = sums + column * (rows + 1)
     return Double(rounds) * running[rows] + running[last] - running[first]
   }
 
-  /// Few titles reach the end of a long pattern, so most calls need no division.
   @inline(__always)
-  private func row(at position: Int) -> Int {
-    position < rows ? position : Int(UInt32(position) % UInt32(truncatingIfNeeded: rows))
+  private func row(at position: Int) -> Int { wrap(position).row }
+
+  /// The whole patterns before a position, and its row.
+  ///
+  /// Few titles pass the end of a long pattern twice. The others need neither a division nor an unpredictable branch.
+  @inline(__always)
+  private func wrap(_ position: Int) -> (rounds: Int, row: Int) {
+    let rounds =
+      position < 2 &* rows
+      ? Int(UInt(bitPattern: rows &- 1 &- position) >> 63) : Int(UInt32(position) / UInt32(truncatingIfNeeded: rows))
+    return (rounds, position &- rounds &* rows)
   }
 
   /// A short pattern stays in the processor's cache.

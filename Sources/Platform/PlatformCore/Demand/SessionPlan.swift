@@ -119,10 +119,28 @@ struct SessionPlanner {
   }
 
   /// The plan of the session with the given arrival number.
+  func plan(arrival: UInt64, at time: SimTime, recorded: RecordedSession? = nil) -> SessionPlan {
+    plan(arrival: arrival, at: time, recorded: recorded, drawn: nil)
+  }
+
+  /// The same, inlined for the loop that draws visits.
   ///
   /// - Parameter drawn: the first title of its `titleStream`, if the caller has it already.
-  func plan(arrival: UInt64, at time: SimTime, recorded: RecordedSession? = nil, drawn: Int? = nil) -> SessionPlan {
-    var plan = wishes(arrival: arrival, at: time, recorded: recorded, drawn: drawn)
+  @inline(__always)
+  func plan(arrival: UInt64, at time: SimTime, recorded: RecordedSession?, drawn: Int?) -> SessionPlan {
+    let plan = wishes(arrival: arrival, at: time, recorded: recorded, drawn: drawn)
+    // Only a plan that is changed afterwards has to go through memory.
+    return recorded == nil && publications == nil && live == nil
+      ? plan : completed(plan, arrival: arrival, at: time, recorded: recorded)
+  }
+
+  @inline(never)
+  private func completed(_ plan: SessionPlan, arrival: UInt64, at time: SimTime, recorded: RecordedSession?)
+    -> SessionPlan
+  {
+    var plan = plan
+    if let recorded { listed?.complete(&plan, with: recorded) }
+    publications?.offerHighlights(to: &plan, at: time)
     live?.complete(&plan, key: key, arrival: arrival, at: time)
     return plan
   }
@@ -169,7 +187,7 @@ struct SessionPlanner {
     let remainingNs = Double(catalog.mediaTime(segments: segments - firstSegment, ofTitle: title).nanoseconds)
     let watchNs = completes ? remainingNs : max(1e9, remainingNs * partial)
     visit.seesEnd = completes
-    var plan = SessionPlan(
+    return SessionPlan(
       title: title, accessClass: accessClass, device: device, player: player,
       roundTrip: roundTrip,
       firstSegment: firstSegment,
@@ -177,9 +195,6 @@ struct SessionPlanner {
       startupPatience: audience.viewers.patience.atStartup(startupDraw),
       stallPatience: stallPatience,
       samples: samples, draws: UInt32(stream.draws), visit: visit)
-    if let recorded { listed?.complete(&plan, with: recorded) }
-    publications?.offerHighlights(to: &plan, at: time)
-    return plan
   }
 
   /// `RandomStream.beta` for `viewers.partial`, without the slow exact power that it uses for a shape below 1.
@@ -191,10 +206,10 @@ struct SessionPlanner {
     guard alpha < 1, beta >= 1 else { return stream.beta(alpha, beta) }
     let boosted = stream.gamma(shape: alpha + 1, scale: 1)
     let uniform = stream.uniformOpen()
+    // In this order, the processor computes the power while it draws the second variate.
+    let x = isUsed ? boosted * DeterministicMath.exp(DeterministicMath.log(uniform) / alpha) : 1
     let rest = stream.gamma(shape: beta, scale: 1)
-    guard isUsed else { return 1 }
-    let x = boosted * DeterministicMath.exp(DeterministicMath.log(uniform) / alpha)
-    return x / (x + rest)
+    return isUsed ? x / (x + rest) : 1
   }
 
   /// Draws a round-trip time from its distribution in nanoseconds.

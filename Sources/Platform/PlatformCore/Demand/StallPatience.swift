@@ -14,12 +14,13 @@ struct StallPatience: BitwiseCopyable, Sendable, Equatable {
   init(mean: SimDuration, _ stream: inout RandomStream) { (self.mean, uniform) = (mean, stream.uniformOpen()) }
 
   var length: SimDuration {
-    uniform > 0 ? .seconds(max(0.1, -mean.seconds * DeterministicMath.log(1 - uniform))) : mean
+    // Inlined, the logarithm is hoisted out of the caller's loop, and so is computed for every visit.
+    @inline(never) get { uniform > 0 ? .seconds(max(0.1, -mean.seconds * DeterministicMath.log(1 - uniform))) : mean }
   }
 
   @inline(__always)
   func isExceeded(by stall: SimDuration) -> Bool {
     // The variate is at least `mean * uniform`, so most stalls need no logarithm.
-    stall > .zero && Double(stall.nanoseconds) > 0.99 * Double(mean.nanoseconds) * uniform && stall > length
+    Double(stall.nanoseconds) > 0.99 * Double(mean.nanoseconds) * uniform && stall > length
   }
 }

@@ -106,7 +106,7 @@ final class VisitModel: Sendable {
   /// Gives new runs the mean size of their segments.
   func setSizes(of runs: inout [VisitRun], from first: Int) {
     runs.withUnsafeMutableBufferPointer { runs in
-      for index in first..<runs.count {
+      for index in first..<runs.count where catalog.hasManySizeTables {
         let (next, count) = (runs[index].next, runs[index].count)
         catalog.preloadSizes(from: next, count: count)
         if let file = runs[index].audioFile { catalog.preloadSizes(from: next.inFile(file), count: count) }

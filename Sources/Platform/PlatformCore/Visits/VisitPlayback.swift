@@ -73,14 +73,26 @@ struct VisitPlayback {
     }
     while run.count > 0 {
       let quality = quality(ofSegment: requested)
-      var count = 1
-      while count < run.count, self.quality(ofSegment: requested + count) == quality {
-        count = requested + count < PlaybackTemplate.rampLength || followsEverySwitch ? count + 1 : run.count
-      }
+      let count = segmentCount(keeping: quality, atMost: run.count)
       append(run, count: count, quality: quality, to: &runs)
       run.advance(by: count)
       requested += count
     }
+  }
+
+  /// The number of segments from the next one on that have its quality.
+  @inline(__always)
+  private func segmentCount(keeping quality: Int, atMost limit: Int) -> Int {
+    var count = max(1, PlaybackTemplate.rampLength - requested)
+    // All eight qualities of the ramp are compared at once; the lowest differing byte is the next switch.
+    let differences = unsafeBitCast(ramp, to: UInt64.self).littleEndian ^ (UInt64(quality) &* 0x0101_0101_0101_0101)
+    if case let coming = differences >> (8 * requested), coming != 0 {
+      return min(limit, coming.trailingZeroBitCount / 8)
+    }
+    while count < limit, self.quality(ofSegment: requested + count) == quality {
+      count = followsEverySwitch ? count + 1 : limit
+    }
+    return min(limit, count)
   }
 
   /// A viewer who gives up before the first frame has requested one segment at most.

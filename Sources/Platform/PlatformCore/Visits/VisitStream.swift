@@ -250,19 +250,20 @@ final class VisitStream: @unchecked Sendable {
       titleDraws.removeAll(keepingCapacity: true)
       while arrived.count + coming.count < Self.sessionBatch, let at = process.nextArrival, at < end {
         let number = process.demand.arrivals.count
-        if process.played?.contains(number) != true {
-          coming.append((number, at, process.demand.arrivals.session))
-          if let timeline {
-            titleDraws.append(
-              timeline.beginDraw(at: at, ranks: ranks, process.demand.planner.titleStream(arrival: number)))
-          }
-        }
+        if process.played?.contains(number) != true { coming.append((number, at, process.demand.arrivals.session)) }
         process.nextArrival = process.demand.arrivals.next().map { $0 + start }
       }
       titles.removeAll(keepingCapacity: true)
       if let timeline {
+        for (number, at, _) in coming {
+          titleDraws.append(
+            timeline.beginDraw(at: at, ranks: ranks, process.demand.planner.titleStream(arrival: number)))
+        }
+        titleDraws.withUnsafeMutableBufferPointer { draws in
+          for place in draws.indices { timeline.continueDraw(&draws[place], ranks: ranks) }
+        }
         for draw in titleDraws {
-          titles.append(timeline.title(of: draw, ranks: ranks))
+          titles.append(timeline.title(of: draw))
           model.prefetch(title: titles[titles.count - 1])
         }
       }

@@ -55,6 +55,9 @@ struct FollowUpStudy {
     if study.mayRepeat || study.replications > 1 { try runShapes() }
     if study.repeatsFinalists { try repeatFinalists() }
     if study.stresses { try stressFinalists() }
+    guard (study.configurations + references).contains(where: { $0.file.scenario.viewers.recording != nil }) else {
+      return
+    }
     try runRecord()
     try testRecord()
   }

@@ -39,6 +39,7 @@ struct DailyPlacement: PlacementPlanner {
     // A single server never looks at the files that cannot pay back.
     let files = forecast.ranking(ofNight: night, downTo: expected.isFree || servers.count > 1 ? 0 : 1 / payback)
     night += 1
+    @inline(__always)
     func worth(_ file: SegmentKey) -> Double {
       expected.sessions[file.title] * uses.share(ofTitle: file.title, representation: file.representation)
     }
@@ -75,9 +76,11 @@ struct DailyPlacement: PlacementPlanner {
       }
       // A replica has its part of the traffic, and one that is no longer wanted has none.
       let parts = copies.map { _ in Dictionary(uniqueKeysWithValues: ranking.map { ($0.file, Double($0.worth)) }) }
+      let placed = servers.placed(on: server)
+      let held = placed.mapFiles { RankedFile($0, worth: parts == nil ? worth($0) : parts?[$0] ?? 0) }
       let plan = PaybackPlan(
-        ranking: ranking, placed: servers.placed(on: server), capacityBytes: servers.pinnedCapacityBytes(of: server),
-        window: window, payback: payback, worth: { parts == nil ? worth($0) : parts?[$0] ?? 0 }, bytes: bytes)
+        ranking: ranking, placed: placed, held: held, capacityBytes: servers.pinnedCapacityBytes(of: server),
+        window: window, payback: payback, bytes: bytes)
       fills.add(plan.steps, missing: plan.missedBytes, on: server)
     }
     return fills

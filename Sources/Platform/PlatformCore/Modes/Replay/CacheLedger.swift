@@ -47,15 +47,13 @@ final class CacheLedger: @unchecked Sendable {
     if cache.version != version { faults.append(start) }
     version = cache.version
     var window = start
-    let catalog = cache.catalog
     let fetches = upstream.filter { !$0.key.isWhole }
-    for entry in fetches { catalog.preload(title: entry.key.title) }
-    for entry in fetches {
+    for (entry, bytes) in zip(fetches, cache.sizes(in: fetches)) {
       while schedule.ends[window] <= entry.at, schedule.ends[window] < step.upperBound { window += 1 }
       if entry.kind == .revalidation {
         if cache.sample.isVideo(entry.key) { windows[window].revalidations += 1 }
       } else if !isBypassed {
-        windows[window].missed.add(Transfers(segments: 1, bytes: cache.bytes(of: entry.key)))
+        windows[window].missed.add(Transfers(segments: 1, bytes: bytes))
       }
     }
     for fill in cache.fills.transfers {

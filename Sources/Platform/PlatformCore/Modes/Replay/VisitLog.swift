@@ -238,7 +238,7 @@ struct VisitLog: VisitSink, Sendable {
         measuredScores += seconds * catalog.score(of: run.next)
       }
     }
-    let (first, ends) = (period(at: run.time(ofSegment: 0)), ends)
+    let first = period(at: run.time(ofSegment: 0))
     if isLive {
       run.divide(count, among: ends, from: first) { period, position, segments in
         countLive(segments, from: position, of: run, in: period)
