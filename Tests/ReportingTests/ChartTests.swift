@@ -8,6 +8,14 @@ import Testing
     AxisScale(axis, values: values, isTight: tight, tickCount: 5).ticks.map(\.label)
   }
 
+  @Test("an axis of large rates takes a larger unit, and one of counts keeps its own")
+  func largerUnit() {
+    let traffic = AxisScale(ChartAxis("Traffic", unit: "Gbit/s"), values: [77_600], isTight: false, tickCount: 2)
+    #expect(traffic.label == "Traffic [Tbit/s]" && traffic.ticks.map(\.label) == ["0", "50", "100"])
+    #expect(traffic.position(50_000) == 0.5)
+    #expect(labels(ChartAxis("Audience", unit: "viewers"), [100_000]).last == "100k")
+  }
+
   @Test("ticks stand on numbers that people would choose")
   func ticks() {
     #expect(labels(ChartAxis("y"), [0, 87]) == ["0", "20", "40", "60", "80", "100"])

@@ -43,6 +43,36 @@ struct OpeningTests {
     #expect(page?.matches(of: #/<option data-curves/#).count == 4)
   }
 
+  @Test("viewers lost at a vendor have the interval of their sample, and the page says what to do")
+  func lostAtVendor() throws {
+    let scratch = try Scratch()
+    let scenario = """
+      {"name": "final", "fidelity": "fast", "start": "20:00", "duration": "14min", "warmup": "0s",
+       "live": [{"name": "final", "start": "20:00", "length": "14min", "audience": {"curve": [
+         {"at": "20:00", "viewers": 0}, {"at": "20:02", "viewers": 50000}, {"at": "20:14", "viewers": 50000}]}}],
+       "catalog": {"titles": 1, "manifest": "none", "rungs": ["1Mbit/s", "3Mbit/s"]},
+       "viewers": {"memberships": 0, "access": [{"share": 1, "rate": "30Mbit/s"}], "sample_rate": 100},
+       "cdn": {"edge": {"sites": 0}, "providers": [{"name": "a"}, {"name": "b", "share": 0.5}]},
+       "failures": [{"at": "20:09", "what": "provider", "which": ["a"], "duration": "3min"}]}
+      """
+    _ = try scratch.write(scenario, to: "final.json")
+    let result = try scratch.shell("simrun final.json -o a")
+    try #require(result.status == 0, "\(result.errors)")
+    let page = try scratch.files("a")["report.html"]
+    let size = try #require(try lead(page).firstMatch(of: #/([\d,]+) viewers were lost \((?:\+-|±) (\d+) %\)/#))
+    let played = number(size.1) / 100
+    #expect(abs(number(size.2) - 196 / played.squareRoot()) < 1.5)
+    #expect(page?.contains("Shorten the failover") == true)
+  }
+
+  @Test("the page of a service without own sites opens with its bill")
+  func buyer() throws {
+    let scratch = try Scratch()
+    _ = try scratch.shell(
+      "simrun run \(Tool.path("scenarios/vendors.json")) --days 2 --set viewers.memberships=500 -o a")
+    #expect(try lead(scratch.files("a")["report.html"]).starts(with: #/Delivery costs \$[\d,.]+ a month; /#))
+  }
+
   @Test("fit writes a page with the plays of each day, the titles as text, and what it dropped")
   func fit() throws {
     let scratch = try Scratch()

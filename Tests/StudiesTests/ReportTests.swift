@@ -1,5 +1,6 @@
 import Findings
 import Reporting
+import Scenarios
 import SimEngine
 import Testing
 import TextFormats
@@ -215,6 +216,19 @@ struct ReportTests {
       PlatformLimit(MetricSummary(folder: folder, runs: [0])).summary
         == "the edge links of edge-249, edge-248, edge-247 and 7 more were full for up to "
         + "42 min")
+  }
+
+  @Test("a design with many defaults of its own is named once")
+  func sharedScope() throws {
+    let scratch = try TemporaryFolder()
+    let figures = MetricSummary(folder: try folder(scratch, summary: [["viewers,all,sessions,,1"]]), runs: [0])
+    let defaults = ["a", "b", "c", "d"].map { AssumedDefault(key: $0, words: $0.uppercased(), topics: [.any]) }
+    let designs: [Assumptions.Design] = [
+      .init(name: "row 1", figures: figures, defaults: defaults),
+      .init(name: "row 2", figures: figures, defaults: [defaults[1]]),
+    ]
+    let facts = Assumptions(designs: designs, topics: [], hasBill: false, subject: { $0.joined() }).facts()
+    #expect(facts.map(\.text) == ["B (b); in row 1: A (a), C (c), D (d)"])
   }
 
   @Test("devices, codecs and frames have their figures where a run tells about them")

@@ -12,6 +12,8 @@ struct FailureEffect {
   let observed: Double
   let noise: Double
   let isSignificant: Bool
+  /// For a count: half the 95 % interval of its excess that comes from playing only some of the viewers.
+  private(set) var samplingHalfWidth: Double?
 
   /// The windows of some sites.
   struct Windows {
@@ -59,6 +61,10 @@ struct FailureEffect {
       let weight: Double = pooled.units > 0 ? pooled.sum / pooled.units : 1
       let exposure: Double = 1 / before.base + 1 / during.base
       chance = Self.deviations * (weight * pooled.ratio * exposure).squareRoot()
+      // If one viewer in w is played, each event adds w - 1 to the variance of a weighted count.
+      let lengths: Double = during.base / before.base
+      let events: Double = during.sum + before.sum * lengths * lengths
+      samplingHalfWidth = 1.96 * (max(0, weight - 1) * events).squareRoot()
     case .shareOfWindows:
       drift = 0
       chance = 2 * (expected * max(0, 1 - expected)).squareRoot()

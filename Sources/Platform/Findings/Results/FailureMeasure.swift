@@ -106,7 +106,7 @@ package struct FailureMeasure: Sendable {
     name: "origin_share", unit: "", words: "origin traffic per byte delivered", concernsViewers: false, better: .less,
     kind: .overViewers { _ in 0.4 }, least: (0.01, 0.25)
   ) { Sample(sum: Double($0.origin.link.carriedBytes), base: Double($0.totals.carriedBytes), units: $0.viewers) }
-  static let rebuffering = FailureMeasure(
+  package static let rebuffering = FailureMeasure(
     name: "rebuffer_ratio", unit: "", words: "rebuffering", concernsViewers: true, better: .less,
     kind: .shareOfViewingTime, least: (0.0005, 0.25)
   ) {

@@ -40,7 +40,7 @@ extension IngestRecord {
     func row(_ measure: FailureMeasure, _ observed: Double, noise: Double = 0) -> [ComponentTable.Field] {
       [
         .text(measure.name), .text(measure.unit), .number(0), .number(observed), .number(noise),
-        .integer(areLate && observed > 0 ? 1 : 0), .number(nil), .number(nil),
+        .integer(areLate && observed > 0 ? 1 : 0), .number(nil), .number(nil), .number(nil),
       ]
     }
     func excess(_ holds: (TitleRecord) -> Bool) -> Double {

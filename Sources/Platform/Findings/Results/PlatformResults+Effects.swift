@@ -64,7 +64,7 @@ extension PlatformResults {
             + [effect.expected, effect.observed, effect.noise].map { .number($0) }
             + [.integer(effect.isSignificant ? 1 : 0)]
             + [.number(measure.concernsViewers ? (measure.concernsStart ? arrivals : watching).rounded() : nil)]
-            + [ComponentTable.Field.number(windowS)]
+            + [ComponentTable.Field.number(windowS), ComponentTable.Field.number(effect.samplingHalfWidth)]
         }
       }
     }
@@ -106,7 +106,7 @@ extension PlatformResults {
     return values.map { measure, value in
       let names: [ComponentTable.Field] = ["affected", "during", measure.name, measure.unit].map { .text($0) }
       let numbers: [ComponentTable.Field] = [
-        .number(0), .number(value), .number(0), .integer(value > 0 ? 1 : 0), .number(nil), .number(nil),
+        .number(0), .number(value), .number(0), .integer(value > 0 ? 1 : 0), .number(nil), .number(nil), .number(nil),
       ]
       return incident.fields + names + numbers
     }

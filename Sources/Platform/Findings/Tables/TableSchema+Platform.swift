@@ -92,6 +92,10 @@ extension TableSchema {
       "For a metric that viewers notice, those who were watching there when the failure began. For a metric of the "
         + "start-up, the sessions that began during it."),
     .number("window_s", "The length of the windows in which the value was observed."),
+    .number(
+      "sampling_half_width_95",
+      "For a count of viewers who left: half the width of the 95 % interval of observed minus expected, as far as it "
+        + "comes from sampling the viewers. It is 0 if everyone was played."),
   ]
 
   package static let effects = TableSchema(

@@ -57,6 +57,8 @@ struct AxisScale {
   let lower: Double
   let upper: Double
   let ticks: [Tick]
+  /// The title of the axis, with the unit of its ticks.
+  private(set) var label: String
 
   /// Fits an axis to values.
   /// - Parameters:
@@ -65,6 +67,7 @@ struct AxisScale {
   ///   - tickCount: About how many ticks there should be.
   init(_ axis: ChartAxis, values: some Sequence<Double>, isTight: Bool, tickCount: Int) {
     scale = axis.scale
+    label = axis.label
     let logarithmic = axis.scale == .logarithmic
     var low = Double.infinity
     var high = -Double.infinity
@@ -102,7 +105,15 @@ struct AxisScale {
     let last = ((high + offset) / step + 1e-9).rounded(.down)
     let count = max(0, Int(min(last - first, 100)))
     let values = (0...count).map { (first + Double($0)) * step - offset }
-    let labels = AxisTicks.labels(values, step: step, scale: axis.scale)
+    // A rate or a size takes a larger prefix: 100 Tbit/s, not 100k Gbit/s.
+    var factor = 1.0
+    if case let largest = max(abs(low), abs(high)), largest >= 9_990,
+      axis.unit.hasSuffix("bit/s") || axis.unit.hasSuffix("B")
+    {
+      let unit = DisplayUnit(for: largest, in: axis.unit)
+      (factor, label) = (unit.factor, ChartAxis(axis.title, unit: unit.name).label)
+    }
+    let labels = AxisTicks.labels(values.map { $0 * factor }, step: step * factor, scale: axis.scale)
     ticks = zip(values, labels).map { Tick(value: $0 == 0 ? 0 : $0, label: $1) }
   }
 

@@ -104,8 +104,8 @@ struct ChartFrame {
   func background(xTicks: Bool = true, yTicks: Bool = true) -> String {
     var text = SVGText.text("title", 12, 24, title)
     // The title of the vertical axis lies flat above it, where it can be read without turning one's head.
-    text += SVGText.text("axis-title", 12, title.isEmpty ? 16 : top - headroom - 14, yAxis.label)
-    text += SVGText.text("axis-title middle", (left + right) / 2, size.height - 8, xAxis.label)
+    text += SVGText.text("axis-title", 12, title.isEmpty ? 16 : top - headroom - 14, yTicks ? y.label : yAxis.label)
+    text += SVGText.text("axis-title middle", (left + right) / 2, size.height - 8, xTicks ? x.label : xAxis.label)
     text += legendText
     if yTicks {
       for tick in y.ticks {

@@ -91,7 +91,7 @@ package struct ForestChart: Chart {
     }
     text += SVGText.line("axis", left, bottom, right, bottom)
     text += SVGText.line("zero", across(0), top - 4, across(0), bottom)
-    text += SVGText.text("axis-title middle", (left + right) / 2, height - 8, axis.label)
+    text += SVGText.text("axis-title middle", (left + right) / 2, height - 8, x.label)
     for (index, row) in rows.enumerated() where row.value.isFinite {
       let middle = top + rowHeight * Double(index) + (hasLongNames ? 32 : 20)
       text += SVGText.text("legend", 12, hasLongNames ? middle - 14 : middle + 4, row.name)

@@ -45,21 +45,34 @@ struct Assumptions {
       let words = own.map(\.assumed.words).withoutRepeats.prefix(3).joined(separator: " and ")
       // A default that all designs have is not named with those in which it matters.
       let isCommon = designs.allSatisfy { $0.defaults.contains { $0.key == key } } || names.count == designs.count
-      return (words: words + (isCommon ? "" : " in \(subject(names))"), key: key)
+      let scope = isCommon ? "" : " in \(subject(names))"
+      return (words: words + scope, key: key, scope: scope)
     }
     let groups = items.map(\.words).withoutRepeats.map { words in
-      (words: words, keys: items.filter { $0.words == words }.map(\.key))
+      let same = items.filter { $0.words == words }
+      return (words: words, keys: same.map(\.key), scope: same[0].scope)
     }
-    var texts = groups.map { "\($0.words) (\(Self.list($0.keys)))" }
+    let texts = groups.map { "\($0.words) (\(Self.list($0.keys)))" }
     if isBrief, groups.count > 3 {
       // What costs nothing can decide a comparison by itself, so it keeps its words first.
       let order =
         (groups.indices.filter { groups[$0].words.hasPrefix("free ") || groups[$0].words.hasPrefix(Self.unconverted) }
         + groups.indices).withoutRepeats
       let rest = order.dropFirst(2).sorted().flatMap { groups[$0].keys }
-      texts = order.prefix(2).map { texts[$0] } + ["more defaults (\(Self.list(rest)))"]
+      let brief = order.prefix(2).map { texts[$0] } + ["more defaults (\(Self.list(rest)))"]
+      return [Fact("Assumed", brief.joined(separator: ", "))]
     }
-    return texts.isEmpty ? [] : [Fact("Assumed", texts.joined(separator: ", "))]
+    // Designs that have three or more defaults of their own are named once, before all of these.
+    let shared = groups.map(\.scope).withoutRepeats.filter { scope in
+      !scope.isEmpty && groups.count { $0.scope == scope } >= 3
+    }
+    let others = groups.indices.filter { !shared.contains(groups[$0].scope) }.map { texts[$0] }
+    let lists = shared.map { scope -> String in
+      let own = groups.filter { $0.scope == scope }.map { "\($0.words.dropLast(scope.count)) (\(Self.list($0.keys)))" }
+      return "\(scope.dropFirst()): \(own.joined(separator: ", "))"
+    }
+    let parts = (others.isEmpty ? [] : [others.joined(separator: ", ")]) + lists
+    return parts.isEmpty ? [] : [Fact("Assumed", parts.joined(separator: "; "))]
   }
 
   /// The keys that are no longer guesses, because the scenario meets the figure that they decide.

@@ -33,7 +33,7 @@ extension FailureOutcome {
       return "Give the viewers another place to go to (\(keys))."
     }
     // With a full link, the wait for the failover need not be why the viewers of a provider left.
-    guard kind == "edge-site" || receivers != nil && !has(.fullLink) else { return nil }
+    guard kind == "edge-site" || losesViewers && !has(.fullLink) else { return nil }
     return "Shorten the failover, during which viewers quit (cdn.steering.detection and ttl)."
   }
 }

@@ -13,6 +13,8 @@ struct FailureOutcome {
     let observed: Double
     /// The viewers whom it concerns; 0 in the results of earlier releases.
     let viewers: Double
+    /// Half the 95 % interval of a count among sampled viewers; otherwise 0.
+    let halfWidth: Double
   }
 
   /// Sites of incidents.csv.
@@ -96,7 +98,8 @@ struct FailureOutcome {
         Effect(
           measure: $0, isAtReceivers: rows[0]["group"] == "receiving", isAfter: rows[0]["phase"] == "after",
           expected: rows.mean("expected"), observed: rows.mean("observed"),
-          viewers: Double.maximum(0, rows.mean("viewers")))
+          viewers: Double.maximum(0, rows.mean("viewers")),
+          halfWidth: Double.maximum(0, rows.mean("sampling_half_width_95")) / Double(rows.count).squareRoot())
       }
     }
     // The wait for the back end is a part of the start-up time.
@@ -155,7 +158,10 @@ struct FailureOutcome {
       return "\(unserved.share.values[1]) of the demand went unserved, or \(unserved.traffic.values[1])"
     }
     guard lost >= 0.5 else { return affected.map { "\(count($0, "viewer")) affected" } ?? "viewers noticed it" }
-    return "\(count(lost, "viewer")) lost" + (affected.map { ", and \(count($0)) affected" } ?? "")
+    let halfWidth = effects.reduce(0) { $0 + $1.halfWidth * $1.halfWidth }.squareRoot()
+    let percent = (100 * halfWidth / lost).rounded()
+    let interval = percent >= 1 ? " (+- \(DisplayNumber.count(percent)) %)" : ""
+    return "\(count(lost, "viewer")) lost\(interval)" + (affected.map { ", and \(count($0)) affected" } ?? "")
   }
 
   /// `96 titles were late by 41 min on average, 34 fewer were published`; `nil` unless workers delayed titles.
@@ -188,7 +194,10 @@ struct FailureOutcome {
     var last: String?
     for effect in kept.filter({ !$0.isAtReceivers }) + kept.filter(\.isAtReceivers) {
       let place = place(of: effect)
-      let words = effect.measure.words + (effect.isAfter ? ", after the return" : "")
+      // A failed site is soon empty, so its rebuffering covers only the first moments.
+      let isBrief =
+        kind == "edge-site" && !effect.isAtReceivers && effect.measure.name == FailureMeasure.rebuffering.name
+      let words = effect.measure.words + (effect.isAfter ? ", after the return" : isBrief ? ", until all left" : "")
       let names = place == nil ? ["", indent + words] : [place == last ? "" : indent + (place ?? ""), words]
       table.append((names + effect.values).map { .init($0) })
       last = place

@@ -28,9 +28,21 @@ struct RunVerdict {
     if let worst = effects.worst, worst.isNoticed || worst.lateTitles != nil {
       return effects.headline(of: worst) + "."
     }
-    let clauses = [ClusterSummary(figures: figures).clause, effects.harmlessClause, PlatformLimit(figures).clause]
-      .compactMap(\.self)
+    let clauses = [
+      billClause, ClusterSummary(figures: figures).clause, effects.harmlessClause, PlatformLimit(figures).clause,
+    ]
+    .compactMap(\.self)
     return clauses.isEmpty ? nil : clauses.joined(separator: "; ").capitalisedFirst + "."
+  }
+
+  /// The bill is the first question of a service without sites of its own.
+  private var billClause: String? {
+    guard figures.mean(Metrics.edgeLinks.use) == nil, figures.mean(Metrics.monthlyCost.total) ?? 0 > 0 else {
+      return nil
+    }
+    return figures.split(Metrics.monthlyCost.total, hasSamplingError: false).map { value, _, unit in
+      "delivery costs \(value)\(unit) a month"
+    }
   }
 
   var keyFigures: [(value: String, meaning: String)] {
