@@ -80,7 +80,8 @@ struct OverwriteTests {
       "simrun fit views.csv -o a/service.json > log; cp -R a o; \(Self.fit) --columns country=none > log; ls o; wc -l < o/sites.csv"
     )
     #expect(
-      result.output == "fit.html\nladder.json\nservice.json\nsessions.csv\nsites.csv\ntitles.csv\n2\n",
+      result.output
+        == "datapackage.json\nfit.html\nladder.json\nservice.json\nsessions.csv\nsites.csv\ntitles.csv\n2\n",
       "\(result.errors)")
   }
 

@@ -38,7 +38,8 @@ struct TableTests {
 
   private func expectAllDescribed() throws {
     let files = try described()
-    #expect(try files.keys.sorted() == scratch.tables("out").keys.sorted())
+    let present = try FileManager.default.subpathsOfDirectory(atPath: "\(scratch.path)/out")
+    #expect(files.keys.sorted() == present.filter { $0.hasSuffix(".csv") }.sorted())
     for (name, fields) in files {
       #expect(try fields.map { $0["name"] ?? "" } == table(name).columns, "\(name)")
       for field in fields { #expect((field["description"] ?? "").count > 3, "\(name): \(field["name"] ?? "")") }
@@ -128,5 +129,43 @@ struct TableTests {
     let begun = sessions.filter { Double($0["arrived_s"] ?? "") ?? 0 > 0 }.compactMap { Double($0["weight"] ?? "") }
     let all = try #require(Double(try table("audience.csv").rows[0]["sessions"] ?? ""))
     #expect(abs(begun.reduce(0, +) / all - 1) < 0.15)
+  }
+
+  private func writeExport() throws {
+    let rows = (10..<60).map { "2026-03-0\($0 % 3 + 1)T20:\($0):00Z,t\($0 % 4),\($0 < 30 ? "DE" : "FR")\n" }
+    _ = try scratch.write("time,title,country\n" + rows.joined(), to: "views.csv")
+  }
+
+  @Test(
+    "a fitted folder describes its tables",
+    arguments: [
+      ("views.csv", "sessions.csv"), ("viewers.csv", "live-1.csv"),
+      (Tool.path("Tests/Reference/logs/ber2.access.log.gz"), "measured/summary.csv"),
+    ])
+  func fitted(source: String, table: String) throws {
+    try writeExport()
+    let rows = (10..<60).map { "2026-03-01 20:\($0),\($0 * 10)\n" }
+    _ = try scratch.write("time,concurrent viewers\n" + rows.joined(), to: "viewers.csv")
+    let result = try Tool.call(["fit", source, "-o", "out/service.json"], in: scratch.path)
+    try #require(result.status == 0, "\(result.errors)")
+    try expectAllDescribed()
+    #expect(try described()[table] != nil)
+  }
+
+  @Test(
+    "the user's own datapackage.json is kept, and does not stop a command",
+    arguments: ["fit views.csv -o out/service.json", "run \(smoke) --until 6min --out out"])
+  func foreignDescription(command: String) throws {
+    try writeExport()
+    let result = try scratch.shell("mkdir out; echo '{}' > out/datapackage.json; simrun \(command) 2>&1")
+    #expect(result.status == 0 && result.output.unwrapped.contains("datapackage.json is kept"), "\(result.output)")
+    let files = try scratch.files("out")
+    #expect(files["datapackage.json"] == "{}\n" && files["sessions.csv"] != nil)
+  }
+
+  @Test("schema refuses two formats at once")
+  func twoFormats() throws {
+    let result = try Tool.call("schema", "--tables", "--markdown")
+    #expect(result.status == 2 && result.errors.contains("cannot be combined with --markdown"))
   }
 }

@@ -1,3 +1,4 @@
+import Findings
 import Reporting
 import Scenarios
 import TextFormats
@@ -83,7 +84,7 @@ struct FittedExport {
   // MARK: - Files
 
   func writeTables(to output: OutputDirectory, progress: (Double) throws -> Void) throws {
-    var titles = Table(["name", "length_s", "weight", "kind", "segment_s", "rate"], text: ["name", "kind"])
+    var titles = Table(fields: TableSchema.fittedTitles.fields)
     for title in self.titles {
       titles.append([
         .text(record.titleNames[title]), .number(record.lengths.seconds[title]),
@@ -93,13 +94,13 @@ struct FittedExport {
     }
     if !record.isAllLive { try output.write(titles, to: "titles.csv") }
 
-    let region = record.has(.country) ? ["region"] : []
-    var table = Table(["name", "share", "disk"] + region, text: ["name", "disk", "region"])
+    let hasRegions = record.has(.country)
+    var table = Table(fields: TableSchema.fittedSites.fields.dropLast(hasRegions ? 0 : 1))
     for site in sites {
       let name = record.sites.names[site]
       let share = (Double(sessions.sites[site].sessions) / Double(sessions.count) * 1e4).rounded(.up) / 1e4
       let disk = disks.last { $0.site == name }.map { Table.Cell.text(Quantity.text(baseUnits: $0.bytes, .byteSize)) }
-      table.append([.text(name), .number(share), disk ?? .empty] + region.map { _ in .text(name) })
+      table.append([.text(name), .number(share), disk ?? .empty] + (hasRegions ? [.text(name)] : []))
     }
     try output.write(table, to: "sites.csv")
 

@@ -14,7 +14,8 @@ struct FittedFolder {
 
   private static let requiredTables = ["titles.csv", "sessions.csv", "sites.csv", "ladder.json"]
   private static let measured = ["measured/summary.csv", "measured/timeseries.csv", "measured/run.json"]
-  private static let tables = requiredTables + ["content.csv", FitPage.fileName] + measured + FittedLive.tables
+  private static let tables =
+    requiredTables + ["content.csv", FitPage.fileName, DataPackage.fileName] + measured + FittedLive.tables
 
   /// Locks the folder of a scenario, and refuses it before hours of logs are read if a file is in the way.
   init(forScenario path: String) throws {
@@ -42,6 +43,7 @@ struct FittedFolder {
   ) throws -> [String] {
     let check = try output.store(.fit, supersedes: Self.tables.contains, backup: backup, last: file) { folder in
       try writeTables(folder)
+      try DataPackage.fitted(channels: FittedLive.tableNames).write(to: folder)
       var scenario = fitted
       let check = try FitCheck(scenario, at: folder.path(of: file), against: totals)
       if let warning = check.warning { FitWarning.post(warning, in: &scenario) }

@@ -30,7 +30,8 @@ struct FittedLive {
   /// A scenario has up to 100 channels and events.
   private static let (mostStreams, mostChannels) = (84, 100)
   private static let day = 1_440
-  static let tables = (1...mostChannels).map { "live-\($0).csv" }
+  static let tableNames = (1...mostChannels).map { "live-\($0)" }
+  static let tables = tableNames.map { $0 + ".csv" }
 
   private var startMinute: Int { Int(localStart / 60) % Self.day }
   private var days: Int { (recorded + Self.day - 1) / Self.day }

@@ -1,5 +1,6 @@
 import AccessLogs
 import CDNModel
+import Findings
 import Scenarios
 import Platform
 import Reporting
@@ -33,7 +34,7 @@ struct FittedScenario {
   // MARK: - Tables
 
   func writeTables(to output: OutputDirectory) throws {
-    var titles = Table(["name", "length_s", "weight", "kind", "segment_s", "rate"], text: ["name", "kind"])
+    var titles = Table(fields: TableSchema.fittedTitles.fields)
     for title in catalog.titles {
       titles.append([
         .text(title.name), .number(rounded(title.lengthS)), .number(rounded(title.weight)), .text(title.kind),
@@ -45,7 +46,7 @@ struct FittedScenario {
       try writeSessions(to: output)
     }
     try live?.writeTables(to: output)
-    var sites = Table(["name", "share", "disk"], text: ["name", "disk"])
+    var sites = Table(fields: TableSchema.fittedSites.fields.dropLast())
     for (site, name) in log.sites.enumerated() {
       sites.append([
         .text(name), .number(rounded(share(ofSite: site))),
@@ -66,9 +67,7 @@ struct FittedScenario {
   }
 
   private func writeSessions(to output: OutputDirectory) throws {
-    var table = Table(
-      ["arrived_s", "site", "title", "from_s", "watch_s", "access_mbps", "top_rung", "first_rung", "actions"],
-      text: ["site", "title", "actions"])
+    var table = Table(fields: TableSchema.fittedSessions.fields)
     for session in sessions.all.map(\.session) + foretold {
       guard let title = session.title else {
         table.append([
@@ -98,8 +97,7 @@ struct FittedScenario {
   }
 
   private func writeContent(to output: OutputDirectory) throws {
-    var table = Table(
-      ["site", "title", "rung", "from_s", "to_s", "asked_s", "disk", "held", "audio"], text: ["site", "title", "disk"])
+    var table = Table(fields: TableSchema.fittedContent.fields)
     for row in content.rows {
       let disk = disks.known(ofSite: row.site) ?? FittedDisks.assumed
       table.append([

@@ -1,3 +1,4 @@
+import Fitting
 import Scenarios
 import Studies
 import TextFormats
@@ -38,8 +39,10 @@ enum SchemaVerb {
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     if invocation.flag("tables") {
+      guard !invocation.flag("markdown") else { throw invocation.error("tables", "cannot be combined with --markdown") }
       let sections = [
         DataPackage.simulation.markdown(title: "Runs, comparisons and headroom"),
+        DataPackage.fitted(channels: ["live-N"]).markdown(title: "fit"),
         QuantSchemas.evaluation.markdown(title: "quant eval"), QuantSchemas.comparison.markdown(title: "quant compare"),
       ]
       printData(sections.joined(separator: "\n"), terminator: "")

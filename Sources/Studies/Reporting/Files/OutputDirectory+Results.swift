@@ -4,6 +4,9 @@
 package import TextFormats
 
 extension OutputDirectory {
+  /// The file that describes the tables of a result.
+  package static let descriptionName = "datapackage.json"
+
   /// Refuses a folder before a long computation, if `store` would refuse it afterwards.
   ///
   /// - Parameters:
@@ -34,8 +37,10 @@ extension OutputDirectory {
     _ kind: ResultKind, supersedes: (String) -> Bool = { _ in true }, backup: Backup? = nil, temporary: [String] = [],
     last: String? = nil, _ write: (OutputDirectory) throws -> Result
   ) throws -> Result {
-    try replace(last: last ?? OutputChecksums.fileName, write) { stage, staged in
+    try replace(last: last ?? OutputChecksums.fileName, write) { stage, written in
       let contents = FolderContents(of: path, presuming: kind)
+      try dropDescriptionIfTaken(from: stage, by: kind, in: contents)
+      let staged = written.filter(stage.contains)
       let backedUp = backup?.names ?? []
       try check(staged, by: kind, supersedes: supersedes, backedUp: backedUp, in: contents) { name in
         staged.contains(name) && contents.checksum(of: name) == OutputChecksums.checksum(of: stage.path(of: name))
@@ -100,6 +105,23 @@ extension OutputDirectory {
       self.names = names
       self.folder = folder
     }
+  }
+
+  /// Keeps the description that the user or another command has put into the folder.
+  ///
+  /// All commands use the same name for it, and that must not stop results with different tables from sharing a folder.
+  private func dropDescriptionIfTaken(from stage: OutputDirectory, by kind: ResultKind, in contents: FolderContents)
+    throws(FileError)
+  {
+    let name = Self.descriptionName
+    guard !Overwriting.isForced, stage.contains(name), contents.kind(of: name) != kind,
+      let present = contents.checksum(of: name), !OutputChecksums.isEmpty(present),
+      present != OutputChecksums.checksum(of: stage.path(of: name))
+    else { return }
+    try stage.remove(name)
+    WarningLog.post(
+      RunWarning(
+        "output", "\(path(of: name)) is kept, and does not describe the new tables (write to a separate folder)"))
   }
 
   private func make(_ backup: Backup) throws(FileError) {

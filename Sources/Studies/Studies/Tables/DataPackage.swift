@@ -4,12 +4,19 @@ import TextFormats
 
 /// datapackage.json, which describes the CSV files of a results folder in the format of Frictionless Data.
 package struct DataPackage: Sendable {
-  package static let fileName = "datapackage.json"
+  package static let fileName = OutputDirectory.descriptionName
 
   /// The tables that a folder may have, the most useful first.
   package let tables: [TableSchema]
+  private let name: String
+  private let description: String
 
-  package init(_ tables: [TableSchema]) { self.tables = tables }
+  package init(
+    _ tables: [TableSchema], name: String = "simrun-results",
+    description: String = "Results of simrun. An empty field was not simulated or not observed."
+  ) {
+    (self.tables, self.name, self.description) = (tables, name, description)
+  }
 
   /// The tables of runs, comparisons, sweeps and `headroom`.
   package static let simulation: DataPackage = {
@@ -44,9 +51,8 @@ package struct DataPackage: Sendable {
     }
     guard !resources.isEmpty else { return }
     let descriptor: JSONValue = [
-      "profile": "tabular-data-package", "name": "simrun-results",
-      "description":
-        "Results of simrun. An empty field was not simulated or not observed. Shares and ratios are fractions.",
+      "profile": "tabular-data-package", "name": .text(name),
+      "description": .text("\(description) Shares and ratios are fractions."),
       "resources": .array(resources),
     ]
     try folder.write(descriptor.text(indented: true) + "\n", to: Self.fileName)

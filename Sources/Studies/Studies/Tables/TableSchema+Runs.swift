@@ -1,10 +1,10 @@
-import Findings
+package import Findings
 
 // The tables with a metric in each row, and those that compare a run with measurements.
 
 extension TableSchema {
   /// The columns that say which run a row belongs to.
-  static let runKey: [Field] = [
+  package static let runKey: [Field] = [
     .text("scenario", "The name of the scenario."),
     .text("configuration", "The varied keys with their values, or base."),
     .integer("replication", "The number of the run, from 0; each has other random numbers."),
@@ -17,9 +17,9 @@ extension TableSchema {
     .text("unit", "Its unit; empty for ratios and counts."),
   ]
 
-  static let metricValue = metricKey + [Field.number("value", "Its value; empty if nothing was observed.")]
+  package static let metricValue = metricKey + [Field.number("value", "Its value; empty if nothing was observed.")]
 
-  static let windowEnd = Field.number("t_s", "The end of the window, since the start of the run.")
+  package static let windowEnd = Field.number("t_s", "The end of the window, since the start of the run.")
 
   /// The end of a window by the scenario's clock.
   static let dayAndTime: [Field] = [
