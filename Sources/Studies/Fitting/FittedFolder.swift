@@ -78,6 +78,9 @@ struct FittedFolder {
     var names = [file, FitPage.fileName] + requiredTables
     if scenario["cdn"]?["edge"]?["content"] == "content.csv" { names.append("content.csv") }
     if json("measured/run.json", in: output)?["source"] == "access logs" { names += measured }
+    if json(DataPackage.fileName, in: output)?["name"] == .text(DataPackage.fittedName) {
+      names.append(DataPackage.fileName)
+    }
     let folder = Overwriting.backupPath(for: output.path(of: "fit")).dropFirst(output.path(of: "").count)
     return OutputDirectory.Backup(of: names.filter(output.contains), in: String(folder))
   }

@@ -4,6 +4,8 @@ package import Studies
 // The tables that `fit` writes beside a scenario.
 
 extension DataPackage {
+  static let fittedName = "simrun-fit"
+
   /// The tables of a fitted folder.
   ///
   /// - Parameter channels: the file names of the live audiences, without `.csv`.
@@ -11,7 +13,7 @@ extension DataPackage {
     let tables: [TableSchema] = [.fittedTitles, .fittedSessions, .fittedSites, .fittedContent]
     return DataPackage(
       tables + channels.map(TableSchema.fittedAudience) + [.measuredSummary, .measuredTimeseries],
-      name: "simrun-fit", description: "The tables of a scenario that simrun has fitted. An empty field is unknown.")
+      name: fittedName, description: "The tables of a scenario that simrun has fitted. An empty field is unknown.")
   }
 }
 

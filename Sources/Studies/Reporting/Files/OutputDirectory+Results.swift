@@ -39,9 +39,9 @@ extension OutputDirectory {
   ) throws -> Result {
     try replace(last: last ?? OutputChecksums.fileName, write) { stage, written in
       let contents = FolderContents(of: path, presuming: kind)
-      try dropDescriptionIfTaken(from: stage, by: kind, in: contents)
-      let staged = written.filter(stage.contains)
       let backedUp = backup?.names ?? []
+      if !backedUp.contains(Self.descriptionName) { try dropDescriptionIfTaken(from: stage, by: kind, in: contents) }
+      let staged = written.filter(stage.contains)
       try check(staged, by: kind, supersedes: supersedes, backedUp: backedUp, in: contents) { name in
         staged.contains(name) && contents.checksum(of: name) == OutputChecksums.checksum(of: stage.path(of: name))
       }
