@@ -113,7 +113,7 @@ struct CapacityPlanTests {
     let output = try call(["compare", own] + changes + vary, into: "c")
     #expect(
       output.contains("free delivery by provider vendor in row 1 (cdn.providers[].contracts[].per_gb)"), "\(output)")
-    #expect(output.contains("a cloud's list prices in row 2 (cdn.prices.egress_per_gb"))
+    #expect(output.contains(#/in row 2: [^;]*a cloud's list prices \(cdn.prices.egress_per_gb/#))
   }
 
   @Test("a fitted scenario prices two vendors by region, and is sized for a peak in its warm-up")

@@ -102,7 +102,8 @@ struct DefaultsTests {
     let tier = #"--vary 'cdn.regional=null,{"count":1,"disk":"1TB","link":"1Gbps"}' --replications 1"#
     let output = try call("compare", without: [#""name": "b", "disk": "50GB","#], tier)
     #expect(output.contains("disks of 2 TB at edge-1 (cdn.edge.sites[].disk)"), "\(output)")
-    #expect(output.contains(#/free regional servers in row \d \(cdn.prices.owned.regional_server\)/#), "\(output)")
+    #expect(
+      output.contains(#/in row \d: [^;]*free regional servers \(cdn.prices.owned.regional_server\)/#), "\(output)")
   }
 
   @Test("a named curve is its 24 numbers, one of which can be set")

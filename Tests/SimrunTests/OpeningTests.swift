@@ -50,7 +50,8 @@ struct OpeningTests {
       {"name": "final", "fidelity": "fast", "start": "20:00", "duration": "14min", "warmup": "0s",
        "live": [{"name": "final", "start": "20:00", "length": "14min", "audience": {"curve": [
          {"at": "20:00", "viewers": 0}, {"at": "20:02", "viewers": 50000}, {"at": "20:14", "viewers": 50000}]}}],
-       "catalog": {"titles": 1, "manifest": "none", "rungs": ["1Mbit/s", "3Mbit/s"]},
+       "catalog": {"titles": 1, "manifest": "none", "rungs": ["1Mbit/s", "3Mbit/s"],
+         "lengths": [{"share": 1, "mean": "45min"}]},
        "viewers": {"memberships": 0, "access": [{"share": 1, "rate": "30Mbit/s"}], "sample_rate": 100},
        "cdn": {"edge": {"sites": 0}, "providers": [{"name": "a"}, {"name": "b", "share": 0.5}]},
        "failures": [{"at": "20:09", "what": "provider", "which": ["a"], "duration": "3min"}]}
