@@ -21,6 +21,19 @@ struct OverrideTests {
 
   private static func short() throws -> JSONValue { try JSONText(readingFile: path).root.value }
 
+  /// The defaults of these three prices depend on other keys, so only a text that states them behaves like its full copy.
+  private static func shortWithPrices(
+    _ prices: JSONValue = [
+      "egress_per_gb": .number(0.085), "midgress_per_gb": .number(0.02), "fill_per_gb": .number(0.005),
+    ]
+  ) throws -> JSONValue {
+    var text = try short()
+    var cdn = try #require(text["cdn"])
+    cdn["prices"] = prices
+    text["cdn"] = cdn
+    return text
+  }
+
   /// What an editor would make of a text; `nil` removes the key.
   private static func edit(_ text: JSONValue, _ steps: ArraySlice<Substring>, to value: JSONValue?) -> JSONValue? {
     guard let step = steps.first else { return value }
@@ -39,7 +52,7 @@ struct OverrideTests {
 
   /// Checks the keys below a prefix, and then those of each optional group that can be added empty.
   private func walk(_ full: Scenario, below prefix: String, base: ScenarioFile) throws -> Int {
-    let short = try Self.short()
+    let short = try Self.shortWithPrices()
     let copy = Scenario.settings.resolved(base.scenario)
     let whole = Scenario.settings.resolved(full)
     var checked = 0
@@ -62,8 +75,24 @@ struct OverrideTests {
 
   @Test("--set, --vary and an edit agree for every key, on a short scenario and on its full copy")
   func releaseTierEveryKey() throws {
-    let base = try Self.file(Self.short())
+    let base = try Self.file(Self.shortWithPrices())
     #expect(try walk(base.scenario, below: "", base: base) > 250)
+  }
+
+  @Test(
+    "the price of own delivery clears omitted prices per GB, and keeps those that a full copy states",
+    arguments: [
+      ("edge_server", "5"), ("regional_server", "5"), ("server_month", "5"), ("peering", #"{"per_mbps": 1}"#),
+    ])
+  func dependentPrices(key: String, value: String) throws {
+    let (base, path) = (try Self.file(Self.short()), "cdn.prices.owned.\(key)")
+    let prices = try JSONText(parsing: #"{"owned": {"\#(key)": \#(value)}}"#, source: "prices").root.value
+    let edited = try Self.file(Self.shortWithPrices(prices)).scenario
+    #expect(try Self.file(Self.short(), [(path, value)]).scenario == edited)
+    #expect(try base.with([ScenarioOverride(path: path, value: value, origin: "--vary")]).scenario == edited)
+    let onCopy = try Self.file(Scenario.settings.resolved(base.scenario), [(path, value)]).scenario
+    let found = [edited, onCopy].map(\.cdn.prices).map { [$0.egressPerGB, $0.midgressPerGB, $0.fillPerGB] }
+    #expect(found == [[0, 0, 0], [0.085, 0.02, 0.005]])
   }
 
   @Test("a key can be set inside the short form of a group")
