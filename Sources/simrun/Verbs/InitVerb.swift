@@ -13,7 +13,7 @@ enum InitVerb {
     options: [OutputFormat.option],
     examples: [
       Example("simrun init service", "Write service.json, a commented starter for your own service."),
-      Example("simrun init", "List the examples."), Example("simrun init peak", "Write peak.json and media/."),
+      Example("simrun init", "List the examples."), Example("simrun init peak", "Write peak.json and clip/."),
       Example("simrun init quant", "Write models and data for simrun quant."),
     ])
 

@@ -13,7 +13,7 @@ package final class Encode: Sendable {
   let packaging: CMCD.Format
   /// The rendition that an HLS master playlist lists first.
   let firstVariant: Int?
-  let hasScenes: Bool
+  let sizeSequence: SizeSequence
   /// The video renditions of one codec.
   var renditionCount: Int { meanRates.count }
 
@@ -39,14 +39,14 @@ package final class Encode: Sendable {
     return patterns.enumerated().map { number, pattern in
       let scenes =
         settings.hasScenes && pattern.isShortSample
-        ? SceneModel.factors(count: sceneRows, segment: pattern.segmentDuration, encode: number) : nil
+        ? SceneModel(count: sceneRows, segment: pattern.segmentDuration, encode: number) : nil
       return Encode(pattern, settings, columns: columns, scenes: scenes, isMultilingual: isMultilingual, isLive: false)
     } + [Encode(media, settings, columns: columns, scenes: nil, isMultilingual: isMultilingual, isLive: true)]
   }
 
   /// - Parameter columns: the renditions of the catalog's longest ladder.
   private init(
-    _ media: SegmentPattern, _ settings: CatalogSettings, columns: Int, scenes: [Double]?, isMultilingual: Bool,
+    _ media: SegmentPattern, _ settings: CatalogSettings, columns: Int, scenes: SceneModel?, isMultilingual: Bool,
     isLive: Bool
   ) {
     let seconds = media.segmentDuration.seconds
@@ -59,7 +59,7 @@ package final class Encode: Sendable {
     self.pictures = pictures
     packaging = media.packaging
     firstVariant = media.firstVariant
-    hasScenes = scenes != nil
+    sizeSequence = SizeSequence(media, hasScenes: scenes != nil)
 
     let (tracks, numbers) = Self.audioTracks(of: media, settings.audio, isMultilingual: isMultilingual)
     let shares = tracks.indices.map { track in
@@ -89,9 +89,12 @@ package final class Encode: Sendable {
     ladder = QualityLadder(
       bitratesKbps: nominalRates.map { $0 / 1_000 }, audioKbps: ratesIncludeAudio ? 0 : audioKbps, scores: scores,
       segmentDuration: media.segmentDuration)
+    let factors = sizeSequence == .generated ? scenes?.factors : nil
+    let reordered = sizeSequence == .reordered ? scenes?.sequence(ofSizes: media.videoBytes[means.count - 1]) : nil
+    let sequence = reordered ?? Array(0..<(factors?.count ?? media.patternLength))
     let bytes = means.indices.map { rung -> [Double] in
-      if let scenes { return scenes.map { $0 * means[rung] * seconds / 8 } }
-      return media.videoBytes[rung].map { Double($0) * (means[rung] / ownRates[rung]) }
+      if let factors { return factors.map { $0 * means[rung] * seconds / 8 } }
+      return sequence.map { Double(media.videoBytes[rung][$0]) * (means[rung] / ownRates[rung]) }
     }
     let groups = AudioGroups(media, settings.audio)
     let video = settings.allCodecs.flatMap { codec in
@@ -101,7 +104,7 @@ package final class Encode: Sendable {
     }
     let audio = tracks.map { track in
       let least: Int64 = isMuxed || track.isMuxed ? 0 : 1
-      return bytes[0].indices.map {
+      return sequence.map {
         max(Double(least), Double(track.bytes[$0 % track.bytes.count]) * groups.sharedPart) * 8
       }
     }

@@ -111,15 +111,47 @@ struct TitleList {
     titles[titles.count - 1].segments = Int32(channel.segmentCount)
   }
 
-  /// Gives each title its own part of the scenes, scaled to the title's mean rate.
+  /// Gives each title its own part of the scenes, and keeps its mean rate.
+  ///
+  /// Generated sizes are scaled to that rate. Real segments must keep their sizes, so their part is chosen to have it.
   private mutating func chooseScenes(_ key: StreamKey) {
-    for (number, title) in titles.enumerated() where encodes[Int(title.encode)].hasScenes {
-      let table = encodes[Int(title.encode)].table
+    for (number, title) in titles.enumerated() where encodes[Int(title.encode)].sizeSequence != .repeated {
+      let encode = encodes[Int(title.encode)]
+      let table = encode.table
+      let count = Int(title.segments)
+      if encode.sizeSequence == .reordered {
+        var stream = RandomStream(key.child(UInt64(number)))
+        titles[number].patternStart = Int32(Self.startAtMeanRate(in: encode, count: count, &stream))
+        continue
+      }
       let start = Int(key.child(UInt64(number)).bits % UInt64(table.rows))
-      let mean = table.sum(ofColumn: 0, position: start, count: Int(title.segments)) / Double(title.segments)
+      let mean = table.sum(ofColumn: 0, position: start, count: count) / Double(count)
       titles[number].patternStart = Int32(start)
       titles[number].sizeScale *= table.mean(ofColumn: 0) / mean
     }
+  }
+
+  /// Returns a random position from which `count` segments of the top rung have its mean rate, to within one segment.
+  ///
+  /// It bisects between a position below the mean and one above. Of the last two, it draws one so that the expected error is 0.
+  private static func startAtMeanRate(in encode: Encode, count: Int, _ stream: inout RandomStream) -> Int {
+    let table = encode.table
+    let top = encode.renditionCount - 1
+    let target = table.mean(ofColumn: top) * Double(count)
+    func excess(_ position: Int) -> Double { table.sum(ofColumn: top, position: position, count: count) - target }
+    var below = stream.below(table.rows)
+    var above = below
+    // A title of whole rounds of the table has the mean rate at every position, so the search is bounded.
+    for _ in 0..<table.rows {
+      if excess(below) <= 0, excess(above) > 0 { break }
+      let position = stream.below(table.rows)
+      if excess(position) > 0 { above = position } else { below = position }
+    }
+    while abs(above - below) > 1 {
+      let middle = (above + below) / 2
+      if excess(middle) > 0 { above = middle } else { below = middle }
+    }
+    return stream.uniform() * (excess(above) - excess(below)) < excess(above) ? below : above
   }
 
   private mutating func add(_ encode: Int, lengthNs: Double, complexity: Double) {

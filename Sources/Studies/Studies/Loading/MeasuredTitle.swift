@@ -12,13 +12,16 @@ struct MeasuredTitle: Sendable {
   let pattern: SegmentPattern
   /// What was left out or assumed.
   let notes: [String]
+  /// Whether the sizes are those of media files, and not derived from bit rates.
+  let hasRealSizes: Bool
   /// A hash of the sizes, because the checksum of a media file covers only its ends.
   let sizesSHA256: String
 
-  init(path: String, pattern: SegmentPattern, notes: [String] = []) {
+  init(path: String, pattern: SegmentPattern, notes: [String] = [], hasRealSizes: Bool = false) {
     self.path = path
     self.pattern = pattern
     self.notes = notes
+    self.hasRealSizes = hasRealSizes
     let dubs = pattern.separateAudio?.byLanguage.sorted { $0.key < $1.key }.map(\.value.bytes) ?? []
     var hash = SHA256()
     hash.update("\(pattern.segmentDuration.nanoseconds) \(pattern.patternLength)".utf8)
@@ -41,7 +44,8 @@ struct MeasuredTitle: Sendable {
     self.init(
       path: path,
       pattern: try SegmentPattern(ladder: ladder, source: path, keepsOrder: true, isWholeTitle: isWholeTitle),
-      notes: own + ladder.notes)
+      notes: own + ladder.notes,
+      hasRealSizes: ladder.video.allSatisfy { $0.segments.allSatisfy { $0.source != .bandwidth } })
   }
 
   var rungCount: Int { pattern.videoBytes.count }

@@ -19,6 +19,8 @@ package struct ScenarioFile: Sendable {
   var decidedSample = DecidedSample()
   /// Segment sizes of its ladder.
   package let pattern: SegmentPattern
+  /// Where those sizes come from; `nil` without a catalog.
+  let mediaDescription: MediaDescription?
   /// The capacity trace that edge links follow, if it names one.
   package let edgeTrace: CapacityTrace?
   /// How its traces and tables of viewers were read, for the user.
@@ -140,9 +142,11 @@ package struct ScenarioFile: Sendable {
       try Self.check(&scenario, against: media, path: path)
       pattern = try Self.pattern(of: scenario, media, path: path, inputs: inputs)
       sizeHashes = media.titles.map(\.sizesSHA256)
+      mediaDescription = MediaDescription(media, beside: path)
     } else {
       pattern = .none
       sizeHashes = []
+      mediaDescription = nil
     }
     try tables.fill(&scenario)
     var notes = tables.notes

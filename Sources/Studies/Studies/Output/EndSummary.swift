@@ -8,6 +8,7 @@ import TextFormats
 /// A finished run on a terminal: its main figures, what happened, and what to doubt.
 package struct EndSummary: Sendable {
   let scenario: Scenario
+  let media: MediaDescription?
   let defaults: [AssumedDefault]
   let outcome: ReplicationStudy.Outcome
   let backTest: RecordBackTest?
@@ -38,7 +39,7 @@ package struct EndSummary: Sendable {
       return screen
     }
     let figures = MetricSummary(replications)
-    let summary = RunSummary(figures: figures, backTest: backTest)
+    let summary = RunSummary(figures: figures, backTest: backTest, media: media)
     let timeline = ScenarioTimeline(scenario: Scenario.settings.resolved(scenario))
     screen.paragraph(heading(summary, timeline), hanging: 2)
     screen.gap()

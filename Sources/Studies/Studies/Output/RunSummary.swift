@@ -5,6 +5,7 @@ import Reporting
 struct RunSummary {
   let figures: MetricSummary
   var backTest: RecordBackTest?
+  var media: MediaDescription?
 
   /// The sessions and their peak; `nil` without viewers.
   var audience: String? {
@@ -30,8 +31,8 @@ struct RunSummary {
   private func topics(mostProviders: Int) -> [Fact] {
     let topics: [(String, String?)] = [
       ("Demand", figures.line(.demand)), ("Month", month), ("Viewers", playback), ("", losses),
-      ("Live", figures.line(.live).map { "latency \($0)" }), ("Missing", missingViewers), ("CDN", delivery),
-      (RecordBackTest.label, backTest?.fact.text),
+      ("Live", figures.line(.live).map { "latency \($0)" }), ("Missing", missingViewers),
+      ("Media", consumedMedia), ("CDN", delivery), (RecordBackTest.label, backTest?.fact.text),
       ("Placement", figures.line(.placement)),
       ("Steering", figures.line(.steering)), ("Hot set", figures.line(.hotTitles)),
     ]
@@ -85,10 +86,20 @@ struct RunSummary {
     let startup = phrases(
       [("start-up {}", Metrics.startupDelays.median), ("(p95 {})", Metrics.startupDelays.late)], separator: " ")
     let playback = Metrics.playback
+    let bitRate = media?.reportsPeakRates == true ? "{} (declared peak)" : "{}"
     let others = phrases([
-      ("rebuffering {}", playback.rebufferRatio), ("{}", playback.meanBitrate), ("MOS {}", playback.opinion),
+      ("rebuffering {}", playback.rebufferRatio), (bitRate, playback.meanBitrate), ("MOS {}", playback.opinion),
     ])
     return others.map { [startup, $0].compactMap(\.self).joined(separator: ", ") }
+  }
+
+  /// What the players of a played run consumed.
+  private var consumedMedia: String? {
+    guard let media, figures.mean(Metrics.cacheRuns.cachesOnly) == nil, playback != nil else { return nil }
+    let frames = Metrics.frames
+    guard figures.mean(frames.sessions) ?? 0 > 0 else { return "\(media.text); no frame replay" }
+    let replay = phrases([("frame replay of {} session{s}", frames.sessions), ("{} dropped", frames.dropRatio)])
+    return [media.text, replay].compactMap(\.self).joined(separator: "; ")
   }
 
   private var losses: String? {

@@ -120,7 +120,8 @@ package struct RunStudy {
     let interruption = isComplete ? nil : "interrupted"
     return Outcome(
       summary: EndSummary(
-        scenario: scenario, defaults: base.defaults, outcome: outcome, backTest: backTest, warnings: warnings,
+        scenario: scenario, media: study.file.mediaDescription, defaults: base.defaults, outcome: outcome,
+        backTest: backTest, warnings: warnings,
         interruption: interruption,
         machine: machine, isChanged: !study.file.overrides.isEmpty || study.file.purpose.isCutShort),
       eventProfile: outcome.eventProfile, interruption: interruption, isWritten: isWritten, savedRuns: savedRuns,
