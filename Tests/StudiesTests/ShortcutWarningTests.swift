@@ -124,7 +124,7 @@ struct ShortcutWarningTests {
       "duration=9min", "scale.viewers=0.1", #"failures=[{"at": "20:03", "what": "origin", "duration": "\#(length)"}]"#,
     ]
     let designs = try [("base", common), ("ttl", common + ["cdn.edge.ttl=1min"])].map { name, settings in
-      CompareStudy.Configuration([("", name)], file: try file(settings))
+      Configuration([("", name)], file: try file(settings))
     }
     var study = CompareStudy(configurations: designs, replications: 1, jobs: 1)
     try study.useShadows()

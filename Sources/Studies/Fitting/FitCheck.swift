@@ -98,8 +98,8 @@ struct FitCheck {
     return try InputWarnings.handling(with: { _ in }) {
       try OpenedFiles.ignoring {
         Result {
-          try ScenarioFile(JSONText(parsing: scenario.text(), source: path), overrides: [audience], inputs: inputs)
-            .usage()
+          let document = try JSONText(parsing: scenario.text(), source: path)
+          return try RunScheduler(jobs: 1).usage(of: ScenarioFile(document, overrides: [audience], inputs: inputs))
         }
       }.get()
     }

@@ -119,10 +119,10 @@ enum CacheVerb {
     options.sampleRate = try invocation.measure("sample", .fraction, in: 1e-6...1)
     options.comparesWithBelady = invocation.flag("regret")
     let runs = options.policies.count * capacities.count + (options.comparesWithBelady ? capacities.count : 0)
-    let progress = SharedProgress(title: "\(trace.name), \(runs) runs", total: runs)
-    options.progress = { _, _, requests in progress.finished(Double(requests) / Double(trace.count)) }
+    let progress = ProgressLine(title: "\(trace.name), \(runs) runs", tasks: runs)
+    options.progress = { _, _, requests in progress.update(Double(requests) / Double(trace.count)) }
     let rows = CacheStudy.rows(trace: trace, options: options)
-    progress.end()
+    progress.finish()
     let footprint = ignoresSizes ? Int64(trace.objectCount) : trace.footprintBytes
     let firstRequests = trace.firstRequestCount
     if !rows.isEmpty, options.sampleRate ?? 1 == 1,
@@ -275,10 +275,10 @@ enum CacheVerb {
       }
     }
     reader.limit = try invocation.integer("limit", in: 1...Int64.max).map(Int.init)
-    let reading = SharedProgress(title: "reading", total: 1)
-    reader.progress = { read, all in reading.finished(Double(read) / Double(max(all, 1))) }
+    let reading = ProgressLine(title: "reading")
+    reader.progress = { read, all in reading.update(Double(read) / Double(max(all, 1))) }
     var trace = try paths.count > 1 ? reader.readLogs(paths) : reader.read(path: paths[0])
-    reading.end()
+    reading.finish()
     if let rate { trace.setRate(perSecond: rate) }
     if let warmUp {
       trace.warmUp(nanoseconds: warmUp)

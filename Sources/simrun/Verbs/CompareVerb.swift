@@ -72,13 +72,6 @@ enum CompareVerb {
         "A check for continuous integration."),
     ])
 
-  /// What to do after an interruption that wrote no tables.
-  static func resumeAdvice(savedRuns: Int) -> String {
-    savedRuns == 0
-      ? "Nothing was kept, so the command would start from the beginning"
-      : "\(savedRuns) finished \(savedRuns == 1 ? "run is" : "runs are") saved; repeat the command to resume"
-  }
-
   static let rankOption = Option.value(
     "rank-by", "M",
     "Ranking criterion: cost (per month), origin, quality, stalls or any metric; for a cluster-only scenario unavailability, "
@@ -118,21 +111,19 @@ enum CompareVerb {
     try PluginOptions.checkUse(invocation, by: study.configurations.flatMap(\.file.scenario.cachePolicies))
     let thresholds = try RunVerb.thresholds(invocation)
     _ = try metrics(invocation)
-    let directory = invocation.text("out") ?? "reports/\(file.scenario.name)-compare"
     let format = invocation.text("format").flatMap(TableFormat.init(rawValue:))
     let results = try compare(
-      study, of: file, into: directory, format: format, remarks: implied?.remarks ?? [], invocation)
+      study, of: file, as: .compare, format: format, remarks: implied?.remarks ?? [], invocation)
     guard let results else { return .interrupted }
     return try judge(thresholds, results, of: study, invocation)
   }
 
   /// Runs a comparison, leaves its tables in a folder and prints a verdict; `nil` if it was interrupted.
   static func compare(
-    _ study: CompareStudy, of file: ScenarioFile, into directory: String, format: TableFormat? = nil,
+    _ study: CompareStudy, of file: ScenarioFile, as kind: ResultKind, format: TableFormat? = nil,
     remarks: [String] = [], _ invocation: Invocation
   ) throws -> ComparisonResults? {
     var study = study
-    study.announcesCost = !invocation.flag("quiet")
     study.original = study.original ?? file
     try study.check()
     ScenarioOptions.warnOfUnusedOverrides(in: study.configurations.map(\.file))
@@ -143,47 +134,31 @@ enum CompareVerb {
     study.rankedBy = rank
     study.mayRepeat = !invocation.isGiven("replications")
     let asked = shown.map { ("metric", $0) } + (rank.map { [("rank-by", $0)] } ?? [])
-    Interruption.startPolling()
-    let output = try OutputDirectory(directory)
     let isQuiet = invocation.flag("quiet")
-    let total = study.configurations.count * study.replications
-    var progress = SharedProgress(title: "\(file.scenario.name), \(total) runs", total: total, isQuiet: isQuiet)
-    study.beginPhase = { purpose, runs in
-      progress.end()
-      progress = SharedProgress(title: "\(purpose), \(runs) runs", total: runs, isQuiet: isQuiet)
-      return { [progress] in progress.finished($0) }
-    }
-    let results: ComparisonResults
-    var savedRuns = 0
     var deployment = Deployment()
-    do {
-      results = try study.run(
-        in: output, arguments: Array(CommandLine.arguments.dropFirst()), version: Simrun.version,
-        finished: { [progress] in progress.finished($0) },
-        interrupted: { savedRuns = $0 },
-        writePage: { [study] results, folder in
-          // With a wrong metric the tables are kept, so that the corrected command reuses the runs.
-          guard asked.allSatisfy({ results.contains($0.0 == "metric" ? $0.1 : results.metric(standingFor: $0.1)) })
-          else { return }
-          let choices = RankedChoices(results, metrics: shown, rankedBy: rank)
-          try choices.write(to: folder)
-          if results.replications == study.replications {
-            deployment = try Deployment(choices, of: study, isPlanRequested: isPlanRequested)
-            try deployment.write(to: folder)
-          }
-          guard !invocation.flag("no-html") else { return }
-          try CompareReport(
-            results, choices: choices, name: file.scenario.name,
-            scenario: Scenario.settings.resolved(file.scenario), folder: ResultFolder(folder.path, title: output.path),
-            metrics: shown.isEmpty ? results.firstMetrics : shown
-          ).write(to: folder)
-        })
-    } catch is Interrupted {
-      progress.end()
-      complain("simrun: interrupted; the tables in \(output.path) are unchanged. \(resumeAdvice(savedRuns: savedRuns))")
-      return nil
+    let name = file.scenario.name + (kind == .compare ? "-compare" : "")
+    let finished = try StudyOptions.run(kind, named: name, invocation) { scheduler, writer in
+      try study.run(on: scheduler, writer: writer) { results, folder in
+        // With a wrong metric the tables are kept, so that the corrected command reuses the runs.
+        guard asked.allSatisfy({ results.contains($0.0 == "metric" ? $0.1 : results.metric(standingFor: $0.1)) })
+        else { return }
+        let choices = RankedChoices(results, metrics: shown, rankedBy: rank)
+        try choices.write(to: folder)
+        if results.replications == study.replications {
+          deployment = try Deployment(
+            choices, of: study.configurations, original: study.original, isPlanRequested: isPlanRequested)
+          try deployment.write(to: folder)
+        }
+        guard writer.hasPage else { return }
+        try CompareReport(
+          results, choices: choices, name: file.scenario.name,
+          scenario: Scenario.settings.resolved(file.scenario),
+          folder: ResultFolder(folder.path, title: writer.directory.path),
+          metrics: shown.isEmpty ? results.firstMetrics : shown
+        ).write(to: folder)
+      }
     }
-    progress.end()
+    guard let (results, folder, savedRuns) = finished else { return nil }
 
     for (option, metric) in asked
     where !results.contains(option == "metric" ? metric : results.metric(standingFor: metric)) {
@@ -198,14 +173,14 @@ enum CompareVerb {
       var choices = RankedChoices(results, metrics: shown, rankedBy: rank)
       (choices.deployment, choices.remarks) = (deployment, remarks)
       let screen = choices.screen(name: file.scenario.name, isVerbose: invocation.flag("verbose"))
-      SummaryOption.show(screen, folder: output.path, invocation)
+      SummaryOption.show(screen, folder: folder, invocation)
     }
     if format != nil || isQuiet { warnings.show() }
     results.failures.show()
     if results.replications < study.replications {
       complain(
         "simrun: interrupted after \(results.replications) of \(study.replications) replications. "
-          + resumeAdvice(savedRuns: savedRuns))
+          + StudyOptions.resumeAdvice(savedRuns: savedRuns))
       return nil
     }
     return results
@@ -280,13 +255,11 @@ enum CompareVerb {
       baseline = match
     }
     var study = CompareStudy(
-      configurations: configurations, baseline: baseline, replications: given ?? (isSampled ? 1 : 10),
-      jobs: try ScenarioOptions.jobs(invocation))
+      configurations: configurations, baseline: baseline, replications: given ?? (isSampled ? 1 : 10))
     if usesShadows {
       study.original = file
       try study.useShadows()
     }
-    study.sharesVisits = variesCachesOnly && study.configurations.allSatisfy(\.file.scenario.runsCachesOnly)
     study.stresses = invocation.flag("stress")
     study.addsBounds = invocation.flag("bounds")
     guard !study.addsBounds || study.configurations.allSatisfy(\.file.scenario.runsCachesOnly) else {

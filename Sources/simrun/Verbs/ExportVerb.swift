@@ -35,7 +35,7 @@ enum ExportVerb {
     } catch {
       throw invocation.error(error.option, error.reason, suggestion: error.suggestion)
     }
-    for line in try study.run(jobs: try ScenarioOptions.jobs(invocation)) { print(line) }
+    for line in try study.run(on: RunScheduler(jobs: ScenarioOptions.jobs(invocation))) { print(line) }
     return .success
   }
 }

@@ -31,27 +31,15 @@ enum FindOptions {
     }
     let study = FindStudy(
       file, path: path, range: try range(of: path, in: file, invocation), promise: try promise(invocation),
-      replications: invocation.isGiven("replications") ? try ScenarioOptions.replications(invocation) : 10,
-      jobs: try ScenarioOptions.jobs(invocation))
-    let output = try OutputDirectory(invocation.text("out") ?? "reports/\(file.scenario.name)-find")
-    let isQuiet = invocation.flag("quiet")
-    let steps = study.mostTrials
-    let progress = SharedProgress(
-      title: "\(file.scenario.name), at most \(steps) values", total: steps, isQuiet: isQuiet)
-    defer { progress.end() }
-    var tried = 0.0
-    let answer: FindStudy.Answer
-    do {
-      answer = try study.run(in: output, arguments: arguments, version: Simrun.version) { _ in
-        progress.finished(tried)
-        tried += 1
+      replications: invocation.isGiven("replications") ? try ScenarioOptions.replications(invocation) : 10)
+    let found = try StudyOptions.run(.find, named: "\(file.scenario.name)-find", invocation, arguments: arguments) {
+      do { return try study.run(on: $0, writer: $1) } catch let error as UnknownMetric {
+        throw invocation.error("so-that", "there is no metric '\(error.name)'", suggestion: error.suggestion)
       }
-    } catch let error as UnknownMetric {
-      throw invocation.error("so-that", "there is no metric '\(error.name)'", suggestion: error.suggestion)
     }
-    progress.end()
-    if !isQuiet { print(study.text(answer) + "  results in \(output.path)") }
-    try ResultFolder(output.path).warnings.filter { $0.configuration != nil }.show()
+    guard let (answer, folder, _) = found else { return .interrupted }
+    if !invocation.flag("quiet") { print(study.text(answer) + "  results in \(folder)") }
+    try ResultFolder(folder).warnings.filter { $0.configuration != nil }.show()
     return answer.value == nil ? .thresholdNotMet : .success
   }
 

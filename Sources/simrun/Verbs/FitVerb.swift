@@ -130,11 +130,11 @@ enum FitVerb {
       }
       study.foretellUntil = hour
     }
-    let reading = SharedProgress(title: "fitting", total: 1)
-    study.progress = { read, all in reading.finished(Double(read) / Double(max(all, 1))) }
+    let reading = ProgressLine(title: "fitting")
+    study.progress = { read, all in reading.update(Double(read) / Double(max(all, 1))) }
     let findings = try study.run(
       writing: output, version: Simrun.version, arguments: Array(CommandLine.arguments.dropFirst()))
-    reading.end()
+    reading.finish()
     let fitted = Screen.terminalWidth().map { FitStudy.text(of: findings, width: $0) }
     print(fitted ?? findings.map { $0 + "\n" }.joined(), terminator: "")
     return .success
@@ -149,11 +149,8 @@ enum FitVerb {
     if let option = verb.options.map(\.name).first(where: { !shared.contains($0) && invocation.isGiven($0) }) {
       throw invocation.error(option, "it applies to logs and exports, and \(paths[0]) is a scenario")
     }
-    let progress = SharedProgress(title: "matching today", total: 1)
-    let jobs = try ScenarioOptions.jobs(invocation)
-    let outcome = Result { try TodayFit(path: paths[0], writing: output, jobs: jobs, progress: progress.finished) }
-    progress.end()
-    let fit = try outcome.get()
+    let scheduler = RunScheduler(jobs: try ScenarioOptions.jobs(invocation), isQuiet: false)
+    let fit = try TodayFit(path: paths[0], writing: output, on: scheduler)
     Money.symbol = fit.currency
     print(fit.screen().text, terminator: "")
     return .success

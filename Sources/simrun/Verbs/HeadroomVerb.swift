@@ -44,23 +44,19 @@ enum HeadroomVerb {
       in: [file], except: ["cdn.steering", "cdn.overflow", "cdn.providers", "live"])
     let isQuiet = invocation.flag("quiet")
     let growth = try invocation.measure("growth", .fraction, in: 0.001...4)
-    let jobs = try ScenarioOptions.jobs(invocation)
-    let output = try OutputDirectory(invocation.text("out") ?? "reports/\(file.scenario.name)-headroom")
-    try HeadroomStudy.checkReplaceable(output, hasPage: !invocation.flag("no-html"))
-    if !isQuiet { try HeadroomStudy.announceCost(of: file, growth: growth) }
-    Interruption.startPolling()
-    let progress = SharedProgress(title: file.scenario.name, total: 1, isQuiet: isQuiet)
-    defer { progress.end() }
-    let study = try HeadroomStudy(file, growth: growth, jobs: jobs, progress: progress.finished)
-    progress.end()
-    try study.write(
-      to: output, hasPage: !invocation.flag("no-html"), arguments: Array(CommandLine.arguments.dropFirst()),
-      version: Simrun.version)
+    let finished = try StudyOptions.run(.headroom, named: "\(file.scenario.name)-headroom", invocation) {
+      scheduler, writer in
+      try writer.check()
+      let study = try HeadroomStudy(file, growth: growth, on: scheduler)
+      try study.write(with: writer)
+      return study
+    }
+    guard let (study, folder, _) = finished else { return .interrupted }
     if let format = invocation.text("format").flatMap(TableFormat.init(rawValue:)) {
       try OutputFormat.show(study.linkTable, as: format)
     } else if !isQuiet {
       let screen = HeadroomReport(study).screen(isVerbose: invocation.flag("verbose"))
-      SummaryOption.show(screen, folder: output.path, invocation)
+      SummaryOption.show(screen, folder: folder, invocation)
     }
     if isQuiet || invocation.isGiven("format") { study.warnings.show() }
     return .success

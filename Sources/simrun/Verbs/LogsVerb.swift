@@ -61,12 +61,12 @@ enum LogsVerb {
   }
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
-    let reading = SharedProgress(title: "reading", total: 1)
+    let reading = ProgressLine(title: "reading")
     let lines = try LogInspection.lines(
       of: invocation.operands("FILE"), options: try logOptions(invocation),
       patterns: try invocation.texts("url").map { try AddressPattern($0) }
-    ) { read, all in reading.finished(Double(read) / Double(max(all, 1))) }
-    reading.end()
+    ) { read, all in reading.update(Double(read) / Double(max(all, 1))) }
+    reading.finish()
     for line in lines { print(line) }
     return .success
   }

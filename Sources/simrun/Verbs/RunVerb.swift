@@ -85,6 +85,9 @@ enum RunVerb {
       guard !invocation.isGiven("plugin") else { throw invocation.error("plugin", "cannot be combined with --from") }
       return try runLine(of: design, invocation)
     }
+    for option in ["line", "index"] where invocation.isGiven(option) {
+      WarningLog.post(RunWarning("unused-key", "--\(option) has no effect without --from"))
+    }
     guard invocation.operand("SCENARIO") != nil else {
       throw invocation.error("SCENARIO is missing", suggestion: "simrun init smoke && simrun run smoke.json")
     }
@@ -123,24 +126,13 @@ enum RunVerb {
       return .success
     }
     if let path = invocation.text("find") {
-      Interruption.startPolling()
       return try FindOptions.run(path, in: file, invocation, arguments: arguments)
     }
     for name in ["between", "so-that"] where invocation.isGiven(name) {
       throw invocation.error(name, "it needs --find", suggestion: "--find cdn.edge.disk")
     }
     if !file.scenario.vary.isEmpty, !invocation.isGiven("configuration"), !invocation.isGiven("replication") {
-      let variations = file.scenario.vary.map { (path: $0.path, values: $0.values) }
-      let replications = try ScenarioOptions.replications(invocation, file)
-      try ExperimentDesign.grid.checkSize(of: variations, replications: replications)
-      var study = CompareStudy(
-        configurations: try CompareStudy.configurations(of: file, varying: variations), replications: replications,
-        jobs: try ScenarioOptions.jobs(invocation))
-      study.kind = .run
-      let thresholds = try thresholds(invocation)
-      let results = try CompareVerb.compare(
-        study, of: file, into: invocation.text("out") ?? "reports/\(file.scenario.name)", invocation)
-      return try results.map { try CompareVerb.judge(thresholds, $0, of: study, invocation) } ?? .interrupted
+      return try compareVariations(of: file, invocation)
     }
     let precision = try precision(invocation)
     let thresholds = try thresholds(invocation)
@@ -151,45 +143,32 @@ enum RunVerb {
     let measured = try invocation.text("against").map { try ResultFolder($0) }
     if let measured { OpenedFiles.protect("\(measured.path)/summary.csv") }
     let baseline = try invocation.text("baseline-dir").map { try ResultFolder($0) }
-    var study = ReplicationStudy(
-      file, replications: try precision?.rule.maximum ?? ScenarioOptions.replications(invocation, file),
-      jobs: try ScenarioOptions.jobs(invocation))
+    var study = RunStudy(file)
+    study.numbers = 0..<(try precision?.rule.maximum ?? ScenarioOptions.replications(invocation, file))
     study.precision = precision
     if let number = try invocation.integer("replication", in: 0...999_999) {
       guard precision == nil, !invocation.isGiven("replications") else {
         throw invocation.error("replication", "give either --replication or --replications")
       }
-      study.first = Int(number)
+      study.numbers = Int(number)..<Int(number) + study.numbers.count
     }
     study.configuration = invocation.text("configuration") ?? study.configuration
-    study.queue = invocation.text("queue").flatMap(QueueBacking.init(rawValue:)) ?? .radix
-    study.profilesEvents = invocation.flag("profile-events")
+    study.engine.queue = queue(invocation)
+    study.engine.profilesEvents = invocation.flag("profile-events")
+    study.testsRecord = !invocation.isGiven("replication")
+    study.isPlanRequested = try CompareVerb.requestsPlan(invocation, of: [file])
     let isQuiet = invocation.flag("quiet")
-    var run = RunStudy(
-      study, directory: invocation.text("out") ?? "reports/\(file.scenario.name)",
-      arguments: arguments, version: Simrun.version, isQuiet: isQuiet)
-    run.appendsToDatabase = invocation.flag("sqlite")
-    run.writesPage = !invocation.flag("no-html")
-    run.testsRecord = !invocation.isGiven("replication")
-    run.isPlanRequested = try CompareVerb.requestsPlan(invocation, of: [file])
-    Interruption.startPolling()
-    let outcome: RunStudy.Outcome
-    do {
-      outcome = try run.run()
-    } catch let error as UnknownMetric {
-      throw invocation.error("metric", "there is no metric '\(error.name)'", suggestion: error.suggestion)
+    let finished = try StudyOptions.run(.run, named: file.scenario.name, invocation, arguments: arguments) {
+      do { return try study.run(on: $0, writer: $1) } catch let error as UnknownMetric {
+        throw invocation.error("metric", "there is no metric '\(error.name)'", suggestion: error.suggestion)
+      }
     }
-    guard outcome.isWritten else {
-      complain(
-        "simrun: interrupted; the earlier results in \(run.directory) are unchanged. "
-          + CompareVerb.resumeAdvice(savedRuns: outcome.savedRuns))
-      return .interrupted
-    }
+    guard let (outcome, folder, _) = finished else { return .interrupted }
     if !isQuiet {
       var screen = outcome.summary.screen(isVerbose: invocation.flag("verbose"))
       if let note = outcome.planNote { screen.paragraph(note) }
       if measured == nil || outcome.interruption != nil {
-        SummaryOption.show(screen, folder: run.directory, invocation)
+        SummaryOption.show(screen, folder: folder, invocation)
       } else {
         print(screen.text)
       }
@@ -203,42 +182,64 @@ enum RunVerb {
       return .interrupted
     }
     if let measured {
-      let comparison = MeasuredComparison(try ResultFolder(run.directory), measured: measured)
-      try comparison.write(redrawingPage: run.writesPage)
+      let comparison = MeasuredComparison(try ResultFolder(folder), measured: measured)
+      try comparison.write(redrawingPage: !invocation.flag("no-html"))
       if !isQuiet {
         let verdict = comparison.verdict
         print(verdict.screen().text, terminator: "")
         if invocation.flag("verbose") { try OutputFormat.show(comparison.table, as: .table) }
         if verdict.hasDifferences { print(comparison.explanation, terminator: "") }
+        let scheduler = RunScheduler(jobs: try ScenarioOptions.jobs(invocation), isQuiet: false)
         let gap: GapExplanation?
-        do { gap = try GapExplanation(study, comparison) } catch is Interrupted {
+        do { gap = try GapExplanation(study, comparison, on: scheduler) } catch is Interrupted {
           complain("simrun: interrupted; the results are complete, but the differences were not analysed")
           return .interrupted
         }
         if let gap {
-          try OutputDirectory(run.directory).addToDescribedResult {
+          try OutputDirectory(folder).addToDescribedResult {
             try $0.write(gap.table, to: GapExplanation.tableName)
           }
           if verdict.hasDifferences { print(gap.text, terminator: "") }
         }
-        SummaryOption.show(Screen(), folder: run.directory, invocation)
+        SummaryOption.show(Screen(), folder: folder, invocation)
       }
       return try judge(thresholds, on: [file.scenario], invocation) { threshold throws(Threshold.Malformed) in
         try comparison.met([threshold]).map(\.text)
       }
     }
     if let baseline {
-      let comparison = BaselineComparison(try ResultFolder(run.directory), baseline: baseline)
-      try OutputDirectory(run.directory).addToDescribedResult {
+      let comparison = BaselineComparison(try ResultFolder(folder), baseline: baseline)
+      try OutputDirectory(folder).addToDescribedResult {
         try $0.write(comparison.table(configuration: "run"), to: "baseline.csv")
       }
       if !isQuiet { print(comparison.verdict(against: baseline.path), terminator: "") }
     }
     if thresholds.isEmpty { return .success }
-    let comparison = BaselineComparison(try ResultFolder(run.directory), baseline: baseline)
+    let comparison = BaselineComparison(try ResultFolder(folder), baseline: baseline)
     return try judge(thresholds, on: [file.scenario], invocation) { threshold throws(Threshold.Malformed) in
       try comparison.met([threshold]).map(\.text)
     }
+  }
+
+  /// A scenario with `vary` is a comparison.
+  private static func compareVariations(of file: ScenarioFile, _ invocation: Invocation) throws -> ExitStatus {
+    for option in ["precision", "against", "baseline-dir", "profile-events"] where invocation.isGiven(option) {
+      let text = "--\(option) has no effect, because the scenario has 'vary' (--configuration base runs it unvaried)"
+      WarningLog.post(RunWarning("unused-key", text))
+    }
+    let variations = file.scenario.vary.map { (path: $0.path, values: $0.values) }
+    let replications = try ScenarioOptions.replications(invocation, file)
+    try ExperimentDesign.grid.checkSize(of: variations, replications: replications)
+    let configurations = try CompareStudy.configurations(of: file, varying: variations)
+    var study = CompareStudy(configurations: configurations, replications: replications)
+    study.engine.queue = queue(invocation)
+    let thresholds = try thresholds(invocation)
+    let results = try CompareVerb.compare(study, of: file, as: .run, invocation)
+    return try results.map { try CompareVerb.judge(thresholds, $0, of: study, invocation) } ?? .interrupted
+  }
+
+  private static func queue(_ invocation: Invocation) -> QueueBacking {
+    invocation.text("queue").flatMap(QueueBacking.init(rawValue:)) ?? .radix
   }
 
   /// The conditions of `--fail-if`.

@@ -51,6 +51,21 @@ package struct PeakLoad: Sendable {
   }
 }
 
+extension PeakLoad {
+  /// All of it but the link, for a checkpoint.
+  package var storedValues: [Double] { [linkRate, serverRate, imbalance, writtenBytesPerDay] }
+
+  /// Restores the `peakLoads` of a cache run from the `storedValues` of each.
+  package static func restored(_ values: [Double], ofRun scenario: Scenario) -> [PeakLoad] {
+    let links = Topology(scenario.withoutOmissions).links.filter { $0.hasLoad(ownsSites: scenario.cdn.edge.ownsSites) }
+    return zip(links, stride(from: 0, to: values.count - 3, by: 4)).map { link, at in
+      PeakLoad(
+        link: link, linkRate: values[at], serverRate: values[at + 1], imbalance: values[at + 2],
+        writtenBytesPerDay: values[at + 3])
+    }
+  }
+}
+
 /// The ports, reservations at providers, servers and disks that bring some loads within `cdn.capacity.target`, in the sizes that can be bought.
 ///
 /// `headroom`, `--growth` and the limits of a comparison differ only in the loads that they give it.

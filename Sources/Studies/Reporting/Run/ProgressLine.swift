@@ -1,41 +1,58 @@
 // The progress line: one line on the terminal that is rewritten in place, and nothing anywhere else.
 
 import Glibc
+import Synchronization
 import TextFormats
 
 /// Progress on the standard error: share done, events per second, time left.
 ///
 /// It is silent when the standard error is no terminal, when the user asked for quiet, and when the environment has
 /// `NO_COLOR` or `CI`.
-package struct ProgressLine {
+package final class ProgressLine: Sendable {
   private let isShown: Bool
   private let title: String
-  private var startSeconds: Double
-  private var lastSeconds = -Double.infinity
-  private var width = 0
+  private let tasks: Int
+  private let startSeconds: Double
+  private let state = Mutex(State())
+
+  private struct State {
+    /// The progress of each task that has begun, and the sums.
+    var tasks: [Int: (share: Double, events: UInt64)] = [:]
+    var done = 0.0
+    var events: UInt64 = 0
+    var lastSeconds = -Double.infinity
+    var width = 0
+  }
 
   /// Shortest time between two updates, in seconds.
   static let interval = 0.2
 
-  /// A line with a title in front.
-  package init(title: String, isQuiet: Bool = false) {
+  /// A line with a title in front, for some equal tasks that may run on several threads.
+  package init(title: String, tasks: Int = 1, isQuiet: Bool = false) {
     let silencers = ["NO_COLOR", "CI"]
     let silenced = silencers.contains { name in getenv(name).map { $0.pointee != 0 } ?? false }
     isShown = !isQuiet && !silenced && isatty(STDERR_FILENO) == 1
     self.title = title.shortened(to: 200)
+    self.tasks = tasks
     startSeconds = Self.nowSeconds
   }
 
-  /// Shows progress, at most five times a second.
-  /// - Parameters:
-  ///   - fraction: Share of the work done, 0 to 1.
-  ///   - events: Events processed so far.
-  package mutating func update(fraction: Double, events: UInt64) {
+  /// Takes the share of a task that is done and its events so far; the line changes at most five times a second.
+  package func update(_ share: Double, task: Int = 0, events: UInt64? = nil) {
     guard isShown else { return }
-    let now = Self.nowSeconds
-    guard now - lastSeconds >= Self.interval else { return }
-    lastSeconds = now
-    show(Self.text(title: title, fraction: fraction, events: events, elapsedSeconds: now - startSeconds))
+    state.withLock { state in
+      let before = state.tasks[task] ?? (0, 0)
+      let events = events ?? before.events
+      state.tasks[task] = (share, events)
+      state.done += share - before.share
+      state.events = state.events - before.events + events
+      let now = Self.nowSeconds
+      guard now - state.lastSeconds >= Self.interval else { return }
+      state.lastSeconds = now
+      let fraction = state.done / Double(max(1, tasks))
+      let text = Self.text(title: title, fraction: fraction, events: state.events, elapsedSeconds: now - startSeconds)
+      show(text, width: &state.width)
+    }
   }
 
   /// Writes a line to standard error that stays, on a terminal and in a log.
@@ -47,11 +64,7 @@ package struct ProgressLine {
   }
 
   /// Removes the line.
-  package mutating func finish() {
-    guard isShown, width > 0 else { return }
-    show("")
-    width = 0
-  }
+  package func finish() { state.withLock { if $0.width > 0 { show("", width: &$0.width) } } }
 
   /// `peak  42%  1.3M events/s  12s left`.
   static func text(title: String, fraction: Double, events: UInt64, elapsedSeconds: Double) -> String {
@@ -75,7 +88,7 @@ package struct ProgressLine {
     }
   }
 
-  private mutating func show(_ text: String) {
+  private func show(_ text: String, width: inout Int) {
     let padding = String(repeating: " ", count: max(0, width - text.count))
     let bytes = Array("\r\(text)\(padding)\(text.isEmpty ? "\r" : "")".utf8)
     _ = write(STDERR_FILENO, bytes, bytes.count)

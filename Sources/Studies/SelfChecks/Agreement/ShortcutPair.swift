@@ -159,24 +159,23 @@ struct ShortcutPair {
   /// The results of a design in `compare --shadow`.
   private static func shadow(of design: ScenarioFile, beside baseline: ScenarioFile) throws -> Replication {
     let configurations = [("baseline", baseline), ("design", design)].map {
-      CompareStudy.Configuration([("", $0)], file: $1)
+      Configuration([("", $0)], file: $1)
     }
-    var study = CompareStudy(configurations: configurations, replications: 1, jobs: 1)
+    var study = CompareStudy(configurations: configurations, replications: 1)
     try study.useShadows()
-    study.sharesVisits = true
-    return try study.firstReplications()[1]
+    return try study.firstReplications(on: RunScheduler(jobs: 1))[1]
   }
 
   /// Plays the worst failure of one link at the predicted time, and compares all links for which it is the worst.
   private mutating func compareHeadroom(_ own: ScenarioFile, seed: Int) throws -> Outcome {
-    let study = try HeadroomStudy(own, jobs: 1)
+    let study = try HeadroomStudy(own, on: RunScheduler(jobs: 1))
     let raised = study.headroom.links.filter { $0.cause != nil }
     guard !raised.isEmpty else { throw InputError(InputPlace(source: own.path), "no failure raises any peak") }
     let chosen = raised.first { $0.link.name == checkedLink } ?? raised[seed / Kind.allCases.count % raised.count]
     let settings = Self.settings(playing: chosen, of: study)
     if checkedLink == nil { reference = settings }
     checkedLink = checkedLink ?? chosen.link.name
-    let played = try file(settings, seed: seed).run(RunIdentity(seed: UInt64(seed)), jobs: 1).accounts
+    let played = try RunScheduler(jobs: 1).results(of: file(settings, seed: seed)).accounts
       .filter { $0.lowerBound >= .zero + Self.lead(to: chosen, in: study.simulated) - .seconds(900) }
     let values = raised.filter {
       $0.cause == chosen.cause && $0.worstAt == chosen.worstAt && $0.isAtReturn == chosen.isAtReturn
@@ -229,7 +228,7 @@ struct ShortcutPair {
   }
 
   private static func run(_ file: ScenarioFile) throws -> Replication {
-    Replication(try file.run(RunIdentity(seed: UInt64(file.scenario.seed)), jobs: 1))
+    Replication(try RunScheduler(jobs: 1).results(of: file))
   }
 
   private func file(_ settings: [String], seed: Int) throws -> ScenarioFile {

@@ -71,13 +71,13 @@ enum SwarmRelations {
   static func violation(in file: ScenarioFile, _ results: PlatformResults, identity: RunIdentity) throws -> String? {
     let catalog = Catalog.shared(scenario: file.scenario.withoutIdleChannels, pattern: file.pattern, identity: identity)
     if let outside = results.valueOutOfRange(topBitrateKbps: catalog.topBitrateKbps) { return outside }
-    let reseeded = try file.run(RunIdentity(seed: identity.seed + 1), jobs: 1)
+    let reseeded = try RunScheduler(jobs: 1).results(of: file, RunIdentity(seed: identity.seed + 1))
     if let row = unsharedRow(of: results.summary, and: reseeded.summary) {
       return "\(row) is written for only one of the seeds \(identity.seed) and \(identity.seed + 1)"
     }
     // Some media have no frames to replay.
     let overrides = neutralOverrides(for: file.scenario).filter { (try? file.with([$0])) != nil }
-    let neutral = try file.with(overrides).run(identity, jobs: 1)
+    let neutral = try RunScheduler(jobs: 1).results(of: file.with(overrides), identity)
     return difference(between: results, and: neutral).map { change in
       "\(change) with " + overrides.map { "--set '\($0.path)=\($0.value)'" }.joined(separator: " ")
     }

@@ -55,11 +55,11 @@ package struct SwarmStudy: Sendable {
     let command = command(seed: seed)
     do {
       let variant = try file.with(overrides(seed: seed))
-      let results = try variant.run(identity, jobs: 1)
+      let results = try RunScheduler(jobs: 1).results(of: variant, identity)
       // The same scenario on the other queue, with every window rolled back once, must be the same run.
       var other = RunIdentity(seed: UInt64(seed), queue: .heap)
       other.checksRollback = true
-      let again = try variant.run(other, jobs: 2)
+      let again = try RunScheduler(jobs: 2).results(of: variant, other)
       let failure =
         again.digest == results.digest
         ? try SwarmRelations.violation(in: variant, results, identity: identity)

@@ -39,8 +39,7 @@ package struct Fingerprint: Equatable, Sendable {
     identity.checkpointExponent = Self.checkpointExponent
     identity.tracedEvents = tracing
     identity.checksRollback = checksRollback
-    let results = try file.run(identity, jobs: jobs) { _ in !Interruption.requested }
-    try Interruption.check()
+    let results = try RunScheduler(jobs: jobs).results(of: file, identity)
     let names = try ResultFiles.storeTables(
       of: Replication(results), scenario: file.scenario, seed: identity.seed, in: tables)
     digest = results.digest.hex

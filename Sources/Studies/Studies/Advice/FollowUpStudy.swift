@@ -8,40 +8,21 @@ import TextFormats
 /// Makes the extra runs of a finished comparison: the unchanged scenario, the repetitions, the stress tests, and the
 /// parts of a record.
 struct FollowUpStudy {
-  private typealias Configuration = CompareStudy.Configuration
-
   /// The replications of each finalist, with the first run.
   static let replications = 4
 
   private let study: CompareStudy
-  private let directory: OutputDirectory
-  /// The extra runs that the same build has left in the folder.
-  private var earlier = ExtraRuns()
-  private let earlierTraffic: StoredTraffic
-  private let finished: FinishedReplications
-  /// That of the extra runs so far.
-  private(set) var traffic = StoredTraffic()
+  private let scheduler: RunScheduler
   private var known: [String: Configuration]
-  /// The references that cannot share the visits of the compared configurations.
-  private var separate: Set<String> = []
+  /// The references of a comparison of cache settings that see other requests, and so keep their own sampling rate.
+  private var unpaired: Set<String> = []
   private(set) var results: ComparisonResults
 
-  init(
-    _ study: CompareStudy, results: ComparisonResults, reusing finished: FinishedReplications,
-    in directory: OutputDirectory
-  ) {
+  init(_ study: CompareStudy, results: ComparisonResults, on scheduler: RunScheduler) {
     self.study = study
     self.results = results
-    self.directory = directory
-    self.finished = finished
-    earlierTraffic = StoredTraffic(in: directory)
+    self.scheduler = scheduler
     known = Dictionary(study.configurations.map { ($0.name, $0) }) { first, _ in first }
-    if PolicyPlugins.names.isEmpty, directory.areUnchanged([ExtraRuns.fileName]),
-      let folder = OpenedFiles.ignoring({ try? ResultFolder(directory.path) }),
-      folder.manifest?["machine"]?["program"] == .text(ProcessMeasure.program())
-    {
-      earlier = (try? ExtraRuns(folder)) ?? earlier
-    }
   }
 
   /// Only those with a choice to make.
@@ -50,7 +31,7 @@ struct FollowUpStudy {
   }
 
   /// - Parameter references: the unchanged scenarios that are not among the configurations.
-  mutating func run(references: [CompareStudy.Configuration]) throws {
+  mutating func run(references: [Configuration]) throws {
     try simulate(references.map { try add(reference: $0) }, 0..<study.replications, for: "the unchanged scenario")
     if study.mayRepeat || study.replications > 1 { try runShapes() }
     if study.repeatsFinalists { try repeatFinalists() }
@@ -64,7 +45,7 @@ struct FollowUpStudy {
 
   /// Gives a reference the samples of the comparison, unless it needs finer ones.
   private mutating func add(reference: Configuration) throws -> Configuration {
-    let peer = study.withSharedViewers[study.baseline].file
+    let peer = study.configurations.withSharedViewers[study.baseline].file
     var file = reference.file
     let rates = [
       ("cdn.sample_rate", file.automaticSampleRate, peer.sampleRate),
@@ -76,10 +57,8 @@ struct FollowUpStudy {
     var sample = file.viewerSample
     if sample.rate > 1 { sample.include(playersOf: peer.viewerSample) }
     file = file.playing(sample)
-    if study.sharesVisits,
-      file.sampleRate != peer.sampleRate || !peer.varied.allSatisfy({ Feature.of(key: $0.path)?.keepsRequests == true })
-    {
-      separate.insert(reference.name)
+    if study.variesCachesOnly, file.sampleRate != peer.sampleRate || !peer.varied.allSatisfy(\.keepsRequests) {
+      unpaired.insert(reference.name)
     }
     known[reference.name] = reference.with(file)
     return reference.with(file)
@@ -182,7 +161,7 @@ struct FollowUpStudy {
     let name = decisions.first.flatMap { $0.winner.map($0.name) } ?? results.configurations[results.baseline].name
     guard let file = known[name]?.file else { return }
     do {
-      results.backTest = try finished.backTest(of: name) ?? RecordBackTest(file, configuration: name, jobs: study.jobs)
+      results.backTest = try RecordBackTest(file, configuration: name, on: scheduler)
     } catch let error where error is InputError || error is PolicyFailure {
       warn(of: error, in: "the back-test")
     }
@@ -213,7 +192,7 @@ struct FollowUpStudy {
         let scaled = audience == 1 ? [] : Stress.audience(of: file.scenario, times: audience)
         let changed = try file.with(RecordPart.overrides(measuring: period, audience: scaled))
         wanted.append(Configuration([("", part.name(of: name))], file: changed))
-        if separate.contains(name) { separate.insert(part.name(of: name)) }
+        if unpaired.contains(name) { unpaired.insert(part.name(of: name)) }
       }
       wanted = try CompareStudy.sharingRates(wanted)
     } catch let error as InputError {
@@ -237,49 +216,24 @@ struct FollowUpStudy {
   private mutating func simulate(
     _ configurations: [Configuration], _ numbers: Range<Int>, under stress: Stress? = nil, for purpose: String
   ) throws {
-    for isSeparate in [false, true] {
-      let wanted = configurations.filter { separate.contains($0.name) == isSeparate }
+    for isUnpaired in [false, true] {
+      let wanted = configurations.filter { unpaired.contains($0.name) == isUnpaired }
       guard !wanted.isEmpty else { continue }
-      var part = study
-      part.configurations = wanted
-      part.baseline = 0
-      part.firstReplication = numbers.lowerBound
-      part.replications = numbers.count
-      part.addsBounds = false
-      part.hasSeries = false
-      part.sharesVisits = study.sharesVisits && !isSeparate
-      part.playedBaseline = nil
       do {
-        if stress != nil { part.configurations = try CompareStudy.sharingRates(part.configurations) }
-        try part.check()
-        try run(part, under: stress, for: purpose)
+        let sampled = try stress == nil ? wanted : CompareStudy.sharingRates(wanted)
+        let paired = PairedRuns(sampled, numbers: numbers, areExtra: true, engine: study.engine)
+        try paired.check()
+        study.beginPhase(purpose)
+        let runs = try paired.run(on: scheduler, title: purpose)
+        guard runs[0].count == numbers.count else { throw Interrupted() }
+        if let failure = runs.joined().compactMap(\.failure).first { throw PolicyFailure(failure) }
+        for (source, runs) in zip(paired.request.sources, runs) {
+          for run in runs { results.extra.add(run, of: source.name, under: stress, input: source.input) }
+          scheduler.store?.keepTraffic(of: runs, from: source)
+        }
       } catch let error where error is InputError || error is PolicyFailure {
         warn(of: error, in: purpose)
       }
-    }
-  }
-
-  private mutating func run(_ part: CompareStudy, under stress: Stress?, for purpose: String) throws {
-    var sources = part.sources
-    for index in sources.indices { sources[index].input = String(sources[index].input.prefix(16)) }
-    let numbers = part.firstReplication..<part.firstReplication + part.replications
-    var saved = FinishedReplications(checkpointsIn: directory, of: sources, seed: UInt64(sources[0].file.scenario.seed))
-    for source in sources {
-      for run in earlier.runs where run.configuration == source.name && run.stress == stress {
-        let seed = UInt64(source.file.scenario.seed)
-        guard let reused = earlierTraffic.reusing(run.replication, madeFrom: run.input, for: source, seed: seed) else {
-          continue
-        }
-        saved.add(reused, of: source.name)
-      }
-    }
-    let total = sources.count * numbers.count
-    let progress = saved.count(of: sources.map(\.name), numbers) < total ? study.beginPhase(purpose, total) : nil
-    let runs = try part.run(reusing: saved) { progress?($0) }.configurations.map(\.replications)
-    if let failure = runs.joined().compactMap(\.failure).first { throw PolicyFailure(failure) }
-    for (source, runs) in zip(sources, runs) {
-      for run in runs { results.extra.add(run, of: source.name, under: stress, input: source.input) }
-      traffic.add(runs, of: source)
     }
   }
 }

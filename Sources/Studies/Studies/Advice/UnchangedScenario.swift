@@ -3,7 +3,7 @@ import TextFormats
 
 /// The scenario as it was given, under one combination of the varied assumptions: the reference of a saving.
 package struct UnchangedScenario {
-  package let configuration: CompareStudy.Configuration
+  package let configuration: Configuration
   /// Whether it is one of the compared configurations.
   package let isCompared: Bool
 
@@ -11,7 +11,7 @@ package struct UnchangedScenario {
   static let placeholder = "unchanged"
 
   /// One for each combination under which the scenario is valid without the varied choices.
-  package static func all(_ original: ScenarioFile, among configurations: [CompareStudy.Configuration]) -> [Self] {
+  package static func all(_ original: ScenarioFile, among configurations: [Configuration]) -> [Self] {
     guard original.varied.allSatisfy({ ScenarioKey($0.path).role == .assumption }) else { return [] }
     let variants = configurations.filter { $0.file.path == original.path }
     let roles = KeyRoles(variants.map(\.settings))
@@ -25,7 +25,7 @@ package struct UnchangedScenario {
         return Self(configuration: same, isCompared: true)
       }
       let values = Scenario.settings.resolved(file.scenario)
-      func configuration(_ value: (String) -> String?) -> CompareStudy.Configuration {
+      func configuration(_ value: (String) -> String?) -> Configuration {
         let settings = members[0].settings.map { path, own in
           (path, path.isEmpty || fixed.contains(path) ? own : value(path) ?? placeholder)
         }

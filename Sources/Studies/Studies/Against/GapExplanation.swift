@@ -41,7 +41,7 @@ package struct GapExplanation: Sendable {
   /// listed that could be changed.
   ///
   /// - Throws: `BrokenInvariants`; `Interrupted`, because an effect of half a run is none.
-  package init?(_ study: ReplicationStudy, _ comparison: MeasuredComparison) throws {
+  package init?(_ study: RunStudy, _ comparison: MeasuredComparison, on scheduler: RunScheduler) throws {
     guard study.file.scenario.viewers.recording != nil, comparison.events <= Self.mostEvents else { return nil }
     let rows = Self.figures.compactMap { figure in
       comparison.rows.first { $0.key == ResultFolder.Key(figure.metric) }.map { (row: $0, figure: figure) }
@@ -53,22 +53,9 @@ package struct GapExplanation: Sendable {
       return (parameter, study.file.changed { $0 = changed })
     }
     let files = [study.file] + changes.map(\.1)
-    let line = SharedProgressLine(title: "trial runs", isQuiet: false)
-    defer { line.finish() }
-    let board = ReplicationProgress(total: files.count) { line.update(fraction: $0, events: $1) }
-    let runs = ReplicationPool.map(count: files.count, jobs: study.jobs) { index in
-      Result { () throws -> Replication? in
-        // Before it, too: filling the caches of a platform takes longer than one who wants to leave waits.
-        try Interruption.check()
-        var trial = study
-        trial.file = files[index]
-        (trial.replications, trial.jobs, trial.precision, trial.profilesEvents) = (1, 1, nil, false)
-        let run = try trial.run { board.update(index, share: $0, events: $1) }
-        try Interruption.check()
-        return run.replications.first
-      }
-    }
-    let found = try runs.map { try $0.get() }
+    var request = RunRequest(files.map { RunSource(name: "trial", file: $0) }, numbers: study.numbers.prefix(1))
+    request.hasSeries = false
+    let found = try scheduler.run(request, title: "trial runs").map(\.first)
     func values(_ run: Replication?) -> [Double] { rows.map { run?.value($0.figure.metric) ?? .nan } }
     let base = values(found[0])
     var effects: [(parameter: FittedParameter, effect: [Double])] = []

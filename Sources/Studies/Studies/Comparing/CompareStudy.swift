@@ -1,4 +1,3 @@
-import CDNModel
 package import Findings
 import Platform
 package import Reporting
@@ -11,47 +10,17 @@ import TextFormats
 /// Every replication uses the same random streams in every configuration (common random numbers), so differences are
 /// taken replication by replication and most of the noise cancels.
 package struct CompareStudy {
-  /// A named configuration.
-  package struct Configuration: Sendable {
-    /// The varied keys with their values; the name of the scenario file, if that is varied, has no key.
-    package let settings: [ExperimentDesign.Setting]
-    /// For example `cdn.edge.policy=lru`.
-    package let name: String
-    /// The scenario with these values.
-    package var file: ScenarioFile
-
-    package init(_ settings: [ExperimentDesign.Setting], file: ScenarioFile) {
-      self.settings = settings
-      name = ExperimentDesign.name(settings)
-      self.file = file
-    }
-
-    func with(_ file: ScenarioFile) -> Configuration { Configuration(settings, file: file) }
-
-    /// Its entry in the results.
-    func results(_ replications: [Replication] = []) -> ResultFiles.Configuration {
-      var results = ResultFiles.Configuration(file, settings: settings, name: name, replications: replications)
-      results.seed = UInt64(file.scenario.seed)
-      return results
-    }
-  }
-
   /// The configurations, the baseline among them.
   package var configurations: [Configuration]
   /// Index of the baseline.
   package var baseline: Int
   /// Replications of each configuration.
   package var replications: Int
-  /// Threads; never changes a result.
-  package var jobs: Int
-  /// Whether the configurations are cache runs that share their visits.
-  package var sharesVisits = false
+  package var engine = EngineOptions()
   /// With `--shadow`, the baseline as a played run; it adds the viewer metrics to its cache run.
-  var playedBaseline: Configuration?
+  var playedBaseline: ScenarioFile?
   /// Whether the results get the bounds of the edge caches; only for cache runs.
   package var addsBounds = false
-  /// Whether a long comparison says on standard error what it is expected to take.
-  package var announcesCost = false
   /// The scenario as it was given, before anything was varied.
   package var original: ScenarioFile?
   /// The columns and the criterion of the ranking, which select the finalists.
@@ -59,15 +28,16 @@ package struct CompareStudy {
   package var rankedBy: Metric?
   /// Whether the number of replications is a default, so that finalists may get more.
   package var mayRepeat = false
-  /// The command that the results belong to: `run` also compares, if its scenario has `vary`.
-  package var kind = ResultKind.compare
   /// Whether the finalists are also run under other assumptions.
   package var stresses = false
-  /// Told the purpose and the number of some extra runs; returns what is told their progress.
-  package var beginPhase: (String, Int) -> @Sendable (Double) -> Void = { _, _ in { _ in } }
-  var firstReplication = 0
-  /// Whether the runs get time series.
-  var hasSeries = true
+  /// Receives the purpose of some extra runs before they begin, for a benchmark.
+  var beginPhase: (String) -> Void = { _ in }
+
+  /// Whether the configurations are cache runs of one scenario, which all see the same requests.
+  var variesCachesOnly: Bool {
+    configurations.allSatisfy(\.file.scenario.runsCachesOnly)
+      && Set(configurations.map(\.file.requestSettings)).count == 1
+  }
 
   var repeatsFinalists: Bool {
     mayRepeat && replications == 1 && configurations.allSatisfy(\.file.scenario.runsCachesOnly)
@@ -76,14 +46,13 @@ package struct CompareStudy {
   /// A comparison.
   ///
   /// - Precondition: there are at least two configurations, and `baseline` is one of them.
-  package init(configurations: [Configuration], baseline: Int = 0, replications: Int, jobs: Int) {
+  package init(configurations: [Configuration], baseline: Int = 0, replications: Int) {
     precondition(configurations.count >= 2, "a comparison needs two configurations")
     precondition(configurations.indices.contains(baseline), "the baseline is one of the configurations")
     precondition(replications >= 1, "a comparison has at least one replication")
     self.configurations = configurations
     self.baseline = baseline
     self.replications = replications
-    self.jobs = jobs
   }
 
   /// The configurations of a design.
@@ -139,26 +108,32 @@ package struct CompareStudy {
     }
   }
 
+  /// Makes this a comparison with `--shadow`: all designs become cache runs, and the baseline is also played.
+  package mutating func useShadows() throws {
+    guard configurations[baseline].file.scenario.kind == .platform else {
+      throw InputError(InputPlace(source: "--shadow"), "a cluster-only scenario has no caches")
+    }
+    guard !configurations[baseline].file.scenario.runsCachesOnly else { return }
+    playedBaseline = configurations[baseline].file
+    original = try original?.with([.shadow])
+    configurations = try Self.sharingRates(configurations.map { $0.with(try $0.file.with([.shadow])) })
+  }
+
+  var runs: PairedRuns {
+    let played = playedBaseline.map { (baseline, $0) }
+    return PairedRuns(configurations, numbers: 0..<replications, played: played, addsBounds: addsBounds, engine: engine)
+  }
+
   /// Checks every configuration before any runs.
   ///
   /// - Throws: `InputError` for one that needs more memory than the machine has, or whose caches cannot be built.
-  package func check() throws {
-    var needs: [Double] = []
-    for configuration in withSharedViewers + [playedBaseline].compactMap(\.self) {
-      if let objection = configuration.file.scenario.objectionToPlugins {
-        throw InputError(InputPlace(source: "configuration \(configuration.name)"), objection)
-      }
-      let cdn = configuration.file.scenario.cdn
-      let load = CacheLoad(sampleRate: configuration.file.sampleRate, objectCount: 0)
-      do {
-        let caches: [CacheSettings?] = [cdn.edge.cache, cdn.regional?.tier.cache, cdn.shield?.cache]
-        for cache in caches { _ = try cache?.makeCache(for: load, seed: 0) }
-        needs.append(try configuration.file.memory())
-      } catch {
-        throw InputError(InputPlace(source: "configuration \(configuration.name)"), "\(error)")
-      }
-    }
-    try checkMemory(needs: needs)
+  package func check() throws { try runs.check() }
+
+  /// The first replication of each configuration, without any files.
+  package func firstReplications(on scheduler: RunScheduler) throws -> [Replication] {
+    let first = try runs.run(on: scheduler, title: "").compactMap(\.first)
+    try Interruption.check()
+    return first
   }
 
   /// Values of a key as a list on the command line gives them; `name=value` after a comma is a further parameter of the
@@ -186,78 +161,47 @@ package struct CompareStudy {
 
   /// Runs what is not finished yet, several runs at a time, and writes the tables of all.
   ///
-  /// - Parameters:
-  ///   - directory: where an earlier comparison may have left finished replications, and where the tables go.
-  ///   - finished: told how many runs are done, parts of runs included; may be called from several threads.
+  /// - Parameter addFiles: adds the advice and the page to the new tables; all replace the earlier results together.
   /// - Returns: the comparison; after an interruption over the replications that all configurations have finished, from which
   ///   the same command goes on.
   /// - Throws: `Interrupted` where there are none, or where they would replace finished results; `BrokenInvariants`, `FileError`.
   package func run(
-    in directory: OutputDirectory, arguments: [String], version: ToolVersion,
-    finished: @escaping @Sendable (Double) -> Void = { _ in }
+    on scheduler: RunScheduler, writer: ResultWriter, addFiles: (ComparisonResults, OutputDirectory) throws -> Void
   ) throws -> ComparisonResults {
-    try run(
-      in: directory, arguments: arguments, version: version, finished: finished, interrupted: { _ in },
-      writePage: { _, _ in })
-  }
-
-  /// The same; `writePage` adds files to the new tables, and they all replace the earlier results together.
-  ///
-  /// - Parameter interrupted: told how many runs a repeated command would reuse.
-  package func run(
-    in directory: OutputDirectory, arguments: [String], version: ToolVersion,
-    finished: @escaping @Sendable (Double) -> Void, interrupted: (Int) -> Void,
-    writePage: (ComparisonResults, OutputDirectory) throws -> Void
-  ) throws -> ComparisonResults {
-    let start = ProcessMeasure.start()
     let scenario = configurations[baseline].file.scenario
-    let sources = sources
-    let inputs = sources.map(\.input)
-    try ResultFiles.checkReplaceable(directory, by: kind, for: scenario, source: (inputs, UInt64(scenario.seed)))
-    let earlier = FinishedReplications(in: directory, of: sources, seed: UInt64(scenario.seed))
-    if announcesCost { try announceCost(of: withSharedViewers, reusing: earlier) }
-    let all = try finishedRuns(reusing: earlier, finished: finished)
+    let runs = runs
+    try writer.check(for: scenario, sources: runs.request.sources)
+    try scheduler.announce(scenario.name, expectedRequests(after: runs.request))
+    let found = try runs.run(on: scheduler, title: scenario.name)
+    let all = ComparisonResults(configurations: zip(configurations, found).map { $0.results($1) }, baseline: baseline)
     let kept = configurations.indices.filter { all.failure(of: $0) == nil }
     var results = try all.keeping(kept)
     results.own = original.flatMap { Self.place(of: $0, among: kept.map { configurations[$0] }) }
     let isComplete = results.replications == replications
-    if !isComplete { interrupted(earlier.count(of: configurations.map(\.name), 0..<replications)) }
-    guard
-      try isComplete || results.replications > 0 && ResultFiles.admits(partial: results.configurations, in: directory)
-    else { throw Interrupted() }
+    guard try isComplete || results.replications > 0 && writer.admits(partial: results.configurations) else {
+      throw Interrupted()
+    }
     let references = original.map { UnchangedScenario.all($0, among: configurations) } ?? []
     results.unchanged = references.map { $0.configuration.results() }
     results.redrawsTitles = scenario.catalog.isRedrawn
     results.hasUnlikeSites = configurations.contains { SliceCheck.warning(for: $0.file.scenario) != nil }
-    var traffic = StoredTraffic()
     if isComplete {
-      var followUp = FollowUpStudy(self, results: results, reusing: earlier, in: directory)
-      do {
-        try followUp.run(references: references.filter { !$0.isCompared }.map(\.configuration))
-      } catch let error as Interrupted {
-        interrupted(earlier.count(of: configurations.map(\.name), 0..<replications))
-        throw error
-      }
-      (results, traffic) = (followUp.results, followUp.traffic)
+      var followUp = FollowUpStudy(self, results: results, on: scheduler)
+      try followUp.run(references: references.filter { !$0.isCompared }.map(\.configuration))
+      results = followUp.results
     }
-    try ResultFiles.replace(kind, in: directory, isComplete: isComplete) { folder in
-      let files = ResultFiles(directory: folder, scenario: scenario, seed: UInt64(scenario.seed))
-      let tables = try files.writeTables(results.configurations)
+    let content = ResultWriter.Content(
+      scenario: scenario, configurations: results.configurations, sources: kept.map { runs.request.sources[$0] },
+      references: zip(references, results.unchanged).filter { !$0.0.isCompared }.map(\.1),
+      files: configurations.flatMap(\.file.inputs), warnings: results.warnings, isComplete: isComplete)
+    try writer.write(content) { folder in
       try folder.write(results.file, to: TableSchema.compare.fileName)
       try results.backTest?.write(to: folder)
       if !results.extra.runs.isEmpty {
         try folder.write(results.extra.table(scenario: scenario.name), to: ExtraRuns.fileName)
       }
-      try files.writeManifest(
-        results.configurations,
-        references: zip(references, results.unchanged).filter { !$0.0.isCompared }.map(\.1),
-        inputs: kept.map { inputs[$0] }, files: configurations.flatMap(\.file.inputs),
-        warnings: results.warnings, tables: tables, version: version, arguments: arguments,
-        machine: ProcessMeasure(since: start), isComplete: isComplete)
-      try writePage(results, folder)
+      try addFiles(results, folder)
     }
-    for (source, runs) in zip(sources, all.configurations) { traffic.add(runs.replications, of: source) }
-    traffic.write(to: directory)
     return results
   }
 
@@ -266,37 +210,16 @@ package struct CompareStudy {
     file.varied.isEmpty ? configurations.firstIndex { $0.file.equals(file) } : nil
   }
 
-  /// What the runs of each configuration are made from.
-  var sources: [RunSource] {
-    zip(withSharedViewers, configurations).map { configuration, own in
-      RunSource(name: own.name, file: configuration.file) { hash in
-        // Results with `--shadow` are reused only with the same played baseline, and likewise where other configurations
-        // make this one play more viewers than it would by itself.
-        let sample = configuration.file.viewerSample
-        let played = playedBaseline.map { "shadow of \(hash($0.file))" }
-        return [played ?? (sample == own.file.viewerSample ? nil : "\(sample)"), addsBounds ? "with bounds" : nil]
-          .compactMap(\.self)
-      }
+  /// The first runs and the extra ones; the finalists are not known yet, so the first configurations stand for them.
+  private func expectedRequests(after request: RunRequest) -> [(request: RunRequest, times: Int)] {
+    func first(_ count: Int) -> RunRequest {
+      var some = request
+      some.sources = Array(request.sources.prefix(count))
+      some.played = nil
+      return some
     }
+    let repetitions = (repeatsFinalists ? FollowUpStudy.replications - 1 : 0) + (stresses ? Stress.general.count : 0)
+    let recordParts = RecordPart.all(of: configurations[0].file).count
+    return [(request, 1), (first(Decision.mostFinalists), repetitions), (first(2), recordParts)]
   }
-
-  private func announceCost(of shared: [Configuration], reusing earlier: FinishedReplications) throws {
-    var (cost, total) = (ExpectedCost(), 0)
-    for (index, configuration) in shared.enumerated() {
-      let runs = (0..<replications).count { !earlier.contains(configuration.name, $0) }
-      try cost.add(configuration.file, runs: runs, sharesVisits: sharesVisits && index != baseline)
-      if index == baseline, let playedBaseline { try cost.add(playedBaseline.file, runs: runs) }
-      total += runs
-      // Which configurations become finalists is not known yet, so the first ones stand for them.
-      guard index < Decision.mostFinalists else { continue }
-      let parts = index < 2 ? RecordPart.all(of: configuration.file).count : 0
-      let extra =
-        runs
-        * ((repeatsFinalists ? FollowUpStudy.replications - 1 : 0) + (stresses ? Stress.general.count : 0) + parts)
-      try cost.add(configuration.file, runs: extra, sharesVisits: sharesVisits && index > 0)
-      total += extra
-    }
-    cost.announce(configurations[baseline].file.scenario.name, runs: total)
-  }
-
 }

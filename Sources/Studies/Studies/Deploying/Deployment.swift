@@ -41,11 +41,13 @@ package struct Deployment {
   /// Of several decisions, it takes the one with the scenario's own assumptions, or else the first.
   ///
   /// - Throws: `Interrupted`.
-  package init(_ choices: RankedChoices, of study: CompareStudy, isPlanRequested: Bool) throws {
+  package init(
+    _ choices: RankedChoices, of configurations: [Configuration], original: ScenarioFile?, isPlanRequested: Bool
+  ) throws {
     let own = choices.decisions.first { $0.members.contains(choices.results.own ?? -1) }
     guard let decision = own ?? choices.decisions.first else { return }
-    let references = study.original.map { UnchangedScenario.all($0, among: study.configurations) } ?? []
-    for design in references.map(\.configuration) + study.configurations { files[design.name] = design.file }
+    let references = original.map { UnchangedScenario.all($0, among: configurations) } ?? []
+    for design in references.map(\.configuration) + configurations { files[design.name] = design.file }
     let ranked = choices.rows.compactMap { row in
       decision.runs.indices.first { decision.name($0) == choices.designs[row.design].name }
     }

@@ -1,6 +1,6 @@
 import Findings
 import Scenarios
-package import Reporting
+import Reporting
 package import SimEngine
 import TextFormats
 
@@ -18,13 +18,11 @@ package struct FindStudy: Sendable {
   package var promise: Threshold
   /// Replications of each value.
   package var replications: Int
-  /// Threads; never changes a result.
-  package var jobs: Int
 
   /// A search.
   /// - Precondition: the promise is about a `mean`.
   package init(
-    _ file: ScenarioFile, path: String, range: ValueRange, promise: Threshold, replications: Int, jobs: Int
+    _ file: ScenarioFile, path: String, range: ValueRange, promise: Threshold, replications: Int
   ) {
     precondition(promise.field == "mean", "a promise is about a mean")
     self.file = file
@@ -32,7 +30,6 @@ package struct FindStudy: Sendable {
     self.range = range
     self.promise = promise
     self.replications = replications
-    self.jobs = jobs
   }
 
   /// Values that are tried at most.
@@ -90,58 +87,35 @@ extension FindStudy {
   ///
   /// Replications that an earlier search of the same build left there are taken over.
   ///
-  /// - Parameter tried: told each value before it is simulated.
   /// - Throws: `Interrupted`, `UnknownMetric`, `BrokenInvariants`, `InputError` for a value that the key cannot have.
-  package func run(
-    in directory: OutputDirectory, arguments: [String], version: ToolVersion, tried: (String) -> Void = { _ in }
-  ) throws -> Answer {
-    let start = ProcessMeasure.start()
+  package func run(on scheduler: RunScheduler, writer: ResultWriter) throws -> Answer {
     let values = range.values(including: ownValue)
-    try ResultFiles.checkReplaceable(directory, by: .find)
+    try writer.check()
     // Both ends are checked before anything is simulated.
     try SliceCheck.refuseVaryingWhatIsLeftOut([values[0], values[values.count - 1]].map { try file($0).scenario })
-    var runs: [String: (input: String, replications: [Replication])] = [:]
-    var traffic = StoredTraffic()
+    var runs: [String: (source: RunSource, results: ResultFiles.Configuration)] = [:]
     let answer = try Self.search(values, promise: promise, from: ownValue, shares: values.map(range.share)) { value in
-      tried(value)
-      let file = try self.file(value)
-      var study = ReplicationStudy(file, replications: replications, jobs: jobs)
-      study.configuration = "\(path)=\(value)"
-      let source = RunSource(name: study.configuration, file: file)
-      let input = source.input
-      let earlier = FinishedReplications(in: directory, of: [source], seed: study.seed)
-      let outcome = try study.run(reusing: earlier)
-      try Interruption.check()
-      if runs.isEmpty { try outcome.replications[0].check([promise.metric]) }
-      traffic.add(outcome.replications, of: source)
+      let source = RunSource(name: "\(path)=\(value)", file: try file(value))
+      let request = RunRequest([source], numbers: 0..<replications)
+      var found = try scheduler.run(
+        request, title: "\(file.scenario.name), value \(runs.count + 1) of at most \(mostTrials)")[0]
+      if runs.isEmpty { try found[0].check([promise.metric]) }
       // Only what the answer is made from is kept: a search makes many runs.
+      for index in found.indices {
+        found[index].timeseries = []
+        found[index].tables = []
+      }
+      let calendar = source.file.scenario.calendar
       runs[value] = (
-        input,
-        outcome.replications.map { replication in
-          var kept = replication
-          kept.timeseries = []
-          kept.tables = []
-          return kept
-        }
+        source, .init(name: source.name, replications: found, settings: [(path, value)], calendar: calendar)
       )
-      return Estimate(known: outcome.replications.map { $0.value(promise.metric) ?? .nan })
+      return Estimate(known: found.map { $0.value(promise.metric) ?? .nan })
     }
-    let tried = answer.trials.compactMap { trial in runs[trial.value].map { (trial.value, $0) } }
-    let configurations = try tried.map { value, run in
-      ResultFiles.Configuration(
-        name: "\(path)=\(value)", replications: run.replications, settings: [(path, value)],
-        calendar: try self.file(value).scenario.calendar)
-    }
-    try ResultFiles.replace(.find, in: directory) { folder in
-      let files = ResultFiles(directory: folder, scenario: file.scenario, seed: UInt64(file.scenario.seed))
-      let tables = try files.writeTables(configurations)
-      try folder.write(table(answer), to: TableSchema.find.fileName)
-      try files.writeManifest(
-        configurations, inputs: tried.map(\.1.input), files: file.inputs, warnings: configurations.flatMap(\.warnings),
-        tables: tables, version: version, arguments: arguments,
-        machine: ProcessMeasure(since: start))
-    }
-    traffic.write(to: directory)
+    let tried = answer.trials.compactMap { runs[$0.value] }
+    let content = ResultWriter.Content(
+      scenario: file.scenario, configurations: tried.map(\.results), sources: tried.map(\.source), files: file.inputs,
+      warnings: tried.flatMap(\.results.warnings))
+    try writer.write(content) { try $0.write(table(answer), to: TableSchema.find.fileName) }
     return answer
   }
 

@@ -34,6 +34,7 @@ struct GrowthStudy {
   /// The bill by month from month 0, with today's equipment.
   private(set) var bills: [Double] = []
   private let file: ScenarioFile
+  private let scheduler: RunScheduler
   private var curves: LoadCurves
 
   private static let mostRuns = 20
@@ -44,19 +45,17 @@ struct GrowthStudy {
   var plan: CapacityPlan { plan(until: growth.months) }
   private var target: Double { file.scenario.cdn.capacity.target }
 
-  /// - Parameter progress: told the share of the work that is done.
-  init(_ file: ScenarioFile, rate: Double, today: WorstLoads, jobs: Int, progress: (Double) -> Void) throws {
+  init(_ file: ScenarioFile, rate: Double, today: PeakLoads, on scheduler: RunScheduler) throws {
     self.file = file
+    self.scheduler = scheduler
     growth = AudienceGrowth(rate: rate)
     let largest = growth.factor(inMonth: growth.months)
-    let last = try WorstLoads(Self.grown(file, by: largest), jobs: jobs) { progress($0 / 4) }
+    let last = try Self.loadsInFailures(of: Self.grown(file, by: largest), on: scheduler)
     curves = LoadCurves(today: today, last: last, factor: largest)
-    for month in stride(from: 12, to: growth.months, by: 12) { try simulate(growth.factor(inMonth: month), jobs: jobs) }
-    try simulateFirstCrossings(of: CapacityPlan(last.loads, of: file.scenario), jobs: jobs) {
-      progress(0.4 + 0.35 * $0)
-    }
+    for month in stride(from: 12, to: growth.months, by: 12) { try simulate(growth.factor(inMonth: month)) }
+    try simulateFirstCrossings(of: CapacityPlan(last.worst, of: file.scenario))
     steps = monthlySteps()
-    bills = try monthlyBills(jobs: jobs) { progress(0.75 + 0.25 * $0) }
+    bills = try monthlyBills()
   }
 
   /// The runs that a study is expected to make: two for each year, for its loads and its bill, and those of the crossings.
@@ -88,21 +87,36 @@ struct GrowthStudy {
 
   // MARK: - Loads
 
-  private mutating func simulate(_ factor: Double, jobs: Int) throws {
-    curves.add(try WorstLoads.normalRun(of: Self.grown(file, by: factor), jobs: jobs).peakLoads, at: factor)
+  private static func loadsInFailures(of file: ScenarioFile, on scheduler: RunScheduler) throws -> PeakLoads {
+    let values = try scheduler.values("loads in failures", of: file) {
+      let loads = PeakLoads(try scheduler.headroom(of: file, title: "failures in the last month"))
+      return (loads.normal + loads.worst).flatMap(\.storedValues)
+    }
+    let run = file.headroomRun.scenario
+    let normal = PeakLoad.restored(values, ofRun: run)
+    let rest = Array(values.dropFirst(normal.flatMap(\.storedValues).count))
+    return PeakLoads(normal: normal, worst: PeakLoad.restored(rest, ofRun: run))
   }
 
-  private mutating func simulateFirstCrossings(of last: CapacityPlan, jobs: Int, progress: (Double) -> Void) throws {
+  private mutating func simulate(_ factor: Double) throws {
+    let grown = try Self.grown(file, by: factor)
+    let run = grown.headroomRun
+    let values = try scheduler.values("loads", of: grown) {
+      try scheduler.results(of: run, title: "\(factor) times the audience").peakLoads.flatMap(\.storedValues)
+    }
+    curves.add(PeakLoad.restored(values, ofRun: run.scenario), at: factor)
+  }
+
+  private mutating func simulateFirstCrossings(of last: CapacityPlan) throws {
     let equals = CapacityPlan.equalLinks(of: file.scenario)
     let leading = last.orders.filter { equals[$0.link.kind] == nil || $0.link.number == 0 }
     let times = leading.map { crossing(of: $0, in: curves) ?? .infinity }
-    for (done, number) in times.indices.sorted(by: { (times[$0], $0) < (times[$1], $1) }).enumerated() {
-      progress(Double(done) / Double(times.count))
+    for number in times.indices.sorted(by: { (times[$0], $0) < (times[$1], $1) }) {
       for _ in 0..<Self.runsPerResource {
         guard curves.factors.count < Self.mostRuns, let factor = crossing(of: leading[number], in: curves),
           simulatedFactor(near: factor) == nil, !curves.factors.contains(factor.rounded(toDigits: 4))
         else { break }
-        try simulate(factor.rounded(toDigits: 4), jobs: jobs)
+        try simulate(factor.rounded(toDigits: 4))
       }
     }
   }
@@ -148,32 +162,36 @@ struct GrowthStudy {
   /// Simulates the scenario as it is, and then with the audience and the purchases of some months.
   ///
   /// The traffic of the runs before and after a month is scaled to it, so that tiers and commitments apply to that month.
-  private func monthlyBills(jobs: Int, progress: (Double) -> Void) throws -> [Double] {
-    func run(of month: Int) throws -> PlatformResults {
+  private func monthlyBills() throws -> [Double] {
+    /// Returns the cost of a month's equipment, and its whole bill with the audience of each month.
+    func run(of month: Int) throws -> (month: Int, equipment: Double, bills: [Double]) {
       let bought = month == 0 ? [] : plan(until: month).settings(for: file.scenario)
-      let billed = try Self.grown(file, by: growth.factor(inMonth: month), with: bought).changed {
-        $0 = $0.asCacheRun
-        $0.scale.viewers = 1
+      let factor = growth.factor(inMonth: month)
+      let grown = try Self.grown(file, by: factor, with: bought)
+      let values = try scheduler.values("bill of month \(month) at a growth of \(growth.rate)", of: grown) {
+        let billed = grown.changed {
+          $0 = $0.asCacheRun
+          $0.scale.viewers = 1
+        }
+        let results = try scheduler.results(of: billed, title: "bill of month \(month)")
+        let bills = (0...growth.months).map { results.monthlyCost(audience: growth.factor(inMonth: $0) / factor) }
+        return [results.monthlyEquipmentCost] + bills
       }
-      let results = try billed.run(RunIdentity(seed: UInt64(file.scenario.seed)), jobs: jobs) { _ in
-        !Interruption.requested
-      }
-      try Interruption.check()
-      return results
+      return (month, values[0], Array(values.dropFirst()))
     }
-    var earlier = (month: 0, run: try run(of: 0))
-    let equipment = earlier.run.monthlyEquipmentCost
-    var bills = [earlier.run.monthlyCost(audience: 1)]
+    var earlier = try run(of: 0)
+    let equipment = earlier.equipment
+    var bills = [earlier.bills[0]]
     // What is bought at once ends today's overflow, so the first month needs a run of its own.
     let months = (plan(until: 1).orders.isEmpty ? [] : [1]) + stride(from: 12, to: growth.months, by: 12)
     for end in (months + [growth.months]).withoutRepeats {
-      progress(Double(end) / Double(growth.months + 12))
-      let later = (month: end, run: try run(of: end))
-      let (low, high) = (growth.factor(inMonth: earlier.month), growth.factor(inMonth: end))
-      for factor in (earlier.month + 1...end).map(growth.factor(inMonth:)) {
-        let weight = high > low ? (factor - low) / (high - low) : 1
-        let before = earlier.run.monthlyCost(audience: factor / low) - earlier.run.monthlyEquipmentCost
-        let after = later.run.monthlyCost(audience: factor / high) - later.run.monthlyEquipmentCost
+      let later = try run(of: end)
+      let low = growth.factor(inMonth: earlier.month)
+      let high = growth.factor(inMonth: end)
+      for month in earlier.month + 1...end {
+        let weight = high > low ? (growth.factor(inMonth: month) - low) / (high - low) : 1
+        let before = earlier.bills[month] - earlier.equipment
+        let after = later.bills[month] - later.equipment
         bills.append(equipment + (1 - weight) * before + weight * after)
       }
       earlier = later

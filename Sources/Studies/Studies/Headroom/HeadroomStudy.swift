@@ -1,6 +1,6 @@
 import Findings
 package import Platform
-package import Reporting
+import Reporting
 package import Scenarios
 import SimEngine
 package import TextFormats
@@ -17,17 +17,15 @@ package final class HeadroomStudy {
   /// The warnings of the run of the caches.
   package let warnings: [RunWarning]
   private let run: ResultFiles.Configuration
-  private let input: String
-  private let start = ProcessMeasure.start()
+  private let source: RunSource
 
   static let (linksName, failuresName, overridesName) = ("headroom.csv", "failures.csv", "additions.txt")
+  static let fileNames = [linksName, failuresName, overridesName]
 
   /// Simulates the caches of the scenario without its failures, and then each failure in turn.
   ///
   /// - Throws: `InputError` for a scenario without a platform, `Interrupted`.
-  package init(_ file: ScenarioFile, growth rate: Double? = nil, jobs: Int, progress: (Double) -> Void = { _ in })
-    throws
-  {
+  package init(_ file: ScenarioFile, growth rate: Double? = nil, on scheduler: RunScheduler) throws {
     guard file.scenario.kind == .platform else {
       throw InputError(InputPlace(source: file.path, path: "kind"), "a cluster-only scenario has no links to size")
     }
@@ -35,30 +33,22 @@ package final class HeadroomStudy {
       throw InputError(
         InputPlace(source: file.path, path: "viewers.memberships"), "there is no audience that could grow")
     }
-    // The runs of larger audiences take most of the time.
-    let share = rate == nil ? 1 : 0.2
-    let caches = file.headroomRun
-    let today = try WorstLoads(file, jobs: jobs) { progress($0 * share) }
+    source = RunSource(name: ResultFiles.baseName, file: file.headroomRun)
+    let later = try rate.map { try GrowthStudy.expectedRuns(of: file, rate: $0) } ?? []
+    let expected = RunRequest([source] + later.map { RunSource(name: "growth", file: $0) })
+    try scheduler.announce(file.scenario.name, [(expected, 1)])
+    let today = try scheduler.headroom(of: file, title: file.scenario.name)
+    let loads = PeakLoads(today)
     self.file = file
-    simulated = caches.scenario
-    input = caches.inputSHA256
+    simulated = source.file.scenario
     headroom = today.headroom
-    plan = CapacityPlan(today.loads, of: file.scenario)
+    plan = CapacityPlan(loads.worst, of: file.scenario)
     run = ResultFiles.Configuration(file, replications: [Replication(today.results)])
     // Overloaded links are the result here, and the bills of growth come from runs with enlarged links.
     warnings = run.warnings.filter { $0.code != "overloaded-link" }
     guard let rate else { return }
-    let study = try GrowthStudy(file, rate: rate, today: today, jobs: jobs) { progress(share + (1 - share) * $0) }
+    let study = try GrowthStudy(file, rate: rate, today: loads, on: scheduler)
     growth = GrowthReport(study: study, strandsViewers: headroom.failures.contains { $0.unserved > 0 })
-  }
-
-  /// Says on standard error what the study is expected to take, if that is long.
-  package static func announceCost(of file: ScenarioFile, growth rate: Double?) throws {
-    guard file.scenario.kind == .platform else { return }
-    let runs = try [file.headroomRun] + (rate.map { try GrowthStudy.expectedRuns(of: file, rate: $0) } ?? [])
-    var cost = ExpectedCost()
-    for run in runs { try cost.add(run, runs: 1) }
-    cost.announce(file.scenario.name, runs: runs.count)
   }
 
   /// The scenario with a slice that is wide enough for failover, and a note if it had to be widened.
@@ -153,15 +143,11 @@ package final class HeadroomStudy {
     return table
   }
 
-  /// Refuses a folder before anything is simulated, if the result would replace somebody else's file.
-  package static func checkReplaceable(_ directory: OutputDirectory, hasPage: Bool) throws {
-    let names = [ResultFiles.manifestName, linksName, failuresName, overridesName]
-    try directory.checkReplaceable(names + (hasPage ? [ReportFiles.pageName] : []), by: .headroom)
-  }
-
   /// Writes the tables, the overrides, run.json and the page.
-  package func write(to directory: OutputDirectory, hasPage: Bool, arguments: [String], version: ToolVersion) throws {
-    try directory.store(.headroom, last: Self.linksName) { folder in
+  package func write(with writer: ResultWriter) throws {
+    let content = ResultWriter.Content(
+      scenario: file.scenario, configurations: [run], sources: [source], files: file.inputs, warnings: warnings)
+    try writer.write(content) { folder in
       try folder.write(failureTable, to: Self.failuresName)
       try folder.write(overrides.map { "--set \($0)\n" }.joined(), to: Self.overridesName)
       if let growth {
@@ -169,12 +155,7 @@ package final class HeadroomStudy {
         try folder.write(growth.billFile, to: GrowthReport.billName)
       }
       try folder.write(linkTable, to: Self.linksName)
-      try DataPackage.simulation.write(to: folder)
-      if hasPage { try HeadroomReport(self).write(to: folder) }
-      try ResultFiles(directory: folder, scenario: file.scenario, seed: UInt64(file.scenario.seed)).writeManifest(
-        [run], inputs: [input], files: file.inputs, warnings: warnings, tables: [], version: version,
-        arguments: arguments,
-        machine: ProcessMeasure(since: start))
+      if writer.hasPage { try HeadroomReport(self).write(to: folder) }
     }
   }
 }

@@ -10,12 +10,12 @@ struct LoadCurves {
   private var worst: [[PeakLoad]]
   private let places: [PlatformLink.Kind: [Int: Int]]
 
-  init(today: WorstLoads, last: WorstLoads, factor: Double) {
+  init(today: PeakLoads, last: PeakLoads, factor: Double) {
     factors = [1, factor]
-    normal = [today.results.peakLoads, last.results.peakLoads]
-    worst = [today.loads, last.loads]
+    normal = [today.normal, last.normal]
+    worst = [today.worst, last.worst]
     var places: [PlatformLink.Kind: [Int: Int]] = [:]
-    for (index, load) in today.loads.enumerated() { places[load.link.kind, default: [:]][load.link.number] = index }
+    for (index, load) in today.worst.enumerated() { places[load.link.kind, default: [:]][load.link.number] = index }
     self.places = places
   }
 
@@ -68,5 +68,23 @@ struct LoadCurves {
     let above = max(1, factors.firstIndex { $0 > factor } ?? factors.count - 1)
     let (low, high) = (loads[above - 1][link], loads[above][link])
     return low.adding((factor - factors[above - 1]) / (factors[above] - factors[above - 1]), times: high, less: low)
+  }
+}
+
+/// The load of every link and cache that has a capacity, in normal operation and in its worst single failure.
+struct PeakLoads {
+  let normal: [PeakLoad]
+  let worst: [PeakLoad]
+}
+
+extension PeakLoads {
+  init(_ run: (results: PlatformResults, headroom: Headroom)) {
+    normal = run.results.peakLoads
+    worst = zip(normal, run.headroom.links.filter(\.link.capacity.isFinite)).map { normal, need in
+      var load = normal
+      load.linkRate = need.worstPeak
+      load.serverRate = need.worstServerPeak
+      return load
+    }
   }
 }

@@ -1,8 +1,4 @@
-package import Platform
-import Findings
 import Reporting
-import Scenarios
-import SimEngine
 package import TextFormats
 
 /// The warning that a fitted scenario differs from its source; it is kept in a comment of the scenario.
@@ -31,16 +27,5 @@ package enum FitWarning {
     ]
     let text = try? JSONText(parsing: JSONValue.array(parts.map { $0 ?? .null }).text(), source: key)
     return text.map(RunInput.checksum)?.prefix(8) ?? ""
-  }
-}
-
-extension ScenarioFile {
-  /// What the viewers of a run receive; its month is not simulated.
-  package func usage() throws -> Usage {
-    var file = changed { $0.cdn.chosenSampleRate = 997 }
-    file.purpose = RunPurpose(isCutShort: true)
-    let results = try file.run(RunIdentity(seed: 1), jobs: 1) { _ in !Interruption.requested }
-    try Interruption.check()
-    return results.measuredUsage
   }
 }

@@ -81,15 +81,3 @@ extension ScenarioFile {
     configurations.filter { $0.extended != nil }.max { $0.scenario.duration < $1.scenario.duration }?.extended?.note
   }
 }
-
-extension CompareStudy {
-  /// Extends all configurations as far as any, so that their totals cover the same time.
-  static func sharingDuration(_ configurations: [Configuration]) throws -> [Configuration] {
-    let files = configurations.map(\.file)
-    guard Set(files.map { $0.extended?.from ?? $0.scenario.duration }).count == 1,
-      let longest = files.map(\.scenario.duration).max()
-    else { return configurations }
-    let common = ScenarioOverride(path: "duration", value: "\(Int64(longest.seconds))s", origin: "the longest design")
-    return try configurations.map { $0.file.scenario.duration < longest ? $0.with(try $0.file.with([common])) : $0 }
-  }
-}

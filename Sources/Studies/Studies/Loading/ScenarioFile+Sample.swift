@@ -38,21 +38,22 @@ extension ScenarioFile {
     file.decidedSample = DecidedSample(sample)
     return file
   }
-}
 
-extension CompareStudy {
-  /// The configurations, each of which plays the viewers that any of them does.
-  var withSharedViewers: [Configuration] {
-    let own = configurations.map(\.file.viewerSample)
-    return zip(configurations, own).map { configuration, sample in
-      var shared = sample
-      for other in own where shared.rate > 1 { shared.include(playersOf: other) }
-      return configuration.with(configuration.file.playing(shared))
-    }
+  /// The sampling rate of the caches in a run of this scenario by itself.
+  var sampleRate: Int { scenario.samplesCaches ? SegmentSample.rate(scenario: scenario, catalog: catalog) : 1 }
+
+  /// Its path, and the varied settings that can change the requests at its caches.
+  var requestSettings: [String] { varied.filter { !$0.keepsRequests }.map { "\($0.path)=\($0.value)" } + [path] }
+
+  /// The catalog of its first replication.
+  var catalog: Catalog {
+    Catalog.shared(scenario: scenario, pattern: pattern, identity: RunIdentity(seed: UInt64(scenario.seed)))
   }
 }
 
 extension ScenarioOverride {
+  var keepsRequests: Bool { Feature.of(key: path)?.keepsRequests == true }
+
   static func commonRate(_ rate: Int, at path: String) -> ScenarioOverride {
     ScenarioOverride(path: path, value: "\(rate)", origin: "the comparison's sampling rate")
   }

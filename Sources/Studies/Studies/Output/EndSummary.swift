@@ -10,7 +10,8 @@ package struct EndSummary: Sendable {
   let scenario: Scenario
   let media: MediaDescription?
   let defaults: [AssumedDefault]
-  let outcome: ReplicationStudy.Outcome
+  let replications: [Replication]
+  let precision: PrecisionTarget.Report?
   let backTest: RecordBackTest?
   let warnings: [RunWarning]
   let interruption: String?
@@ -33,11 +34,6 @@ package struct EndSummary: Sendable {
 
   private func screen(isVerbose: Bool, isBrief: Bool, width: Int) -> Screen {
     var screen = Screen(width: width)
-    let replications = outcome.replications
-    guard !replications.isEmpty else {
-      screen.paragraph("nothing was run")
-      return screen
-    }
     let figures = MetricSummary(replications)
     let summary = RunSummary(figures: figures, backTest: backTest, media: media)
     let timeline = ScenarioTimeline(scenario: Scenario.settings.resolved(scenario))
@@ -91,7 +87,7 @@ package struct EndSummary: Sendable {
   }
 
   private func heading(_ summary: RunSummary, _ timeline: ScenarioTimeline) -> String {
-    let reached = outcome.replications[0].reached.seconds
+    let reached = replications[0].reached.seconds
     var period = MetricSummary.duration(reached)
     if case .clock = timeline.axis.scale, reached < 86_400 {
       period = "\(timeline.text(0)) to \(timeline.text(reached))"
@@ -106,12 +102,13 @@ package struct EndSummary: Sendable {
 
   /// How the figures were obtained, a short sentence each.
   private func method(_ figures: MetricSummary) -> [String] {
-    let count = outcome.replications.count
+    let count = replications.count
+    let reused = replications.count(where: \.isReused)
     let fallbacks = Metrics.engine.all.filter { $0.name.hasSuffix("_found_s") || $0.name == "turns_from_s" }
     let sentences: [String?] = [
       count > 1 ? "Means of \(count) replications, +- their 95 % half-widths" : nil,
-      outcome.precision.map { "Precision: \($0.text)" },
-      outcome.reused > 0 ? "Reused \(outcome.reused) of \(count) replications from the output folder" : nil,
+      precision.map { "Precision: \($0.text)" },
+      reused > 0 ? "Reused \(reused) of \(count) replications from the output folder" : nil,
       scenario.settingThatNeedsExactMode.map { "Mode: exact, because fast mode does not support \($0)" },
       figures.line(.fidelity, of: fallbacks).map { "Mode: \($0)" }, played(figures).map { "Played \($0)" },
       "The run took \(MetricSummary.duration(machine.wallSeconds))",
@@ -126,7 +123,7 @@ package struct EndSummary: Sendable {
   }
 
   private var details: [Fact] {
-    let events = DisplayNumber.scaled(outcome.replications.reduce(0) { $0 + Double($1.events) })
+    let events = DisplayNumber.scaled(replications.reduce(0) { $0 + Double($1.events) })
     // A run of the caches has no events.
     let work = (scenario.runsCachesOnly ? "" : "\(events) events, ") + "\(machine.peakMemoryBytes / 1_000_000) MB"
     return [Fact("run", work)]

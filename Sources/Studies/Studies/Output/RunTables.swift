@@ -66,6 +66,16 @@ struct RunTables {
     }
     return rows
   }
+
+  /// Writes each table to its file, and returns their names.
+  func write(to folder: OutputDirectory) throws -> [String] {
+    for name in names {
+      let file = try folder.file(name)
+      try write(name, to: file)
+      try file.commit()
+    }
+    return names
+  }
 }
 
 extension Table {

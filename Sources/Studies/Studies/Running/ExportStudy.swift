@@ -55,7 +55,7 @@ package struct ExportStudy {
   /// Runs the scenario and writes the traces; returns what to say about them.
   ///
   /// - Throws: `Interrupted`, `FileError`, `BrokenInvariants`.
-  package func run(jobs: Int) throws -> [String] {
+  package func run(on scheduler: RunScheduler) throws -> [String] {
     let scenario = file.scenario
     if !exporter.isReadByLibCacheSim {
       InputWarnings.post(
@@ -67,17 +67,9 @@ package struct ExportStudy {
       let name = path.replacing("{site}", with: scenario.cdn.edge.name(ofSite: site).replacing("/", with: "-"))
       return (site: site, name: name, file: try OutputFile(name))
     }
-    var options = RunOptions(jobs: jobs)
-    options.exportedSites = sites
     var everyone = file.viewerSample
     everyone.playEveryone(because: .export)
-    let played = file.playing(everyone)
-    let record = try MemoryBudget.machine.lending(try played.memory()) { reservation in
-      try played.record(RunIdentity(seed: UInt64(scenario.seed)), options, in: reservation) { _ in
-        !Interruption.requested
-      }
-    }
-    try Interruption.check()
+    let record = try scheduler.record(of: file.playing(everyone), exporting: sites)
     let summary = try PlatformResults(record).summary
     return try outputs.flatMap { site, name, output in
       guard let export = record.exports.first(where: { $0.site == site }) else { return [String]() }

@@ -9,10 +9,11 @@ package enum PhaseStudy {
 
   /// Returns each phase with its CPU seconds.
   package static func run(_ file: ScenarioFile, jobs: Int, into directory: String) throws -> [(String, Double)] {
-    var study = ReplicationStudy(file, jobs: jobs)
+    var study = RunStudy(file)
     let phases = PhaseTimes()
-    study.phases = phases
-    _ = try RunStudy(study, directory: directory, arguments: [], version: version, isQuiet: true).run()
+    study.engine.phases = phases
+    let writer = try ResultWriter(.run, directory: directory, arguments: [], version: version)
+    _ = try study.run(on: RunScheduler(jobs: jobs, store: writer.store), writer: writer)
     phases.begin(.output)
     return PhaseTimes.Phase.allCases.map { ($0.rawValue, phases[$0]) }
   }
@@ -24,13 +25,12 @@ package enum PhaseStudy {
     let start = ProcessMeasure.start()
     var marks = [("first runs", 0.0)]
     var study = CompareStudy(
-      configurations: try CompareStudy.configurations(of: file, varying: variations), replications: 1, jobs: jobs)
-    (study.sharesVisits, study.mayRepeat, study.original) = (true, true, file)
-    study.beginPhase = { purpose, _ in
-      marks.append((purpose + " and output", ProcessMeasure(since: start).cpuSeconds))
-      return { _ in }
-    }
-    _ = try study.run(in: OutputDirectory(directory), arguments: [], version: version)
+      configurations: try CompareStudy.configurations(of: file, varying: variations), replications: 1)
+    study.mayRepeat = true
+    study.original = file
+    study.beginPhase = { marks.append(($0 + " and output", ProcessMeasure(since: start).cpuSeconds)) }
+    let writer = try ResultWriter(.compare, directory: directory, arguments: [], version: version)
+    _ = try study.run(on: RunScheduler(jobs: jobs, store: writer.store), writer: writer) { _, _ in }
     let ends = marks.dropFirst().map(\.1) + [ProcessMeasure(since: start).cpuSeconds]
     return zip(marks, ends).map { ($0.0, $1 - $0.1) }
   }

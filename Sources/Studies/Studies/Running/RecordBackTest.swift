@@ -32,10 +32,18 @@ struct RecordBackTest: Sendable, Equatable {
     return ((lengthS / weekS / 2).rounded(.down) * weekS, lengthS)
   }
 
-  /// Makes two cache runs without events; `nil` where `periods` is, or where a part has no sessions.
+  /// Makes two cache runs without events, unless they are stored; `nil` where `periods` is, or where a part has no sessions.
   ///
   /// - Throws: `Interrupted`, `BrokenInvariants`.
-  init?(_ file: ScenarioFile, configuration: String, jobs: Int) throws {
+  init?(_ file: ScenarioFile, configuration: String, on scheduler: RunScheduler) throws {
+    if let store = scheduler.store, store.hasReusedTables(of: configuration),
+      store.directory.areUnchanged([Self.fileName]),
+      let stored = OpenedFiles.ignoring({ try? Self(storedIn: ResultFolder(store.directory.path)) }),
+      stored.configuration == configuration
+    {
+      self = stored
+      return
+    }
     guard let (knownS, lengthS) = Self.periods(of: file.scenario), let recording = file.scenario.viewers.recording,
       recording.count(before: knownS) > 0
     else { return nil }
@@ -52,14 +60,13 @@ struct RecordBackTest: Sendable, Equatable {
       $0.viewers.recording = known
       $0.viewers.record.length = Int64(knownS * 1e9)
     }
-    let ratios = try [whole, extended].compactMap { part in
-      let results = try part.run(RunIdentity(seed: UInt64(file.scenario.seed)), jobs: jobs) { _ in
-        !Interruption.requested
+    let ratios = try [("whole", whole), ("extended", extended)].flatMap { name, part in
+      try scheduler.values("back-test of the \(name) record", of: file) {
+        let run = Replication(try scheduler.results(of: part, title: "back-test"), hasSeries: false)
+        return [run.value(Metrics.edge.byteHitRatio) ?? .nan]
       }
-      try Interruption.check()
-      return Replication(results).value(Metrics.edge.byteHitRatio).flatMap { $0.isFinite ? $0 : nil }
     }
-    guard ratios.count == 2 else { return nil }
+    guard ratios.allSatisfy(\.isFinite) else { return nil }
     self.configuration = configuration
     knownDays = knownS / 86_400
     predictedDays = (lengthS - knownS) / 86_400

@@ -27,6 +27,10 @@ package struct Replication: Sendable {
   var failure: String?
   /// What other prices apply to; `nil` if the run has no bill.
   var traffic: StoredTraffic.Quantities?
+  /// Whether it came from the store.
+  var isReused = false
+  /// Events and CPU time by kind of event, if they were counted.
+  var eventProfile: [EventKindProfile] = []
 
   /// A table by its name.
   package struct NamedTable: Sendable {
@@ -60,6 +64,7 @@ extension Replication {
     events = results.events
     isComplete = results.isComplete
     reached = results.reached
+    eventProfile = results.eventProfile
     summary = results.summary
     timeseries = hasSeries ? results.timeseries : []
     traffic = results.trafficQuantities.map(StoredTraffic.Quantities.init)
@@ -86,5 +91,35 @@ extension Replication {
       rows.endRow()
     }
     return rows
+  }
+}
+
+extension Replication {
+  /// Whether viewers were played for it.
+  var hasViewerMetrics: Bool { value(Metrics.viewers.leftAtStartup) != nil }
+
+  /// The cache run of a design, with the metrics and tables that only a played run of it has.
+  func adding(played: Replication) -> Replication {
+    func missing(_ rows: [MetricRow], in own: [MetricRow]) -> [MetricRow] {
+      let known = Set(own.map { [$0.component, $0.metric] })
+      return rows.filter { !known.contains([$0.component, $0.metric]) }
+    }
+    var both = self
+    both.events = played.events
+    both.summary.removeAll {
+      $0.component == Metrics.engine.shadow.component && $0.metric == Metrics.engine.shadow.name
+    }
+    both.summary += missing(played.summary, in: summary)
+    let byTime = Dictionary(grouping: timeseries + missing(played.timeseries, in: timeseries)) { $0.timeS ?? 0 }
+    both.timeseries = byTime.keys.sorted().flatMap { byTime[$0] ?? [] }
+    // Subsamples give intervals only if all designs have the same ones.
+    for table in played.tables where table.name != PlatformResults.subsampleTableName {
+      if let own = both.tables.firstIndex(where: { $0.name == table.name }) {
+        if table.name == "sessions" { both.tables[own] = table }
+      } else {
+        both.tables.append(table)
+      }
+    }
+    return both
   }
 }

@@ -29,9 +29,8 @@ package struct TodayFit {
       || head.contains(#/"(?:memberships|warmup)"\s*:/#)
   }
 
-  /// - Parameter progress: receives an estimate of the share of the work that is done.
   /// - Throws: `InputError` for figures that cannot hold together; nothing is written then.
-  package init(path: String, writing output: String, jobs: Int, progress: (Double) -> Void = { _ in }) throws {
+  package init(path: String, writing output: String, on scheduler: RunScheduler) throws {
     let inputs = InputCache()
     let file = try ScenarioFile(ScenarioFile.document(at: path), overrides: [], inputs: inputs)
     let original = ScenarioText(bytes: try InputFile.text(path, limit: InputLimits.scenarioBytes))
@@ -41,12 +40,7 @@ package struct TodayFit {
     func run(_ file: ScenarioFile) throws -> TodayRun {
       defer { count += 1 }
       let cacheRun = file.scenario.runsCachesOnly ? file : try file.with([.shadow])
-      let results = try cacheRun.run(RunIdentity(seed: UInt64(file.scenario.seed)), jobs: jobs) {
-        // The number of runs is not known, so the bar slows down near its end.
-        let done = (Double(count) + $0.time.sinceStart / $0.end.sinceStart) / (targets.ofExponent == nil ? 5 : 13)
-        progress(done < 0.8 ? done : 1 - 0.04 / (done - 0.6))
-        return true
-      }
+      let results = try scheduler.results(of: cacheRun, title: "matching today, run \(count + 1)")
       return TodayRun(file: file, usage: results.monthUsage, replication: Replication(results))
     }
     (self.targets, self.output, before) = (targets, output, try run(file))

@@ -2,6 +2,31 @@ import Reporting
 import Scenarios
 import TextFormats
 
+/// A scenario with one combination of the varied values.
+package struct Configuration: Sendable {
+  /// The varied keys with their values; the name of the scenario file, if that is varied, has no key.
+  package let settings: [ExperimentDesign.Setting]
+  /// For example `cdn.edge.policy=lru`.
+  package let name: String
+  /// The scenario with these values.
+  package var file: ScenarioFile
+
+  package init(_ settings: [ExperimentDesign.Setting], file: ScenarioFile) {
+    self.settings = settings
+    name = ExperimentDesign.name(settings)
+    self.file = file
+  }
+
+  func with(_ file: ScenarioFile) -> Configuration { Configuration(settings, file: file) }
+
+  /// Its entry in the results.
+  func results(_ replications: [Replication] = []) -> ResultFiles.Configuration {
+    var results = ResultFiles.Configuration(file, settings: settings, name: name, replications: replications)
+    results.seed = UInt64(file.scenario.seed)
+    return results
+  }
+}
+
 // A configuration's settings, equipment and defaults, as run.json stores them under `configurations`.
 
 extension ResultFiles.Configuration {

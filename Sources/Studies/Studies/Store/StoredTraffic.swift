@@ -6,36 +6,13 @@ import Scenarios
 import SimEngine
 import TextFormats
 
-/// What the runs of a configuration are made from.
-struct RunSource: Sendable {
-  let name: String
-  let file: ScenarioFile
-  /// The hash of all of it, and the same without the prices.
-  var input: String
-  let unpricedInput: String
-
-  /// - Parameter context: what changes its runs besides the scenario, given the hash of any other scenario that takes part.
-  init(name: String, file: ScenarioFile, context: (_ hash: (ScenarioFile) -> String) -> [String] = { _ in [] }) {
-    func identity(_ hash: @escaping (ScenarioFile) -> String) -> String {
-      let parts = [hash(file)] + context(hash)
-      return parts.count == 1 ? parts[0] : SHA256.hexadecimal(of: parts.joined(separator: " "))
-    }
-    self.name = name
-    self.file = file
-    input = identity(\.inputSHA256)
-    unpricedInput = identity {
-      $0.changed { $0 = $0.withoutPrices }.inputSHA256 + ($0.purpose.isCutShort ? " cut" : "")
-    }
-  }
-}
-
 /// The billed traffic of the runs in a results folder, so that the same command with other prices simulates nothing again.
 ///
 /// It is one hidden file beside the tables, which have all other results. The file is disposable: it is ignored if it is
 /// damaged, or if another build has written it.
 struct StoredTraffic {
   struct Quantities: Sendable {
-    fileprivate let values: TrafficQuantities
+    let values: TrafficQuantities
 
     init(_ values: TrafficQuantities) { self.values = values }
 
@@ -94,12 +71,12 @@ struct StoredTraffic {
   }
 
   /// A run from the tables, at the prices of a source; `nil` if it has to be simulated again.
-  func reusing(_ stored: Replication, madeFrom input: String, for source: RunSource, seed: UInt64) -> Replication? {
-    guard fits(source, input: input, number: stored.number) else { return nil }
+  func reusing(_ stored: Replication, madeFrom input: String, for source: RunSource) -> Replication? {
     var run = stored
     run.traffic = Quantities(json: runs["\(input) \(run.number)"]?["quantities"])
     guard input != source.input else { return run }
-    let (scenario, identity) = (source.file.scenario, RunIdentity(seed: seed, replication: run.number))
+    let scenario = source.file.scenario
+    let identity = RunIdentity(seed: UInt64(scenario.seed), replication: run.number)
     guard let traffic = run.traffic,
       let priced = RepricedRun(
         traffic.values, for: scenario,

@@ -1,5 +1,6 @@
 import Glibc
 import Reporting
+import Scenarios
 import SimEngine
 import Synchronization
 import TextFormats
@@ -53,11 +54,18 @@ final class Checkpoints: Sendable {
   }
 
   /// What a run is made from.
-  struct Run {
+  struct Run: Hashable {
     var configuration: String
     var input: String
     var seed: UInt64
     var number: Int
+
+    init(_ number: Int, of source: RunSource) {
+      configuration = source.name
+      input = source.input
+      seed = UInt64(source.file.scenario.seed)
+      self.number = number
+    }
   }
 
   func contains(_ run: Run) -> Bool { output.contains("\(Self.folderName)/\(name(run))") }

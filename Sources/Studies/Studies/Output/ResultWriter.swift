@@ -1,0 +1,125 @@
+package import Reporting
+import Scenarios
+import SimEngine
+import TextFormats
+
+/// Checks the folder of a command before it simulates, and then writes the tables, run.json and datapackage.json.
+///
+/// run.json names every replication with its digest, so that a later command can reuse those in the tables (`RunStore`).
+package struct ResultWriter {
+  package let store: RunStore
+  /// Whether report.html and its charts are written.
+  package var hasPage = true
+  /// Whether the results are also appended to results.sqlite.
+  package var appendsToDatabase = false
+  private let kind: ResultKind
+  private let arguments: [String]
+  private let version: ToolVersion
+  private let start = ProcessMeasure.start()
+
+  /// What a study has found.
+  struct Content {
+    let scenario: Scenario
+    let configurations: [ResultFiles.Configuration]
+    /// What each configuration was made from.
+    let sources: [RunSource]
+    /// The unchanged scenarios that a comparison has run besides.
+    var references: [ResultFiles.Configuration] = []
+    let files: [RunInput]
+    /// Those of the results; run.json lists the warnings that the command has raised before them.
+    let warnings: [RunWarning]
+    var isComplete = true
+  }
+
+  /// - Parameter arguments: the command line, for run.json.
+  package init(_ kind: ResultKind, directory: String, arguments: [String], version: ToolVersion) throws {
+    store = RunStore(in: try OutputDirectory(directory))
+    self.kind = kind
+    self.arguments = arguments
+    self.version = version
+  }
+
+  package var directory: OutputDirectory { store.directory }
+  var machine: ProcessMeasure { ProcessMeasure(since: start) }
+
+  /// Refuses the folder if the usual results would replace an input, a user's file or another kind of result.
+  ///
+  /// Every file is checked again when it is replaced.
+  /// - Throws: `FileError`; `InputError` for results in a newer format.
+  func check(for scenario: Scenario? = nil, sources: [RunSource] = []) throws {
+    var names =
+      kind == .headroom ? HeadroomStudy.fileNames : ["summary.csv", "timeseries.csv", "cdn.csv", "sessions.csv"]
+    names.append(ResultFiles.manifestName)
+    if scenario?.kind == .platform { names.append("bill.csv") }
+    if scenario?.cdn.edge.listed.isEmpty == false { names.append("sites.csv") }
+    if hasPage { names.append(ReportFiles.pageName) }
+    var isRepeat = false
+    if kind != .headroom, case .array(let runs)? = try RunManifest.readIfIntact(in: directory.path)?.root.value["runs"]
+    {
+      isRepeat = !runs.isEmpty && Set(runs.map { $0["input_sha256"]?.plainText ?? "" }) == Set(sources.map(\.input))
+    }
+    try directory.checkReplaceable(names, by: kind, isRepeat: isRepeat)
+  }
+
+  /// Whether partial results may go into the folder: it has no complete results, and no finished run that they lack.
+  func admits(partial configurations: [ResultFiles.Configuration]) throws -> Bool {
+    guard let manifest = try RunManifest.readIfIntact(in: directory.path)?.root.value else {
+      return !directory.contains("summary.csv")
+    }
+    guard manifest["status"]?.plainText == RunManifest.Status.incomplete.rawValue,
+      case .array(let runs)? = manifest["runs"]
+    else { return false }
+    let finished = Set(
+      configurations.flatMap { configuration in
+        configuration.replications.filter(\.isComplete).map { "\(configuration.name) \($0.number) \($0.digest)" }
+      })
+    return runs.compactMap { RunManifest.Run($0) }.allSatisfy {
+      !$0.isComplete || finished.contains("\($0.configuration) \($0.replication) \($0.digest)")
+    }
+  }
+
+  /// Replaces the earlier results.
+  ///
+  /// - Parameter addFiles: writes the study's own tables and its page, beside the common tables and run.json.
+  func write(_ content: Content, addFiles: (OutputDirectory) throws -> Void) throws {
+    // `headroom` lists its run, but keeps no tables of it.
+    let hasTables = kind != .headroom
+    for (configuration, source) in zip(content.configurations, content.sources) where hasTables {
+      store.keepTraffic(of: configuration.replications, from: source)
+    }
+    let last = hasTables ? ResultFiles.manifestName : HeadroomStudy.linksName
+    let manifest = try store.replace(kind, isComplete: content.isComplete, last: last) { folder in
+      let tables = RunTables(
+        content.configurations, scenario: content.scenario.name, seed: UInt64(content.scenario.seed))
+      let manifest = manifest(of: content, tables: hasTables ? try tables.write(to: folder) : [])
+      try folder.write(manifest.text, to: ResultFiles.manifestName)
+      try addFiles(folder)
+      try DataPackage.simulation.write(to: folder)
+      return manifest
+    }
+    guard appendsToDatabase else { return }
+    try ResultsExport(folder: directory, manifest: manifest).append(
+      toDatabase: directory.path(of: ResultsExport.fileName))
+  }
+
+  private func manifest(of content: Content, tables: [String]) -> RunManifest {
+    let scenario = content.scenario
+    let all = content.configurations.flatMap(\.replications)
+    var manifest = RunManifest(
+      toolVersion: version.number, gitRevision: version.revision, arguments: arguments, scenarioName: scenario.name,
+      scenario: Scenario.settings.resolved(scenario), seed: UInt64(scenario.seed), seedScheme: StreamKey.scheme,
+      replications: content.configurations.map(\.replications.count).max() ?? 0,
+      digest: ResultFiles.digest(of: all), eventCount: all.reduce(0) { $0 + $1.events },
+      status: content.isComplete ? .complete : .incomplete, machine: machine)
+    manifest.tables = tables
+    manifest.configurations = (content.configurations + content.references).map(\.json)
+    manifest.inputs = content.files.withoutRepeats.map(\.json)
+    manifest.warnings = WarningLog.all + content.warnings
+    manifest.runs = zip(content.configurations, content.sources).flatMap { configuration, source in
+      (configuration.replications + [configuration.unfinished].compactMap(\.self)).map {
+        RunManifest.Run($0, configuration: configuration.name, input: source.input)
+      }
+    }
+    return manifest
+  }
+}
