@@ -34,6 +34,17 @@ struct PartVerdictTests {
     #expect(try scratch.shell("simrun \(eval)").output.hasPrefix("wbits,abits,"))
   }
 
+  @Test("play over a constant rate, in every profile", arguments: ["platform", "sabre", "pensieve"])
+  func play(profile: String) throws {
+    let scratch = try example("smoke")
+    let command = "play --title media/seven-rungs.json --abr fixed:q=0 --profile \(profile) --network"
+    let fast = try shown("\(command) 20Mbit/s", in: scratch)
+    #expect(fast.contains(#/^fixed: started after [\d.]+ m?s and played.* without a stall/#), "\(fast)")
+    let slow = try shown("\(command) 50kbit/s", in: scratch)
+    #expect(slow.contains(#/with \d+ stalls, [\d.]+ \w+ in total/#), "\(slow)")
+    #expect(try scratch.shell("simrun \(command) 20Mbit/s").output.contains(",mean_bitrate_kbps,"))
+  }
+
   @Test("media inspect, media check and pipeline")
   func media() throws {
     let scratch = try example("smoke")

@@ -53,6 +53,10 @@ public struct MediaLadder: Sendable {
     public var initializationBytes: Int
     /// Segments in order of time.
     public var segments: [Segment]
+    /// The AVERAGE-BANDWIDTH of an HLS variant in bit/s; `bandwidth` is its peak.
+    package var averageBandwidth: Int?
+    /// The FRAME-RATE of an HLS variant; 0 if it has none.
+    package var variantFrameRate = 0.0
 
     /// Sum of the measured durations.
     public var duration: RationalTime {
@@ -112,6 +116,14 @@ public struct MediaLadder: Sendable {
     var rates = representations.map { $0.bandwidth == 0 ? $0.measuredBandwidth : $0.bandwidth }
     for index in rates.indices.dropLast().reversed() { rates[index] = min(rates[index], rates[index + 1] - 1) }
     return rates
+  }
+
+  /// The declared averages of ascending representations in bit/s; empty if none has one.
+  ///
+  /// A representation without an average takes its peak. The averages need not ascend.
+  package static func declaredAverages(of representations: [Representation]) -> [Int] {
+    guard representations.contains(where: { $0.averageBandwidth != nil }) else { return [] }
+    return zip(representations, declaredRates(of: representations)).map { $0.averageBandwidth ?? $1 }
   }
 
   private func sorted(_ kind: MediaKind) -> [Representation] {

@@ -30,6 +30,8 @@ struct RungReader {
     var rung = MediaLadder.Representation(
       id: declared.id, codecs: declared.codecs, bandwidth: declared.bandwidth, width: declared.width ?? 0,
       height: declared.height ?? 0, kind: kind, initializationBytes: 0, segments: [])
+    if let average = declared.averageBandwidth, average > 0 { rung.averageBandwidth = average }
+    if let frameRate = Double(declared.frameRate), frameRate.isFinite { rung.variantFrameRate = frameRate }
     if let header = declared.initialization { rung.initializationBytes = (try? folder.size(of: header)) ?? 0 }
     // Media time of each segment whose size is still unknown, by position.
     var unknown: [(position: Int, seconds: Double)] = []
@@ -77,7 +79,7 @@ struct RungReader {
   private static func rate(
     of declared: Representation, _ rung: MediaLadder.Representation, unknownSeconds: Double, _ audioRate: Int
   ) -> Double? {
-    let mean = declared.averageBandwidth.flatMap { $0 > 0 ? $0 : nil } ?? declared.bandwidth
+    let mean = rung.averageBandwidth ?? declared.bandwidth
     if mean > 0 { return Double(mean > audioRate ? mean - audioRate : mean) }
     let knownSeconds = rung.duration.seconds - unknownSeconds
     return rung.bytes > 0 && knownSeconds > 0 ? Double(rung.bytes) * 8 / knownSeconds : nil

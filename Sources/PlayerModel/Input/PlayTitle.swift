@@ -20,6 +20,10 @@ public struct PlayTitle: Sendable {
   var variantAudioKbps: [Double] = []
   /// Pixels of a picture of each quality; empty where nothing is known of them.
   public var pixels: [Double] = []
+  /// What an HLS master playlist declares for each quality beside its peak; empty for other formats.
+  var variants: [Variant] = []
+  /// The renditions that end more than a segment before the title does.
+  package internal(set) var shortRenditions: [String] = []
   /// Bit rate of the variant that an HLS master playlist lists first, in kbit/s.
   var firstVariantKbps: Double?
   /// Whether `bitratesKbps` include the audio, as the variants of HLS do.
@@ -49,6 +53,15 @@ public struct PlayTitle: Sendable {
   /// Playing time in seconds.
   var lengthSeconds: Double { starts.last?.seconds ?? Double(segmentCount) * segmentMs / 1000 }
 
+  /// The measured mean rate of each quality in kbit/s, with the audio if `bitratesKbps` include it.
+  var measuredKbps: [Double] {
+    bitratesKbps.indices.map { quality in
+      let bits = stride(from: quality, to: sizesBits.count, by: bitratesKbps.count).reduce(0.0) { $0 + sizesBits[$1] }
+      let audio = variantAudioKbps.indices.contains(quality) ? variantAudioKbps[quality] : audioKbps
+      return bits / 1000 / lengthSeconds + (ratesIncludeAudio ? audio : 0)
+    }
+  }
+
   /// Number of segments up to the one that reaches a playing time in seconds; the table repeats.
   func segmentCount(reaching seconds: Double) -> Int {
     guard let total = starts.last?.seconds else { return max(1, Int((seconds * 1000 / segmentMs).rounded(.up))) }
@@ -68,7 +81,8 @@ public struct PlayTitle: Sendable {
   /// The ladder of the title.
   public func ladder(_ logarithm: QualityLadder.Logarithm = .deterministic) -> QualityLadder {
     QualityLadder(
-      bitratesKbps: bitratesKbps, segmentDuration: .seconds(segmentMs / 1000), logarithm: logarithm)
+      bitratesKbps: bitratesKbps, averagesKbps: averagesKbps, audioKbps: 0, segmentDuration: .seconds(segmentMs / 1000),
+      logarithm: logarithm)
   }
 
   /// Where the first `count` segments start; a longer title repeats.
@@ -92,7 +106,8 @@ public struct PlayTitle: Sendable {
   ) -> Result {
     let count = segments ?? segmentCount
     let ladder = QualityLadder(
-      bitratesKbps: bitratesKbps, audioKbps: ratesIncludeAudio ? 0 : audioKbps ?? self.audioKbps,
+      bitratesKbps: bitratesKbps, averagesKbps: averagesKbps,
+      audioKbps: ratesIncludeAudio ? 0 : audioKbps ?? self.audioKbps,
       segmentDuration: .seconds(segmentMs / 1000))
     let starts = starts(count: max(count, segmentCount) + 1)
     let durationsMs = (0..<segmentCount).map { (starts[$0 + 1] - starts[$0]).milliseconds }

@@ -27,7 +27,7 @@ public final class QualityLadder: Sendable {
   public let segmentMs: Double
   /// `count` bitrates in kbit/s, then their `count` logarithms, then `count` opinion scores, then the audio rate.
   ///
-  /// Written once, in `init`.
+  /// A second block of the same layout follows, with the declared averages as its bitrates. Written once, in `init`.
   @usableFromInline nonisolated(unsafe) let storage: UnsafeMutablePointer<Double>
 
   /// A ladder from bitrates in kbit/s.
@@ -35,33 +35,43 @@ public final class QualityLadder: Sendable {
   /// - Parameter scores: how good each quality looks, an opinion score from 1 to 5; none where nobody asks.
   /// - Precondition: `bitratesKbps` is not empty, positive, finite and strictly ascending; the segment duration is
   ///   positive. Readers of files check this first and report the place.
-  public init(
+  public convenience init(
     bitratesKbps: [Double], scores: [Double] = [], segmentDuration: SimDuration,
     logarithm: Logarithm = .deterministic
   ) {
     precondition(Self.isLadder(bitratesKbps), "a ladder needs positive, strictly ascending bitrates")
+    self.init(
+      bitratesKbps: bitratesKbps, audioKbps: 0, scores: scores, segmentDuration: segmentDuration, logarithm: logarithm)
+  }
+
+  /// A ladder with all rates that a manifest declares.
+  ///
+  /// - Parameters:
+  ///   - bitratesKbps: the peaks. They must ascend, except for the rules of hls.js and Shaka.
+  ///   - averagesKbps: the averages; empty if they equal the peaks.
+  ///   - audioKbps: the rate of an audio track that the other rates do not include.
+  package init(
+    bitratesKbps: [Double], averagesKbps: [Double] = [], audioKbps: Double, scores: [Double] = [],
+    segmentDuration: SimDuration, logarithm: Logarithm = .deterministic
+  ) {
+    precondition(Self.isLadder(bitratesKbps.sorted()), "a ladder needs positive, distinct bitrates")
+    precondition(
+      averagesKbps.isEmpty || averagesKbps.count == bitratesKbps.count, "every quality has an average, or none")
     precondition(scores.isEmpty || scores.count == bitratesKbps.count, "every quality has a score, or none")
     precondition(segmentDuration > .zero, "a segment lasts longer than zero")
     count = bitratesKbps.count
     self.segmentDuration = segmentDuration
     segmentMs = Double(segmentDuration.nanoseconds) / 1e6
-    storage = .allocate(capacity: 3 * bitratesKbps.count + 1)
-    (storage + 3 * bitratesKbps.count).initialize(to: 0)
-    for (quality, kbps) in bitratesKbps.enumerated() {
-      (storage + quality).initialize(to: kbps)
+    var values: [Double] = []
+    for rates in [bitratesKbps, averagesKbps.isEmpty ? bitratesKbps : averagesKbps] {
+      values += rates
       // determinism: the C library is asked for by the Sabre profile only.
-      let log = logarithm == .deterministic ? DeterministicMath.log(kbps) : Glibc.log(kbps)
-      (storage + count + quality).initialize(to: log)
-      (storage + 2 * count + quality).initialize(to: scores.isEmpty ? 0 : scores[quality])
+      values += rates.map { logarithm == .deterministic ? DeterministicMath.log($0) : Glibc.log($0) }
+      values += scores.isEmpty ? Array(repeating: 0, count: rates.count) : scores
+      values.append(audioKbps)
     }
-  }
-
-  /// A ladder beside an audio track whose rate the bitrates do not include.
-  package convenience init(
-    bitratesKbps: [Double], audioKbps: Double, scores: [Double] = [], segmentDuration: SimDuration
-  ) {
-    self.init(bitratesKbps: bitratesKbps, scores: scores, segmentDuration: segmentDuration)
-    storage[3 * count] = audioKbps
+    storage = .allocate(capacity: values.count)
+    storage.initialize(from: values, count: values.count)
   }
 
   deinit { storage.deallocate() }
@@ -139,6 +149,16 @@ public final class QualityLadder: Sendable {
   /// The audio that is fetched on top of every bitrate, in kbit/s.
   @inlinable package var audioKbps: Double { logarithms[2 * (logarithms - bitrates)] }
 
+  /// The same qualities with their declared averages as bitrates.
+  ///
+  /// - Precondition: this view is not itself one of averages.
+  @inline(__always) var averages: LadderView {
+    let blockLength = 3 * (logarithms - bitrates) + 1
+    return LadderView(
+      bitrates: bitrates + blockLength, logarithms: logarithms + blockLength, count: count, segmentMs: segmentMs,
+      bitrateScale: bitrateScale)
+  }
+
   /// The highest quality.
   @inlinable public var top: Int { count - 1 }
 
@@ -181,8 +201,11 @@ public final class QualityLadder: Sendable {
 
   /// The highest quality whose bitrate is at most `kbps`, the lowest if none is.
   @inlinable public func highestQuality(atMostKbps kbps: Double) -> Int {
-    var quality = 0
-    while quality + 1 < count, bitrateKbps(quality + 1) <= kbps { quality += 1 }
+    var quality = top
+    while quality > 0 {
+      if bitrateKbps(quality) <= kbps { break }
+      quality -= 1
+    }
     return quality
   }
 }

@@ -58,10 +58,10 @@ extension PlayTitle {
         last = next
       }
     }
-    var cut = PlayTitle(source: source, segmentMs: length.milliseconds, bitratesKbps: bitratesKbps, sizesBits: sizes)
-    cut.audioKbps = audioKbps
-    cut.variantAudioKbps = variantAudioKbps
-    cut.ratesIncludeAudio = ratesIncludeAudio
+    var cut = self
+    cut.segmentMs = length.milliseconds
+    cut.sizesBits = sizes
+    cut.starts = []
     return cut
   }
 }

@@ -20,12 +20,15 @@ public struct PlayReport: Sendable {
   package private(set) var notes: [String] = []
   /// What the viewer saw; `nil` in the profiles of other simulators.
   public let quality: SessionQoE?
+  /// The measured over the declared rate of the renditions that were played; `nil` in the profiles of other simulators.
+  package private(set) var measuredShare: Double?
 
   /// Plays a title over a network.
   ///
   /// - Throws: `InputError` naming every option that the profile cannot follow.
   public init(title: PlayTitle, network: RecordedNetwork, options: PlayOptions) throws(InputError) {
     try options.check(title: title)
+    let title = title.ordered(for: options.abr.name)
     switch options.profile {
     case .sabre:
       let (result, log) = SabreProfile.play(
@@ -66,6 +69,11 @@ public struct PlayReport: Sendable {
         }
       }
       quality = session.qoe
+      let played = zip(session.requests, session.outcomes).filter { $1 == .played }.map(\.0.quality)
+      let measuredKbps = title.measuredKbps
+      let measured = played.reduce(0.0) { $0 + measuredKbps[$1] }
+      let declared = played.reduce(0.0) { $0 + title.bitratesKbps[$1] }
+      measuredShare = played.isEmpty ? nil : measured / declared
     }
   }
 }

@@ -51,7 +51,7 @@ extension PlayedSession {
       let (player, follower, log) = session.run()
       let samples = session.latencies
       return PlayedSession(
-        abr: play.abr.name, qoe: SessionQoE(folding: log, lowestKbps: title.view.ladder.bitrateKbps(0)),
+        abr: play.abr.name, qoe: SessionQoE(folding: log, lowestKbps: sizes.segments.lowestKbps),
         requests: session.requests.map(\.request), receivedBytes: player.statistics.receivedBytes,
         end: .zero + options.duration,
         live: LivePlaces(

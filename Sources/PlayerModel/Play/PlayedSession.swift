@@ -38,7 +38,7 @@ struct PlayedSession {
       session.setUp()
       let (player, end) = session.run()
       return (
-        SessionQoE(folding: session.log, lowestKbps: title.bitratesKbps[0]), session.requests,
+        SessionQoE(folding: session.log, lowestKbps: title.lowestKbps), session.requests,
         session.requestsBeforeSeek ?? 0,
         player.statistics.receivedBytes, end,
         P1203Session(

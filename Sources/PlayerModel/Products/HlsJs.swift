@@ -43,6 +43,8 @@ enum HlsJs {
   static let keepShare = 0.95
   /// Share of the estimate that a higher quality needs (`abrBandWidthUpFactor`).
   static let raiseShare = 0.7
+  /// Buffered segments from which AVERAGE-BANDWIDTH replaces BANDWIDTH.
+  static let segmentsForAverage = 2.0
   /// Longest stall that is accepted where none can be avoided, in milliseconds (`maxStarvationDelay`).
   static let mostStarvationMs = 4000.0
 

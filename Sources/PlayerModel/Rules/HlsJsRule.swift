@@ -6,6 +6,8 @@
 /// and if its segment, after its playlist where that is not there yet, arrives while the buffer lasts. Where none passes,
 /// a stall of one segment, 4 s at most, is accepted. The numbers are those of `HlsJs`. State: 9 bytes.
 ///
+/// The bitrate is the declared average if two segments are buffered and no stall is accepted, and otherwise the peak.
+///
 /// On a live stream it does not matter when the segment arrives. With parts the first rise fetches the segment on the screen
 /// again.
 public struct HlsJsRule: AdaptationRule {
@@ -25,19 +27,15 @@ public struct HlsJsRule: AdaptationRule {
   /// The next quality by the rule above.
   public func choose(_ context: DecisionContext) -> Decision {
     let ladder = context.ladder
-    guard last >= 0 else {
-      // Unless `startingWith` has told the estimate otherwise, the master playlist lists its lowest variant first.
-      let firstKbps = min(ladder.bitrateKbps(0), HlsJs.mostInitialKbps)
-      return Decision(quality: ladder.highestQuality(atMostKbps: max(context.throughputKbps, firstKbps)))
-    }
+    guard last >= 0 else { return Decision(quality: ladder.highestQuality(atMostKbps: context.throughputKbps)) }
+    let smoothRates = context.levelMs >= HlsJs.segmentsForAverage * ladder.segmentMs ? ladder.averages : ladder
     let stallMs = min(ladder.segmentMs, HlsJs.mostStarvationMs)
-    let smooth = context.levelMs > 0 ? highest(context, withinMs: context.levelMs) : nil
-    let quality = smooth ?? highest(context, withinMs: context.levelMs + stallMs) ?? 0
+    let smooth = context.levelMs > 0 ? highest(of: smoothRates, context, withinMs: context.levelMs) : nil
+    let quality = smooth ?? highest(of: ladder, context, withinMs: context.levelMs + stallMs) ?? 0
     return Decision(quality: quality, replacesLower: delivery == .parts && loaded == 1 && quality > Int(last))
   }
 
-  private func highest(_ context: DecisionContext, withinMs: Double) -> Int? {
-    let ladder = context.ladder
+  private func highest(of ladder: LadderView, _ context: DecisionContext, withinMs: Double) -> Int? {
     for quality in stride(from: ladder.top, through: 0, by: -1) {
       // The declared rate of a variant includes its audio.
       let kbps = ladder.bitrateKbps(quality) + ladder.audioKbps

@@ -1,3 +1,4 @@
+import Glibc
 import MediaFormats
 import PlayerModel
 import Reporting
@@ -8,6 +9,9 @@ enum PlayVerb {
   static let verb = Verb(
     "play", "Play one title over one network trace with one ABR algorithm.",
     discussion: """
+      On a terminal, prints a verdict with the start-up time, the stalls and the bit rate. A pipe or --format gets one \
+      row with all figures.
+
       Profiles: platform is the simulator's own player; sabre and pensieve agree exactly with these reference \
       simulators, quirks included. Player presets are named with their version, for example dash.js@5.1.
 
@@ -31,8 +35,8 @@ enum PlayVerb {
         "Title file, chunk-size CSV, or a DASH, HLS or Smooth manifest; the media files are optional."),
       .value(
         "network", "N", completion: .file,
-        "Throughput trace: Sabre, Pensieve, Mahimahi, Oboe, Norwegian HSDPA, Belgian 4G, Irish 4G or 5G, or a table of "
-          + "times and rates."),
+        "A constant rate such as 5Mbit/s, or a throughput trace: Sabre, Pensieve, Mahimahi, Oboe, Norwegian HSDPA, "
+          + "Belgian 4G, Irish 4G or 5G, or a table of times and rates."),
       .value(
         "network-units", "T,R", "Units of the trace's times and rates, for example ms,kbit/s; detected by default."),
       .value("against", "LOG", completion: .file, "Compare with this log of a real player."),
@@ -81,7 +85,8 @@ enum PlayVerb {
     ],
     examples: [
       Example(
-        "simrun play --title scenarios/media/manifest.mpd --network trace.json --abr bola-e", "Real segments, one row."),
+        "simrun play --title scenarios/media/manifest.mpd --network 5Mbit/s --abr bola-e",
+        "Play real segments over a constant link."),
       Example(
         "simrun play --title title.json --network far.json --abr dash.js@5.1 --against run.csv",
         "Compare a preset with the log of a real player."),
@@ -100,33 +105,48 @@ enum PlayVerb {
     let audio = AudioPreference(
       language: invocation.text("language"), channels: try invocation.integer("channels", in: 1...64).map { Int($0) })
     let chunkMs = options.live.map { ($0.chunkSeconds ?? LiveOptions.standardChunk) * 1000 }
-    let title = try PlayTitle(
-      text: InputFile.text(path), path: path, segmentMs: chunkMs ?? PlayTitle.assumedSegmentMs, audio: audio)
+    let title = try PlayTitle(path: path, segmentMs: chunkMs ?? PlayTitle.assumedSegmentMs, audio: audio)
+      .ordered(for: options.abr.name)
     MediaVerbs.report(title.notes, about: path)
     if let path = invocation.text("against") {
       let log = try PlayerLog(path: path, title: title)
       let network = try invocation.text("network").map { try self.network($0, invocation) }
       let report = try AgainstReport(log, title: title, network: network, options: options)
       try write(Table(AgainstReport.requestColumns, texts: report.requests), invocation)
-      try OutputFormat.show(Table(report.columns, texts: [report.row]), invocation)
+      if TerminalSummary.isWanted(invocation) {
+        TerminalSummary.show(PlaySummary.screen(of: report))
+      } else {
+        try OutputFormat.show(Table(report.columns, texts: [report.row]), invocation)
+      }
     } else {
       let report = try PlayReport(
         title: title, network: try network(needed("network"), invocation), options: options)
       for note in report.notes { complain("simrun: \(note)") }
       try write(Table(report.segmentColumns, texts: report.segments), invocation)
-      try OutputFormat.show(Table(report.columns, texts: [report.row], named: ["qualities"]), invocation)
+      if TerminalSummary.isWanted(invocation) {
+        TerminalSummary.show(PlaySummary.screen(of: report, title: title, options: options))
+      } else {
+        try OutputFormat.show(Table(report.columns, texts: [report.row], named: ["qualities"]), invocation)
+      }
     }
     return .success
   }
 
-  /// Reads a trace and says how it was read.
+  /// Takes a constant rate, or reads a trace and says how it was read.
   private static func network(_ path: String, _ invocation: Invocation) throws -> RecordedNetwork {
+    do throws(QuantityError) {
+      if access(path, F_OK) != 0, let constant = try RecordedNetwork(constantRate: path) {
+        if invocation.isGiven("network-units") { complain("simrun: --network-units has no effect on a constant rate") }
+        return constant
+      }
+    } catch { throw invocation.error("network", error.message, suggestion: error.suggestion) }
     let units: TraceUnits
     do { units = try TraceUnits(invocation.text("network-units") ?? "") } catch {
       throw invocation.error("network-units", error.message, suggestion: error.suggestion)
     }
     let trace = try ThroughputTrace(path: path, units: units)
     MediaVerbs.report([trace.summary], about: path)
+    trace.warnOfUnusedFirstRate()
     return try RecordedNetwork(trace)
   }
 

@@ -68,6 +68,8 @@ extension SegmentPattern {
     foundLanguages = Set(ladder.audioByLanguage.keys)
     let declared = MediaLadder.declaredRates(of: video).map { Double($0) }
     if order == Array(video.indices), declared[0] > 0 { declaredRates = declared }
+    let averages = MediaLadder.declaredAverages(of: video)
+    if !averages.isEmpty { declaredAverages = order.map { Double(max(1, averages[$0])) } }
     firstVariant = ladder.firstVariant.flatMap(order.firstIndex)
     switch ladder.format {
     case .dash: packaging = .dash
@@ -91,5 +93,6 @@ extension SegmentPattern {
         (0..<title.segmentCount).map { Int64((title.sizesBits[$0 * columns + quality] / 8).rounded()) }
       }, audioBytes: Array(repeating: 0, count: title.segmentCount))
     declaredRates = title.bitratesKbps.map { $0 * 1_000 }
+    isTitleFile = true
   }
 }

@@ -23,6 +23,10 @@ public struct SegmentPattern: Sendable, Equatable {
   var firstVariant: Int?
   /// The bit rates that the manifest declares, in bit/s; empty if players see the means.
   package var declaredRates: [Double] = []
+  /// The averages that an HLS master playlist declares, in bit/s; empty if it has none.
+  package var declaredAverages: [Double] = []
+  /// Whether the sizes come from a title file instead of a manifest.
+  package var isTitleFile = false
   /// `nil` if `audioBytes` come within the video segments.
   package var separateAudio: SeparateAudio?
   /// The bit/s of each rendition's audio, where HLS variants have different audio groups; else empty.
@@ -76,6 +80,9 @@ public struct SegmentPattern: Sendable, Equatable {
   package func nominalRates(rungs: [Int64]) -> [Double] {
     !rungs.isEmpty ? rungs.map { Double($0) } : declaredRates.isEmpty ? meanRates : declaredRates
   }
+
+  /// The declared averages that players see; empty if there are none, or if a scenario's rungs replace them.
+  package func averageRates(rungs: [Int64]) -> [Double] { rungs.isEmpty ? declaredAverages : [] }
 
   /// Whether it is too short to have the long scenes of a film.
   package var isShortSample: Bool { length < .seconds(600) }

@@ -1,0 +1,49 @@
+internal import MediaFormats
+
+extension PlayTitle {
+  /// The attributes by which players sort and choose HLS variants.
+  struct Variant {
+    let height: Int
+    let frameRate: Double
+    /// The declared average, or the peak if there is none.
+    let averageKbps: Double
+
+    init(_ rung: MediaLadder.Representation, peakKbps: Double) {
+      height = rung.height
+      frameRate = rung.variantFrameRate
+      averageKbps = rung.averageBandwidth.map { Double($0) / 1000 } ?? peakKbps
+    }
+  }
+
+  /// The declared average of each quality; empty unless the title is HLS.
+  var averagesKbps: [Double] { variants.count == bitratesKbps.count ? variants.map(\.averageKbps) : [] }
+
+  /// The lowest declared peak, which need not be the first in a player's order.
+  var lowestKbps: Double { bitratesKbps.reduce(.infinity, min) }
+
+  /// The title with its HLS variants in the order of a player, in which `bitratesKbps` need not ascend.
+  ///
+  /// hls.js sorts in controller/level-controller.ts, and Shaka in abr/simple_abr_manager.js.
+  package func ordered(for abr: AbrName) -> PlayTitle {
+    guard variants.count == bitratesKbps.count else { return self }
+    func rank(_ quality: Int) -> (height: Int, frameRate: Double, average: Double, peak: Double) {
+      let variant = variants[quality]
+      return switch abr {
+      case .hlsJs: (variant.height, variant.frameRate, variant.averageKbps, bitratesKbps[quality])
+      case .shaka: (0, 0, variant.averageKbps, bitratesKbps[quality])
+      default: (0, 0, 0, bitratesKbps[quality])
+      }
+    }
+    let order = variants.indices.sorted { rank($0) < rank($1) }
+    func reordered<Value>(_ values: [Value]) -> [Value] {
+      values.count == order.count ? order.map { values[$0] } : values
+    }
+    var title = self
+    title.bitratesKbps = reordered(bitratesKbps)
+    title.variants = reordered(variants)
+    title.variantAudioKbps = reordered(variantAudioKbps)
+    title.pixels = reordered(pixels)
+    title.sizesBits = (0..<segmentCount).flatMap { row in order.map { sizesBits[row * order.count + $0] } }
+    return title
+  }
+}
