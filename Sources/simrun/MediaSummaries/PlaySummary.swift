@@ -57,7 +57,9 @@ struct PlaySummary {
     let length = amount("play_s", "s").map { " \($0)" } ?? ""
     let stalls = Int(number("rebuffer_count") ?? number("rebuffer_events") ?? 0)
     let start = "started after \(startup) and played\(length)"
-    guard stalls > 0 else { return "\(start) without a stall" }
+    // Sabre counts a rounding error as a stall.
+    let isRoundingError = number("rebuffer_ms").map { $0 < 1e-3 } ?? false
+    guard stalls > 0, !isRoundingError else { return "\(start) without a stall" }
     let stalled = amount("rebuffer_s", "s") ?? amount("rebuffer_ms", "ms") ?? amount("rebuffer_s_skip_first", "s")
     return "\(start) with \(TerminalSummary.count(stalls, "stall")), \(stalled ?? "") in total"
   }
