@@ -135,9 +135,12 @@ public enum ContainerSniffer {
     return 0.6
   }
 
+  /// The packet layouts of MPEG-TS, in bytes.
+  static let transportPackets: [(size: Int, syncOffset: Int)] = [(188, 0), (192, 4), (204, 0)]
+
   /// Sync bytes 188, 192 or 204 bytes apart (ISO/IEC 13818-1 section 2.4.3.2; M2TS, Reed-Solomon).
   private static func transportStream(_ head: [UInt8]) -> Double {
-    for (stride, first) in [(188, 0), (192, 4), (204, 0)] {
+    for (stride, first) in transportPackets {
       var count = 0
       var position = first
       while position < head.count, head[position] == 0x47, count < 10 {

@@ -2,6 +2,8 @@ import TextFormats
 
 /// Cross-checks a manifest with the fragments on disk: files, ranges, codecs, durations, starts, gaps, bandwidths.
 ///
+/// It also compares the lengths and segment boundaries of the renditions.
+///
 /// Declared and real values differ a little in real files, so differences are judged against the length of a sample
 /// and reported with both numbers, never asserted.
 public struct MediaCheck {
@@ -12,8 +14,12 @@ public struct MediaCheck {
   public private(set) var findings: [MediaFinding] = []
   /// The audio and video renditions that were checked, and their segments.
   package private(set) var checked = (renditions: 0, segments: 0)
+  var coverage = CheckCoverage()
   let folder: LocalResources
   private var boxStarts: [String: Set<UInt64>] = [:]
+
+  /// The parts of this presentation that were not checked, as phrases.
+  package var unchecked: [String] { coverage.phrases }
 
   /// True if there is an error among the findings.
   public var hasErrors: Bool { findings.contains { $0.severity == .error } }
@@ -35,9 +41,23 @@ public struct MediaCheck {
     folder = LocalResources(manifest: path)
     let presentation = try Presentation(manifest: path)
     checkPlaylists(presentation, manifest: path)
+    var playlists: Set<String> = []
+    var compared: [[RenditionTimeline]] = []
     for track in presentation.tracks where track.kind != .subtitles {
-      for representation in track.representations { checkRepresentation(representation, track, presentation) }
+      let timelines = track.representations.map { checkRepresentation($0, track, presentation) }
+      guard track.kind == .video || track.kind == .audio else { continue }
+      guard presentation.format != .hls else {
+        // A master playlist may name one media playlist several times.
+        compared.append(timelines.filter { playlists.insert($0.representation.id).inserted })
+        continue
+      }
+      let regular = timelines.filter { $0.representation.exclusion == nil }
+      if regular.count < timelines.count { coverage.skip("the lengths of trick play and other special renditions") }
+      compared.append(regular)
     }
+    compareRenditions(byTrack: compared, format: presentation.format, isLive: presentation.isLive)
+    if presentation.tracks.contains(where: { $0.kind == .subtitles }) { coverage.skip("subtitles") }
+    if presentation.hasAuxiliaryPlaylists { coverage.skip("I-frame and image playlists") }
     if findings.isEmpty, presentation.tracks.allSatisfy({ $0.representations.allSatisfy(\.segments.isEmpty) }) {
       report(.warning, .manifest, Representation(id: "", bandwidth: 0), nil, path, "the manifest lists no segments")
     }
@@ -55,14 +75,18 @@ public struct MediaCheck {
 
   private mutating func checkRepresentation(
     _ representation: Representation, _ track: PresentationTrack, _ presentation: Presentation
-  ) {
+  ) -> RenditionTimeline {
+    if representation.unlisted != nil { coverage.skip("live segments that the manifest does not list") }
     checked.renditions += 1
     checked.segments += representation.segments.count
     var measured: [MeasuredSegment] = []
+    var sizes: [(bytes: Int, seconds: Double)] = []
     var initializations: [ResourceRange: MediaFile?] = [:]
     for (index, segment) in representation.segments.enumerated() where !segment.isGap {
       if let bytes = try? folder.map(segment.resource.url), bytes.isOpaque(segment, of: representation) {
-        checkOpaque(segment, index, representation, in: bytes)
+        if let size = checkOpaque(segment, index, representation, in: bytes), !representation.isImage {
+          sizes.append((size, segment.duration.seconds))
+        }
         continue
       }
       var initialization: MediaFile?
@@ -78,6 +102,7 @@ public struct MediaCheck {
       }
       if let result = measure(segment, index, representation, track, initialization) {
         measured.append(result)
+        sizes.append((result.bytes, result.duration.seconds))
         if index == 0, representation.initialization == nil, representation.smooth == nil {
           compareDescription(result.track, representation, folder.display(segment.resource))
         }
@@ -87,7 +112,10 @@ public struct MediaCheck {
     let isLast = { (index: Int) in index == representation.segments.count - 1 }
     for result in measured { compareTimes(result, representation, isLast: isLast(result.index)) }
     compareNeighbours(measured, representation)
-    compareBandwidth(measured, representation, presentation)
+    compareBandwidth(sizes, representation, presentation)
+    let timeline = RenditionTimeline(representation, of: track, measured: measured)
+    compareMuxedAudio(measured, timeline)
+    return timeline
   }
 
   // MARK: Initialisation
@@ -127,7 +155,7 @@ public struct MediaCheck {
     }
   }
 
-  private mutating func reportUnreadable(
+  mutating func reportUnreadable(
     _ error: any Error, _ representation: Representation, _ segment: Int?, _ place: String
   ) {
     switch error {
@@ -166,21 +194,6 @@ public struct MediaCheck {
 
   // MARK: Segments
 
-  /// Of a segment that is not MP4, only the presence of its bytes and of its initialisation segment is checked.
-  private mutating func checkOpaque(
-    _ segment: Segment, _ index: Int, _ representation: Representation, in bytes: MediaBytes
-  ) {
-    var resource = segment.resource
-    do {
-      _ = try folder.extent(of: resource, in: bytes)
-      guard index == 0, let header = segment.initialization ?? representation.initialization else { return }
-      resource = header
-      _ = try folder.extent(of: header, in: folder.map(header.url))
-    } catch {
-      reportUnreadable(error, representation, index, folder.display(resource))
-    }
-  }
-
   private mutating func measure(
     _ segment: Segment, _ index: Int, _ representation: Representation, _ track: PresentationTrack,
     _ initialization: MediaFile?
@@ -189,7 +202,10 @@ public struct MediaCheck {
     do {
       checkRange(segment.resource, representation, index)
       let media = try folder.media(segment.resource, initialization: initialization)
-      for violation in media.diagnostics where violation.severity == .violation {
+      let truncation = Self.missingSamples(in: media, range: segment.resource.range)
+      if let truncation { report(.error, .media, representation, index, place, truncation) }
+      // The violations of a truncated segment would repeat that error.
+      for violation in media.diagnostics where violation.severity == .violation && truncation == nil {
         report(
           .warning, .media, representation, index, "\(place) byte \(violation.offset) (\(violation.path))",
           violation.message)
@@ -212,6 +228,18 @@ public struct MediaCheck {
       reportUnreadable(error, representation, index, place)
       return nil
     }
+  }
+
+  /// Describes the samples that a segment lists but does not contain; `nil` if it has them all.
+  private static func missingSamples(in media: MediaFile, range: Range<UInt64>?) -> String? {
+    let end = range.map { Int64(clamping: $0.upperBound) } ?? Int64(media.bytes.count)
+    var listed = 0
+    var missing = 0
+    for track in media.tracks {
+      listed += track.samples.count
+      missing += track.samples.samples.count { $0.offset < 0 || $0.offset > end - Int64($0.size) }
+    }
+    return missing == 0 ? nil : "samples are missing: the segment contains \(listed - missing) of its \(listed)"
   }
 
   private static func matches(_ found: MediaTrack, _ track: PresentationTrack) -> Bool {

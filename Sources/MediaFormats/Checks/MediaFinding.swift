@@ -33,9 +33,9 @@ public struct MediaFinding: Hashable, Sendable {
     case codecs
     /// The picture size agrees.
     case size
-    /// The declared duration is the real one.
+    /// The declared duration is the real one, and renditions are equally long.
     case duration
-    /// The declared start is the real one.
+    /// The declared start is the real one, and segments are aligned across renditions.
     case start
     /// Nothing is missing between neighbours.
     case gap

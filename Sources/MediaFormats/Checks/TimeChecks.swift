@@ -89,11 +89,9 @@ extension MediaCheck {
 
   /// Real mean and peak against the declared bits a second; a tenth is tolerated.
   mutating func compareBandwidth(
-    _ measured: [MeasuredSegment], _ representation: Representation, _ presentation: Presentation
+    _ sizes: [(bytes: Int, seconds: Double)], _ representation: Representation, _ presentation: Presentation
   ) {
-    guard representation.bandwidth > 0, let own = BitRates(measured.map { ($0.bytes, $0.duration.seconds) }) else {
-      return
-    }
+    guard representation.bandwidth > 0, let own = BitRates(sizes) else { return }
     let format = presentation.format
     // The declarations of an HLS variant include the largest rendition of its audio group (RFC 8216 section 4.3.4.2).
     let audio = audioRates(ofVariant: representation, in: presentation)

@@ -12,11 +12,13 @@ struct DASHDescriptors {
   private let set: XMLNode
   private let componentTypes: [String]
   private let setExclusion: String?
+  private let isSetEncrypted: Bool
 
   init(_ set: XMLNode) {
     self.set = set
     componentTypes = set.all("ContentComponent").compactMap { $0["contentType"] }
     setExclusion = Self.exclusion(of: set)
+    isSetEncrypted = Self.declaresSegmentEncryption(set)
   }
 
   /// A track for the set, without representations.
@@ -79,6 +81,13 @@ struct DASHDescriptors {
     if CodecNames.isText(codecs) { return (.subtitles, false) }
     if node["width"] ?? set["width"] != nil { return (.video, false) }
     return (CodecNames.isSound(codecs) ? .audio : .metadata, false)
+  }
+
+  /// Whether the segments of a Representation are encrypted as a whole.
+  func hasEncryptedSegments(_ node: XMLNode) -> Bool { isSetEncrypted || Self.declaresSegmentEncryption(node) }
+
+  private static func declaresSegmentEncryption(_ node: XMLNode) -> Bool {
+    node.all("ContentProtection").contains { $0["schemeIdUri"]?.hasPrefix("urn:mpeg:dash:sea:") == true }
   }
 
   /// Why a Representation is not for regular playback; `nil` if it is.

@@ -88,6 +88,7 @@ struct DASHManifest {
         }
         try budget.spend(representation.segments.count, at: node.place)
         representation.exclusion = content.isImage ? "thumbnails" : descriptors.exclusion(of: node)
+        representation.hasEncryptedSegments = descriptors.hasEncryptedSegments(node)
         representation.isImage = content.isImage
         representation.channels = descriptors.channels(of: node)
         let row = tracks.firstIndex { $0.kind == content.kind } ?? tracks.count

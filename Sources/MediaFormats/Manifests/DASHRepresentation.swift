@@ -33,6 +33,8 @@ struct DASHRepresentation {
       let count = last < first ? 0 : Int(min(last - first, UInt64(SegmentSequence.limit))) + 1
       result.segments = result.segments.keeping(0..<min(count, result.segments.count))
     }
+    let alignment = set[result.index == nil ? "segmentAlignment" : "subsegmentAlignment"] ?? "false"
+    result.declaresAlignment = !result.isWholeFile && alignment != "false" && alignment != "0"
     result.endsWithPeriod = information.kind == .list && information.child("SegmentTimeline") == nil
     result.clip(to: window, lastMayBeShort: information.kind == .list)
     return result

@@ -38,6 +38,7 @@ enum HLSPresentation {
     _ playlist: HLSMasterPlaylist, source: String, audio: AudioPreference
   ) throws(InputError) -> Presentation {
     var presentation = Presentation(format: .hls)
+    presentation.hasAuxiliaryPlaylists = !playlist.auxiliary.isEmpty
     for (uri, reason) in playlist.auxiliary { presentation.omissions.add(uri, because: reason) }
     guard !playlist.variants.isEmpty || playlist.renditions.contains(where: { $0.uri != nil }) else {
       throw InputError(
@@ -97,6 +98,9 @@ extension Representation {
   mutating func take(_ listed: [Segment], of playlist: HLSMediaPlaylist) {
     segments = SegmentSequence(listed)
     initialization = listed.first?.initialization
+    isPlaylistEnded = !playlist.isLive
+    // Packagers number from 0 or from 1, and a playlist with a type never loses segments.
+    if playlist.playlistType.isEmpty, playlist.mediaSequence > 1 { expiredSegments = playlist.mediaSequence }
     guard listed.isEmpty, playlist.isLive else { return }
     unlisted = "the live playlist has no segments yet"
     if playlist.targetDuration > 0 { nominalDuration = RationalTime(seconds: Int64(playlist.targetDuration)) }

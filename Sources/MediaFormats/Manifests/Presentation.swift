@@ -27,6 +27,8 @@ public struct Presentation: Sendable {
   var muxedAudio: [PresentationTrack] = []
   /// Parts of the manifest that did not become tracks.
   var omissions = Omissions()
+  /// HLS: whether the master playlist names I-frame or image playlists, which are not read.
+  var hasAuxiliaryPlaylists = false
   /// HLS: the variables that media playlists may import.
   var variables: [String: String] = [:]
   /// How far back a live presentation can be played, where the manifest says so.
@@ -159,6 +161,14 @@ public struct Representation: Sendable {
   var mimeType = ""
   /// DASH: whether the segments are thumbnail images.
   var isImage = false
+  /// DASH: whether the AdaptationSet declares that these segments are aligned with those of its other representations.
+  var declaresAlignment = false
+  /// DASH: whether segments are encrypted as a whole (ISO/IEC 23009-4).
+  var hasEncryptedSegments = false
+  /// HLS: whether no segment will be added to the playlist.
+  var isPlaylistEnded = false
+  /// HLS: how many segments a sliding window has removed from the playlist.
+  var expiredSegments: UInt64 = 0
 
   /// A representation without segments.
   public init(id: String, bandwidth: Int, codecs: String = "") {

@@ -1,7 +1,7 @@
 import MediaFormats
 import Reporting
 
-/// `media check` on a terminal: whether all is well, and the worst findings.
+/// `media check` on a terminal: whether all is well, what was not checked, and the worst findings.
 struct CheckSummary {
   let check: MediaCheck
   let path: String
@@ -19,6 +19,8 @@ struct CheckSummary {
       "\(path): \(verdict), with \(counts.isEmpty ? "no findings" : counts.joined(separator: ", ")) in "
         + "\(TerminalSummary.count(check.checked.segments, "segment")) of "
         + TerminalSummary.count(check.checked.renditions, "rendition"), hanging: 2)
+    let unchecked = check.unchecked + ["whether the samples decode"]
+    screen.paragraph("Not checked: \(unchecked.joined(separator: "; ")).", hanging: 2)
     guard !counts.isEmpty else { return screen }
     screen.gap()
     // The first finding of each kind comes before any repeat, so that one fault of every segment hides no other.

@@ -40,8 +40,9 @@ enum MediaVerbs {
       Verb(
         "check", "Check a manifest against the fragments on disk.",
         discussion: """
-          A terminal gets the verdict and the worst findings; a pipe or --format gets one row per finding. The exit \
-          status is 65 if any is an error.
+          It also compares the lengths and segment boundaries of the renditions. A terminal gets the verdict, what was \
+          not checked and the worst findings; a pipe or --format gets one row per finding. The exit status is 65 if \
+          any is an error.
           """, operands: [manifest],
         options: [OutputFormat.option],
         examples: [Example("simrun media check scenarios/media/manifest.mpd", "Ranges, durations, bandwidths, gaps.")]),
@@ -114,6 +115,7 @@ enum MediaVerbs {
     if TerminalSummary.isWanted(invocation) {
       TerminalSummary.show(CheckSummary(check: check, path: path).screen)
     } else {
+      report(check.unchecked.map { "not checked: \($0)" }, about: path)
       try OutputFormat.show(
         Table(MediaCheck.columns, texts: check.rows, named: ["representation", "place"]), invocation)
     }

@@ -1,0 +1,144 @@
+import Foundation
+import MediaFormats
+import Testing
+
+@Suite("The check of renditions against each other, and of incomplete segments")
+struct RenditionCheckTests {
+  private static let packet: [UInt8] = [0x47] + [UInt8](repeating: 0, count: 187)
+  private static let packets = Array(repeatElement(packet, count: 10).joined())
+  private static let ended = "#EXT-X-ENDLIST\n"
+
+  private func playlist(_ durations: [Int], tags: String = "", file: String = "s.ts", end: String = ended) -> String {
+    "#EXTM3U\n#EXT-X-TARGETDURATION:4\n\(tags)\n" + durations.map { "#EXTINF:\($0),\n\(file)\n" }.joined() + end
+  }
+
+  private func hls(
+    _ playlists: [String], bandwidth: Int = 8000, file: String = "s.ts", bytes: [UInt8] = packets
+  ) throws -> MediaCheck {
+    let variants = playlists.indices.map { "#EXT-X-STREAM-INF:BANDWIDTH=\(bandwidth)\n\($0).m3u8\n" }
+    let folder = try ScratchFolder(["m.m3u8": "#EXTM3U\n" + variants.joined()])
+    for (index, text) in playlists.enumerated() { try folder.write("\(index).m3u8", Array(text.utf8)) }
+    try folder.write(file, bytes)
+    return try withExtendedLifetime(folder) { try MediaCheck(manifest: folder.path + "m.m3u8") }
+  }
+
+  private func rendition(_ id: String, count: Int, seconds: Int = 2, from start: Int = 0) -> String {
+    """
+    <Representation id="\(id)" bandwidth="8000"><SegmentTemplate media="s.ts?$Number$"><SegmentTimeline>
+    <S t="\(start)" d="\(seconds)" r="\(count - 1)"/></SegmentTimeline></SegmentTemplate></Representation>
+    """
+  }
+
+  private func set(_ content: String..., kind: String = "video", isAligned: Bool = true) -> String {
+    #"<AdaptationSet mimeType="\#(kind)/mp2t" segmentAlignment="\#(isAligned)">\#(content.joined())</AdaptationSet>"#
+  }
+
+  private func period(_ sets: String..., seconds: Int = 12) -> String {
+    #"<Period duration="PT\#(seconds)S">\#(sets.joined())</Period>"#
+  }
+
+  private func dash(_ periods: String..., type: String = "static") throws -> MediaCheck {
+    let folder = try ScratchFolder(["m.mpd": #"<MPD type="\#(type)">\#(periods.joined())</MPD>"#])
+    try folder.write("s.ts", Self.packets)
+    return try withExtendedLifetime(folder) { try MediaCheck(manifest: folder.path + "m.mpd") }
+  }
+
+  private func kinds(_ check: MediaCheck) -> [String] { check.rows.map { $0.prefix(3).joined(separator: " ") } }
+
+  @Test("video and audio may be one segment shorter, but not two", arguments: ["video", "audio"])
+  func lengths(kind: String) throws {
+    let whole = set(rendition("a", count: 6))
+    #expect(try dash(period(whole, set(rendition("b", count: 5), kind: kind))).findings == [])
+    let short = try dash(period(whole, set(rendition("b", count: 4), kind: kind)))
+    #expect(kinds(short) == ["error duration b"])
+    #expect(short.findings.first?.message == "the \(kind) lasts 8 s, but video rendition a lasts 12 s")
+  }
+
+  @Test("short HLS audio that is both a rendition and a variant is reported once")
+  func repeatedPlaylist() throws {
+    let master = """
+      #EXTM3U
+      #EXT-X-MEDIA:TYPE=AUDIO,GROUP-ID="a",NAME="a",URI="a.m3u8"
+      #EXT-X-STREAM-INF:BANDWIDTH=16000,AUDIO="a"
+      v.m3u8
+      #EXT-X-STREAM-INF:BANDWIDTH=8000,CODECS="mp4a.40.2",AUDIO="a"
+      a.m3u8
+      """
+    let folder = try ScratchFolder(["m.m3u8": master, "v.m3u8": playlist([2, 2, 2]), "a.m3u8": playlist([2])])
+    try folder.write("s.ts", Self.packets)
+    #expect(try kinds(MediaCheck(manifest: folder.path + "m.m3u8")) == ["error duration a.m3u8"])
+  }
+
+  @Test("each period has its own length")
+  func periods() throws {
+    let short = set(rendition("b", count: 2))
+    #expect(try dash(period(set(rendition("a", count: 6))), period(short, seconds: 4)).findings == [])
+    #expect(try kinds(dash(period(short))) == ["warning duration b"])
+  }
+
+  @Test("trick play and subtitles are not compared")
+  func specialRenditions() throws {
+    let trick = #"<EssentialProperty schemeIdUri="http://dashif.org/guidelines/trickmode"/>"#
+    let short = rendition("b", count: 1)
+    let check = try dash(period(set(rendition("a", count: 6)), set(trick, short), set(short, kind: "text")))
+    #expect(check.findings == [])
+    #expect(check.unchecked.contains("subtitles"))
+  }
+
+  @Test("live windows may differ, but an unfinished playlist beside a finished one may not")
+  func live() throws {
+    let windows = set(rendition("a", count: 6), rendition("b", count: 3, from: 6))
+    #expect(try dash(period(windows), type: "dynamic").findings == [])
+    let unfinished = playlist([2], end: "")
+    let live = try hls([playlist([3, 2, 2], end: ""), unfinished])
+    #expect(live.findings == [])
+    #expect(live.unchecked.contains("the lengths of live renditions"))
+    #expect(try kinds(hls([playlist([2, 2, 2]), unfinished])) == ["error duration 1.m3u8"])
+    #expect(try hls([playlist([2, 2, 2]), playlist([2], tags: "#EXT-X-MEDIA-SEQUENCE:2")]).findings == [])
+  }
+
+  @Test("different boundaries are a warning only where alignment is declared", arguments: [3, 4])
+  func alignment(seconds: Int) throws {
+    let both = rendition("a", count: 6) + rendition("b", count: 12 / seconds, seconds: seconds)
+    #expect(try kinds(dash(period(set(both)))) == ["warning start b"])
+    #expect(try dash(period(set(both, isAligned: false))).findings == [])
+    #expect(try kinds(hls([playlist([2, seconds]), playlist([seconds, 2])])) == ["note start 1.m3u8"])
+  }
+
+  @Test("an MP4 segment without its last byte lacks a sample")
+  func missingSamples() throws {
+    let text = playlist([4], tags: #"#EXT-X-MAP:URI="init-0.mp4""#, file: "s.m4s")
+    let folder = try ScratchFolder(["m.m3u8": text])
+    try folder.copy("init-0.mp4")
+    let whole = try Data(contentsOf: URL(filePath: repositoryFile("scenarios/media/seg-0-001.m4s")))
+    try folder.write("s.m4s", Array(whole.dropLast()))
+    let check = try MediaCheck(manifest: folder.path + "m.m3u8")
+    #expect(check.hasErrors)
+    #expect(check.findings.map(\.message) == ["samples are missing: the segment contains 47 of its 48"])
+  }
+
+  @Test("MPEG-TS must consist of whole packets", arguments: ["s.ts", "segment"])
+  func brokenTransportStream(file: String) throws {
+    for bytes in [Array("<html>404</html>".utf8), Array(Self.packets.dropLast())] {
+      #expect(try kinds(hls([playlist([2], file: file)], file: file, bytes: bytes)) == ["error media 0.m3u8"])
+    }
+  }
+
+  @Test("encrypted segments, packed audio and bytes outside a range need no sync bytes")
+  func withoutSyncBytes() throws {
+    let noise = [UInt8](repeating: 7, count: 1600)
+    #expect(try hls([playlist([2])], bytes: noise).hasErrors)
+    let encrypted = try hls([playlist([2], tags: #"#EXT-X-KEY:METHOD=AES-128,URI="k""#)], bytes: noise)
+    #expect(encrypted.findings == [])
+    #expect(encrypted.unchecked == ["the content of 1 encrypted segment (only presence and size)"])
+    #expect(try hls([playlist([2])], bytes: Array("ID3".utf8) + noise).findings == [])
+    #expect(try hls([playlist([2], tags: "#EXT-X-BYTERANGE:1880@1600")], bytes: noise + Self.packets).findings == [])
+  }
+
+  @Test("the rate of MPEG-TS comes from its file sizes")
+  func transportStreamRate() throws {
+    let check = try hls([playlist([2, 2])], bandwidth: 6000)
+    #expect(kinds(check) == ["warning bandwidth 0.m3u8"])
+    #expect(check.findings.first?.message.hasSuffix("mean 7520, peak 7520") == true)
+  }
+}
