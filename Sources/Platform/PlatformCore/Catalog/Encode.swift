@@ -87,7 +87,8 @@ package final class Encode: Sendable {
     }
     let ratesIncludeAudio = !isSeparate || media.packaging == .hls && rungs.isEmpty
     ladder = QualityLadder(
-      bitratesKbps: nominalRates.map { $0 / 1_000 }, audioKbps: ratesIncludeAudio ? 0 : audioKbps, scores: scores,
+      bitratesKbps: nominalRates.map { $0 / 1_000 }, averagesKbps: media.averageRates(rungs: rungs).map { $0 / 1_000 },
+      audioKbps: ratesIncludeAudio ? 0 : audioKbps, scores: scores,
       segmentDuration: media.segmentDuration)
     let factors = sizeSequence == .generated ? scenes?.factors : nil
     let reordered = sizeSequence == .reordered ? scenes?.sequence(ofSizes: media.videoBytes[means.count - 1]) : nil
