@@ -40,13 +40,23 @@ struct ConsumedMediaTests {
     #expect(!output.contains("declared peak"))
   }
 
-  @Test("a bit rate that is a declared peak is marked")
-  func declaredPeak() throws {
-    let result = try Scratch().shell(
-      """
-      cp -R \(Tool.path("scenarios/clip")) . && sed -i -E 's/bandwidth="([0-9]+)"/bandwidth="\\10"/' clip/manifest.mpd
-      \(Self.run) \(Self.ownRates) --set catalog.manifest="$PWD/clip/manifest.mpd"
-      """)
-    #expect(result.output.unwrapped.contains("bit/s (declared peak)"), "\(result.output)\(result.errors)")
+  @Test(
+    "hls.js chooses by the declared average, and its bit rate is marked as a peak",
+    arguments: ["exact", "fast", "caches"])
+  func declaredRates(mode: String) throws {
+    let scratch = try Scratch()
+    _ = try scratch.shell(
+      "cp -R \(Tool.path("scenarios/clip")) . && sed -E 's/,AVERAGE-BANDWIDTH=[0-9]+//' clip/master.m3u8 > clip/peaks.m3u8"
+    )
+    // The line carries the average of the top rung, and only the peak of the rung below.
+    let viewers = #"--set player.abr=hls.js@1.6 --set 'viewers.access=[{"share": 1, "rate": "1400kbit/s"}]'"#
+    let traffic = try ["master", "peaks"].map { name in
+      let media = "--set catalog.complexity_cv=0 --set catalog.manifest=\(scratch.path)/clip/\(name).m3u8"
+      let result = try scratch.shell("\(Self.run) \(Self.ownRates) \(viewers) \(media) --set fidelity=\(mode)")
+      #expect(result.output.unwrapped.contains("bit/s (declared peak)") == (mode != "caches"), "\(result.errors)")
+      let cell = try scratch.shell("grep -m1 ,all,edge_gbps, out/summary.csv | cut -d, -f9").output.unwrapped
+      return try #require(Double(cell))
+    }
+    #expect((1.4...1.8).contains(traffic[0] / traffic[1]), "\(traffic)")
   }
 }

@@ -113,7 +113,7 @@ import TextFormats
         CatalogInputs(
           settings: scenario.catalog, media: TestPlatform.pattern, seed: 1, regionalPremieres: scenario.ownPremieres))
       let pieces = FilePieces(
-        scenario: scenario, catalog: catalog, FileRanking.viewerShares(viewers: scenario.viewers, catalog: catalog))
+        scenario: scenario, catalog: catalog, FileRanking.viewerShares(scenario, catalog: catalog))
       return try #require(pieces.asked.last).reduce(0, +)
     }
     let few = #"{"at": "20:00", "sessions": 10, "rise": "1s", "fall": "1s", "length": "20min"}"#

@@ -47,7 +47,7 @@ struct LiveLoad {
   static func meanRate(_ scenario: Scenario, _ pattern: SegmentPattern) -> Double {
     let catalog = Catalog.singleTitle(like: scenario.catalog, pattern: pattern)
     let audio = catalog.encode(ofTitle: 0).audioBitsPerSecond
-    let shares = RepresentationShares(viewers: scenario.viewers, catalog: catalog) { $0 + audio <= $1 }
+    let shares = RepresentationShares(scenario, catalog: catalog) { $0 + audio <= $1 }
       .shares(ofTitle: 0)
     let rates = catalog.ratesByRepresentation(rungs: catalog.encode(ofTitle: 0).meanRates)
     return zip(shares, rates).reduce(audio) { $0 + $1.0 * $1.1 }

@@ -17,7 +17,7 @@ struct MediaDemand {
     (bufferS, segmentS) = (scenario.player.bufferTarget.seconds, catalog.meanSegmentSeconds)
     audio = catalog.encode(ofTitle: 0).audioBitsPerSecond
     // Each viewer plays the best file that device and access carry.
-    viewerShares = RepresentationShares(viewers: scenario.viewers, catalog: catalog, knowsComplexity: true) { [audio] in
+    viewerShares = RepresentationShares(scenario, catalog: catalog, knowsComplexity: true) { [audio] in
       $0 + audio <= $1
     }
     pieces = FilePieces(scenario: scenario, catalog: catalog, viewerShares)

@@ -9,6 +9,8 @@ package final class Encode: Sendable {
   /// The mean rate of each video rendition, and the one that players see, in bit/s at complexity 1.
   package let meanRates: [Double]
   package let nominalRates: [Double]
+  /// The declared averages, which some players see instead; empty if there are none.
+  let averageRates: [Double]
   let pictures: [PictureSize]
   let packaging: CMCD.Format
   /// The rendition that an HLS master playlist lists first.
@@ -56,6 +58,7 @@ package final class Encode: Sendable {
     let pictures = Self.pictures(of: media, heights: settings.heights)
     meanRates = means
     nominalRates = media.nominalRates(rungs: rungs)
+    averageRates = media.averageRates(rungs: rungs)
     self.pictures = pictures
     packaging = media.packaging
     firstVariant = media.firstVariant
@@ -87,7 +90,7 @@ package final class Encode: Sendable {
     }
     let ratesIncludeAudio = !isSeparate || media.packaging == .hls && rungs.isEmpty
     ladder = QualityLadder(
-      bitratesKbps: nominalRates.map { $0 / 1_000 }, averagesKbps: media.averageRates(rungs: rungs).map { $0 / 1_000 },
+      bitratesKbps: nominalRates.map { $0 / 1_000 }, averagesKbps: averageRates.map { $0 / 1_000 },
       audioKbps: ratesIncludeAudio ? 0 : audioKbps, scores: scores,
       segmentDuration: media.segmentDuration)
     let factors = sizeSequence == .generated ? scenes?.factors : nil

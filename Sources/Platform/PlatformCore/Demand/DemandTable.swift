@@ -62,7 +62,7 @@ public struct DemandTable: Sendable {
 
   /// The size of each title in the rendition of its ladder that most viewers' accesses carry, and that of the first title.
   static func countedFiles(viewers: ViewerSettings, catalog: Catalog) -> (rendition: Int, bytes: [Int64]) {
-    let viewerShares = FileRanking.viewerShares(viewers: viewers, catalog: catalog)
+    let viewerShares = FileRanking.viewerShares(scenario, catalog: catalog)
     var byEncode = [Int?](repeating: nil, count: catalog.encodes.count)
     let renditions = (0..<catalog.titleCount).map { title in
       // Live channels have the ladder of the first encode.

@@ -1,3 +1,4 @@
+import PlayerModel
 package import Scenarios
 import ViewingData
 
@@ -15,10 +16,12 @@ package struct RepresentationShares {
   ///   - knowsComplexity: whether files are as large as each title's are; else as titles are on average.
   ///   - fits: whether an access of so many bit/s carries a file of so many bit/s.
   package init(
-    viewers: ViewerSettings, catalog: Catalog, knowsComplexity: Bool = false,
+    _ scenario: Scenario, catalog: Catalog, knowsComplexity: Bool = false,
     fits: (_ file: Double, _ access: Double) -> Bool
   ) {
     self.catalog = catalog
+    let viewers = scenario.viewers
+    let byAverage = Self.shareChoosingByAverage(scenario.player)
     let devices = DeviceClass.classes(of: viewers, catalog: catalog)
     let groups = Self.groups(of: viewers, devices: devices, renditions: catalog.renditionCount)
     func shares(_ title: Int, complexity: Double) -> [Double] {
@@ -27,10 +30,15 @@ package struct RepresentationShares {
       for group in groups {
         let codec = devices[group.device].codec(title: title, catalog: catalog)
         let qualities = group.qualities ?? devices[group.device].qualities(title: title, catalog: catalog)
-        let best = (0..<min(qualities, encode.renditionCount)).last {
-          fits(encode.nominalRates[$0] * catalog.codecRates[codec] * complexity, group.bitsPerSecond)
+        func add(_ share: Double, choosingBy rates: [Double]) {
+          let best = (0..<min(qualities, encode.renditionCount)).last {
+            fits(rates[$0] * catalog.codecRates[codec] * complexity, group.bitsPerSecond)
+          }
+          shares[catalog.representation(rendition: best ?? 0, codec: codec)] += share
         }
-        shares[catalog.representation(rendition: best ?? 0, codec: codec)] += group.share
+        let averageShare = encode.averageRates.isEmpty ? 0 : group.share * byAverage
+        add(group.share - averageShare, choosingBy: encode.nominalRates)
+        if averageShare > 0 { add(averageShare, choosingBy: encode.averageRates) }
       }
       return shares + encode.trackShares
     }
@@ -41,6 +49,13 @@ package struct RepresentationShares {
     for title in 0..<catalog.titleCount where byFileSet[catalog.fileSet(ofTitle: title)] == nil {
       byFileSet[catalog.fileSet(ofTitle: title)] = shares(title, complexity: 1)
     }
+  }
+
+  /// The share of the players that choose a rendition by its declared average, and not by its peak.
+  private static func shareChoosingByAverage(_ player: Scenarios.PlayerSettings) -> Double {
+    let shares = player.mix.isEmpty ? [1] : player.mix.map(\.share)
+    let chosen = zip(player.models, shares).filter { $0.0.abr == .hlsJs || $0.0.abr == .shaka }
+    return chosen.reduce(0) { $0 + $1.1 } / max(.leastNormalMagnitude, shares.reduce(0, +))
   }
 
   /// Viewers with the same device, highest rendition and access rate.

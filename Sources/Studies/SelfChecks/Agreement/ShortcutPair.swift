@@ -57,7 +57,7 @@ struct ShortcutPair {
     self.base = base
     kind = Kind.allCases[(seed - 1) % Kind.allCases.count]
     common = platform.settings
-    if let media = SwarmMedia.override(around: base, seed: seed) { common.append("\(media.path)=\(media.value)") }
+    common += SwarmMedia.overrides(around: base, seed: seed).map { "\($0.path)=\($0.value)" }
     // The table covers only the time of the run, which the other kinds leave.
     if ![.bill, .headroom, .longEvent].contains(kind) { record = OrdinaryRecord(seed: seed) }
     if let record { common = record.settings(replacing: common) }

@@ -21,6 +21,15 @@ enum SwarmMedia {
     return accepted([catalog.manifest] + titles, by: file)
   }
 
+  /// The overrides of a seed: those of `override`, or else sometimes the clip with its declared peaks and averages.
+  static func overrides(around file: ScenarioFile, seed: Int) -> [ScenarioOverride] {
+    if let listed = override(around: file, seed: seed) { return [listed] }
+    var stream = RandomStream(StreamKey(seed: UInt64(seed), replication: 0, entity: "swarm", purpose: "declared rates"))
+    guard stream.chance(0.1), file.scenario.kind == .platform, let clip = accepted(["clip/master.m3u8"], by: file)
+    else { return [] }
+    return [clip, ScenarioOverride(path: "catalog.rungs", value: "[]", origin: "--set catalog.rungs=[]")]
+  }
+
   /// `nil` if the scenario refuses these media, for example for their number of rungs.
   private static func accepted(_ paths: [String], by file: ScenarioFile) -> ScenarioOverride? {
     let value = JSONValue.array(paths.map { .text($0) }).text()

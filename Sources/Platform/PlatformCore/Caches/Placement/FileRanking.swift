@@ -111,8 +111,8 @@ package struct FileRanking {
   }
 
   /// Shares of the viewers by the highest rendition that fits into 80 % of their access rate, in their device's codec.
-  static func viewerShares(viewers: ViewerSettings, catalog: Catalog) -> RepresentationShares {
-    RepresentationShares(viewers: viewers, catalog: catalog) { file, access in file <= access * 0.8 }
+  static func viewerShares(_ scenario: Scenario, catalog: Catalog) -> RepresentationShares {
+    RepresentationShares(scenario, catalog: catalog) { file, access in file <= access * 0.8 }
   }
 
   /// The servers of one cache as they are when the run starts: placed files, prefixes, and a reactive share filled as
