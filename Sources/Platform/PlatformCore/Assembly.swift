@@ -44,15 +44,16 @@ final class Assembly {
     plan = WorldPlan(
       scenario: scenario, scale: scale, catalog: catalog, pattern: pattern, identity: identity, edgeTrace: edgeTrace,
       visits: sibling?.plan.visits)
-    board = plan.board
+    board = scenario.runsFast && scenario.services != nil ? SampledStartups() : nil
+    let factory = PartitionFactory(plan: plan, board: board)
     steering = plan.steering
     if scenario.kind == .platform {
       let cachePlan = try CachePlan(scenario, in: plan)
       caches = try cachePlan.hierarchy(sites: Array(0..<scale.keptSites), includesProviders: true)
       historyTraffic = cachePlan.historyTraffic
-      sites = plan.sites(caches)
-      providers = plan.providers(caches)
-      middle = plan.middleTiers(caches)
+      sites = factory.sites(caches)
+      providers = factory.providers(caches)
+      middle = factory.middleTiers(caches)
       handover = SessionHandover(
         sites: sites, providers: providers, steering: plan.steering, links: SharedLinks(scenario: scenario))
     } else {
@@ -64,8 +65,8 @@ final class Assembly {
       EgressPartition(
         scenario: scenario, catalog: catalog, times: plan.firstByteTimes, link: plan.upstreamLink(plan.topology.origin),
         scale: scale, directory: plan.directory, run: identity))
-    plan.goLive(sites: sites, providers: providers, middle: middle, origin: origin)
-    components = try plan.components()
+    factory.goLive(sites: sites, providers: providers, middle: middle, origin: origin)
+    components = try factory.components()
     partitions = sites + providers + middle + [origin] + components
   }
 

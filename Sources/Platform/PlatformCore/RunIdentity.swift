@@ -83,3 +83,17 @@ public struct PlatformScale: Sendable, Equatable {
   /// Place of a site among those, or of the last one before it.
   func place(ofTold site: Int) -> Int { ((site + 1) * toldSites - 1) / keptSites }
 }
+
+/// Which events of a run are to be kept in full.
+public struct TracedEvents: Sendable, Equatable {
+  /// Number of the partition: sites in order, then what they share.
+  public var partition: Int
+  /// Numbers of the events within the partition, from 0.
+  public var events: Range<UInt64>
+
+  /// A selection of events.
+  public init(partition: Int, events: Range<UInt64>) {
+    self.partition = partition
+    self.events = events
+  }
+}

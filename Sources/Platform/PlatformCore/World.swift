@@ -147,34 +147,6 @@ public final class World {
   }
 }
 
-/// How a world is run.
-///
-/// Nothing in here but `purpose`, `tolerance`, `viewerSample` and the known full links changes a result.
-package struct RunOptions {
-  /// Sites from which on a platform is too large to fall back to exact mode lightly.
-  package static let manySites = 9
-
-  package var jobs: Int
-  package var purpose = RunPurpose()
-  /// Starts of the windows in which an upstream link is known to be full.
-  package var fullLinks: [SimTime] = []
-  /// The exact time in a fast run beyond which the whole run becomes exact.
-  package var mostExactTime: SimDuration?
-  /// The share of the requests that may be mispredicted.
-  package var tolerance = 0.01
-  /// Whether an obstacle leads to a restart; otherwise the run ends at it.
-  package var restarts = true
-  /// Reserves the memory for a restart in exact mode or with everyone played; `false` if there is too little.
-  package var reserveMemory: (Scenario, ViewerSample) -> Bool = { _, _ in true }
-  /// Who is played, if that has been decided already.
-  package var viewerSample: ViewerSample?
-  package var phases = PhaseTimes()
-  /// Sites whose every request is kept for an export.
-  package var exportedSites: [Int] = []
-
-  package init(jobs: Int) { self.jobs = jobs }
-}
-
 /// How far a run has come.
 public struct RunProgress {
   /// Simulated time reached.

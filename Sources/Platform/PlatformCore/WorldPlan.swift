@@ -5,7 +5,7 @@ import PlayerModel
 import Scenarios
 import SimEngine
 
-/// How the partitions of a run are built from a scenario, each with the addresses of the others.
+/// The demand, topology and models that played runs and cache runs derive from a scenario.
 ///
 /// A class, as all that keeps a whole scenario and is made once: there is no code to copy it.
 final class WorldPlan {
@@ -40,8 +40,6 @@ final class WorldPlan {
   let topology: Topology
   let edgeTrace: CapacityTrace?
   let players: PlayerMix?
-  /// Where start-ups are copied from, if services hear of some sites only.
-  let board: SampledStartups?
   /// Where viewers go whose site is lost or too full.
   let steering: Steering
   let titleRouting: TitleRouting?
@@ -76,7 +74,6 @@ final class WorldPlan {
     self.generator = generator
     demand = recorded ?? generator
     titleRouting = TitleRouting(generator, demand: demand)
-    board = scenario.runsFast && scenario.services != nil ? SampledStartups() : nil
     let isPlatform = scenario.kind == .platform
     steering = Steering(scenario: scenario, sites: isPlatform ? scale.keptSites : 0, titles: titleRouting)
     directory = PartitionDirectory(
@@ -99,43 +96,6 @@ final class WorldPlan {
   func earlierViewers(ofSite site: Int, share: Double) -> EarlierViewers? {
     guard scenario.viewers.earlier > .zero else { return nil }
     return EarlierViewers(demand, site: site, share: share, length: scenario.viewers.earlier)
-  }
-
-  func sites(_ caches: CacheHierarchy) -> [EdgeSite] {
-    let edge = scenario.cdn.edge
-    return directory.sites.map { index in
-      let share = share(ofSite: index)
-      return EdgeSite(
-        EdgeSiteState(
-          index: index, name: edge.name(ofSite: index), scenario: scenario, profile: profile,
-          node: CacheFetcher(
-            caches.edges[index], settings: CacheNodeSettings(scenario, prefetch: edge.prefetch),
-            upstream: upstream(of: index)),
-          demand: sessions(ofSite: index, share: share),
-          earlier: earlierViewers(ofSite: index, share: share),
-          sessionSetup: SessionSetup(
-            scenario: scenario, publications: publications, scale: scale, directory: directory, site: index,
-            board: board,
-            run: identity),
-          steering: steering,
-          capacitySchedule: CapacitySchedule(scenario: scenario, site: index, trace: edgeTrace, run: identity),
-          replays: FrameReplays(scenario: scenario, pattern: pattern.frames), run: identity))
-    }
-  }
-
-  /// Where a site, a provider or a cache fetches what it does not have, and where while that has failed.
-  func upstream(of link: Int) -> Upstream {
-    let parent = topology.links[link].parent ?? topology.origin
-    let beyond = topology.links[parent].parent
-    var upstream = Upstream(
-      PartitionIndex(parent), latency: latency(above: link),
-      beyond: beyond.map { (PartitionIndex($0), latency(above: link) + latency(above: parent)) })
-    if let beyond, beyond != topology.origin {
-      upstream.lastResort = (
-        directory.origin, scenario.outages(of: ShieldFailure.self, at: 0).map { $0.start..<$0.end }
-      )
-    }
-    return upstream
   }
 
   /// One way from a site, a provider or a cache to the tier above it.
@@ -169,54 +129,4 @@ final class WorldPlan {
     return CapacitySchedule(.constant(BitRate(bitsPerSecond: rate)), faults: faults)
   }
 
-  /// Regional caches, then the shield.
-  func middleTiers(_ caches: CacheHierarchy) -> [MidTierPartition] {
-    let regional = scenario.cdn.regional?.tier ?? MidTierSettings()
-    return zip(topology.middle, caches.middle).map { link, cache in
-      let shield = topology.regionals.contains(link) ? nil : scenario.cdn.shield
-      let position = TierPosition(
-        name: topology.links[link].name, address: PartitionIndex(link),
-        upstream: upstream(of: link),
-        clients: shield == nil
-          ? clientsOfServices
-          : DownstreamClients(latency: regional.originLatency, sites: scenario.latenciesToOrigin(directory)),
-        link: upstreamLink(link))
-      return MidTierPartition(
-        EgressPartition(position, scenario: scenario, cache: cache, run: identity))
-    }
-  }
-
-  // MARK: - Components
-
-  /// Who asks what lies a backhaul away from the sites: these, and other parts of the platform.
-  private var clientsOfServices: DownstreamClients {
-    DownstreamClients(
-      latency: scenario.network.backhaulLatency, sites: directory.sites.map { scenario.backhaulLatency(ofSite: $0) })
-  }
-
-  /// Partitions beside sites, caches and origin, in their order in the directory.
-  func components() throws -> [any PlatformComponent] {
-    var components: [any PlatformComponent] = []
-    if let ingest, let address = directory.ingest {
-      let search = directory.services.map { (address: $0, latency: clientsOfServices.latency(to: $0)) }
-      components.append(
-        IngestCenter(
-          IngestCenterState(ingest, address: address, search: search, run: identity) { EarlyPlays(in: self, until: $0) }
-        ))
-    }
-    if let services = scenario.services, let address = directory.services {
-      components.append(
-        ServicesPartition(
-          ServicesState(
-            scenario: scenario, settings: services, scale: scale, address: address, cluster: directory.cluster,
-            clients: clientsOfServices, run: identity)))
-    }
-    if let table = scenario.cluster, let address = directory.cluster {
-      components.append(
-        PositionCluster(
-          try PositionClusterState(
-            table, scenario: scenario, scale: scale, address: address, clients: clientsOfServices, run: identity)))
-    }
-    return components
-  }
 }

@@ -33,3 +33,15 @@ package struct RegionalResults: Sendable {
   package let firstByteTimes: LogLinearHistogram
   package let violations: [String]
 }
+
+/// What the egress link of a tier has done since the start of the run, predicted transfers included.
+package struct EgressObservation: RunningTotals {
+  package static let counters = CounterLayout(EgressObservation())
+
+  /// Segments whose last byte has left, and their bytes.
+  package var sent: Int64 = 0
+  package var sentBytes: Int64 = 0
+  /// Bytes that the link has carried, and what it could have, with its capacity as it was from moment to moment.
+  package var carriedBytes: Int64 = 0
+  package var possibleBytes = 0.0
+}

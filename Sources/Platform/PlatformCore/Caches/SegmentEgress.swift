@@ -1,6 +1,6 @@
 import CDNModel
 import NetModel
-package import SimEngine
+import SimEngine
 
 /// The clients of a tier or a service, and the latency to each.
 struct DownstreamClients {
@@ -212,16 +212,4 @@ struct SegmentEgress: ~Copyable {
     guard startedBytes != sentBytes + inFlight else { return nil }
     return "\(startedBytes) bytes were sent, \(sentBytes) arrived, \(inFlight) are in flight"
   }
-}
-
-/// What the egress link of a tier has done since the start of the run, predicted transfers included.
-package struct EgressObservation: RunningTotals {
-  package static let counters = CounterLayout(EgressObservation())
-
-  /// Segments whose last byte has left, and their bytes.
-  package var sent: Int64 = 0
-  package var sentBytes: Int64 = 0
-  /// Bytes that the link has carried, and what it could have, with its capacity as it was from moment to moment.
-  package var carriedBytes: Int64 = 0
-  package var possibleBytes = 0.0
 }

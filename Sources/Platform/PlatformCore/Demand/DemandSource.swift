@@ -51,3 +51,9 @@ struct PilotSessions {
   let weight: Double
   let plan: (_ number: Int) -> SessionPlan
 }
+
+/// One arrival process of a site and the wishes of its viewers.
+struct SiteDemand {
+  var arrivals: ArrivalProcess
+  var planner: SessionPlanner
+}

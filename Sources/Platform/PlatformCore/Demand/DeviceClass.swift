@@ -47,21 +47,3 @@ struct DeviceClass: Sendable {
     }
   }
 }
-
-extension PlayerProfile {
-  /// The number of renditions that a session may request.
-  @inline(__always)
-  func qualities(of plan: SessionPlan) -> Int {
-    guard let listed = plan.qualities else {
-      return devices[plan.device].qualities(title: plan.title, catalog: catalog)
-    }
-    // Templates and later episodes take the limit over from another title.
-    return min(Int(listed), catalog.renditionCount(ofTitle: plan.title))
-  }
-
-  /// A viewer keeps the language from episode to episode.
-  @inline(__always)
-  func audioTrack(of plan: SessionPlan) -> Int {
-    catalog.audioTrack(ofTitle: plan.title, language: plan.visit.firstKey(.language).bits)
-  }
-}

@@ -30,7 +30,7 @@ struct SessionPlan {
   /// The quality that the player begins with, where it is known.
   var firstQuality: Int?
   /// What tables list of the session.
-  var samples: Viewer.Samples
+  var samples: SessionPlan.Samples
   /// Draws that the plan took, for the run digest.
   var draws: UInt32 = 0
   var visit: ViewerStreams
@@ -177,7 +177,7 @@ struct SessionPlanner {
     let isReplayed = frameSample > 0 && stream.uniform() < frameSample
     let player = players?.player(device: device, &stream) ?? 0
 
-    var samples: Viewer.Samples = []
+    var samples: SessionPlan.Samples = []
     if isSampled { samples.insert(.session) }
     if isReplayed { samples.insert(.frames) }
     if isListed(arrival: arrival) { samples.insert(.requests) }
@@ -245,5 +245,18 @@ extension PatienceSettings {
   /// Nobody leaves during the grace period; after it each second loses the same share of all viewers.
   func atStartup(_ draw: Double) -> SimDuration {
     lostPerSecond > 0 ? startupGrace + .seconds(min(3_600, draw / lostPerSecond)) : .seconds(3_600)
+  }
+}
+
+extension SessionPlan {
+  /// What tables list of a viewer, beyond what everybody counts for.
+  struct Samples: OptionSet, BitwiseCopyable {
+    let rawValue: UInt8
+    /// A row of sessions.csv.
+    static let session = Samples(rawValue: 1)
+    /// Played again frame by frame at the end.
+    static let frames = Samples(rawValue: 2)
+    /// A row of cmcd.csv for every request.
+    static let requests = Samples(rawValue: 4)
   }
 }

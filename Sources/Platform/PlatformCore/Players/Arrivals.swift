@@ -94,12 +94,6 @@ struct Arrivals {
   mutating func count(draws: UInt64) { self.draws &+= draws }
 }
 
-/// One arrival process of a site and the wishes of its viewers.
-struct SiteDemand {
-  var arrivals: ArrivalProcess
-  var planner: SessionPlanner
-}
-
 /// The seeks of a site's viewers: as a table of sessions lists them, or drawn at random.
 struct SeekModel {
   private let settings: SeekSettings

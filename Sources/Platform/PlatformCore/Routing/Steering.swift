@@ -17,10 +17,6 @@ protocol Steerable {
   var goesTo: UInt16 { get set }
 }
 
-extension Viewer: Steerable {
-  var title: Int { Int(choice.title) }
-}
-
 /// Where viewers go whose site is lost or too full: one map for all sites.
 struct Steering {
   /// When each site, and behind them each provider, does not respond; in time order and without overlaps.

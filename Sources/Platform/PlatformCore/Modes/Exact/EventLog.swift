@@ -99,20 +99,6 @@ public struct EventKindProfile: Sendable, Equatable {
   public var cpuSeconds: Double
 }
 
-/// Which events of a run are to be kept in full.
-public struct TracedEvents: Sendable, Equatable {
-  /// Number of the partition: sites in order, then what they share.
-  public var partition: Int
-  /// Numbers of the events within the partition, from 0.
-  public var events: Range<UInt64>
-
-  /// A selection of events.
-  public init(partition: Int, events: Range<UInt64>) {
-    self.partition = partition
-    self.events = events
-  }
-}
-
 /// One event in full.
 public struct TracedEvent: Sendable, Equatable, CustomStringConvertible {
   /// Number within its partition, from 0.

@@ -212,21 +212,21 @@ extension OriginTier {
   }
 }
 
-extension WorldPlan {
+extension PartitionFactory {
   /// Gives every part of the platform what live channels need; nothing where there are none.
   func goLive(sites: [EdgeSite], providers: [EdgeSite], middle: [MidTierPartition], origin: Origin) {
     defer { if scenario.runsFast { foreseeLive(sites: sites, providers: providers, middle: middle) } }
-    guard let programme = LiveProgramme(scenario: scenario, catalog: catalog, identity: identity) else { return }
+    guard let programme = LiveProgramme(scenario: scenario, catalog: plan.catalog, identity: identity) else { return }
     let retryAfter = scenario.cdn.origin.onError == .retry ? scenario.cdn.origin.retryAfter : nil
     let service = scenario.cdn.origin.service
     for (link, place) in (sites + providers).enumerated() {
       place.state.audience.live = LiveEdge(
         programme, settings: liveSettings(at: link), controls: place.state.node.cache.controls,
-        upstream: upstream(of: link), retryAfter: retryAfter, fetchTime: latency(above: link) * 2 + service)
+        upstream: upstream(of: link), retryAfter: retryAfter, fetchTime: plan.latency(above: link) * 2 + service)
     }
     for (link, cache) in zip(topology.middle, middle) {
       cache.state.tier.live = LiveRelay(
-        programme, catalog: catalog, upstream: upstream(of: link),
+        programme, catalog: plan.catalog, upstream: upstream(of: link),
         coalesces: cache.state.tier.node.cache.controls.coalesces)
     }
     origin.state.tier.live = programme
@@ -234,16 +234,16 @@ extension WorldPlan {
 
   /// Works out for every cache when it has live segments, so that nobody has to ask and wait.
   private func foreseeLive(sites: [EdgeSite], providers: [EdgeSite], middle: [MidTierPartition]) {
-    guard let programme = LiveProgramme(scenario: scenario, catalog: catalog, identity: identity) else { return }
+    guard let programme = LiveProgramme(scenario: scenario, catalog: plan.catalog, identity: identity) else { return }
     var shared: [Int: SharedLiveCache] = [:]
     func course(of link: Int) -> LiveFetchTimes {
       let parent = topology.links[link].parent
       let above = parent.flatMap { shared[$0] }
       return LiveFetchTimes(
-        programme, catalog: catalog, latency: latency(above: link),
+        programme, catalog: plan.catalog, latency: plan.latency(above: link),
         rate: above == nil
           ? scenario.originFetchRate : BitRate(bitsPerSecond: Double(scenario.network.fetchBitsPerSecond)),
-        source: above.map { .cache($0) } ?? .origin(firstByteTimes),
+        source: above.map { .cache($0) } ?? .origin(plan.firstByteTimes),
         asker: topology.links[..<link].count { $0.parent == parent })
     }
     for (link, cache) in zip(topology.middle, middle).reversed() {
