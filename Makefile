@@ -11,7 +11,7 @@
 # make example   reports/example, after a change of the model or of scenarios/peak.json
 # make reference   docs/reference, after a change of a command, a scenario key or a metric
 # make pictures   docs/images; needs Chromium
-# make lint   swift-format, ruff, mypy and shellcheck, as CI runs them
+# make lint   swift-format, PlatformCore's layer check, ruff, mypy and shellcheck, as CI runs them
 # make release-check   test-release, the packages, the other ways to build and the Slurm recipe, which CI leaves out
 # make api-check   fail if a public declaration of a release was removed or changed, or a client of a release fails
 #
@@ -115,6 +115,7 @@ release-check: test-release static
 
 lint:
 	$(SWIFT) format lint --strict --recursive --parallel Package.swift Sources Tests Benchmarks
+	scripts/check/check-layers
 	scripts/check/lint-scripts
 
 format:
