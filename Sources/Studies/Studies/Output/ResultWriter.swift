@@ -1,5 +1,5 @@
 package import Reporting
-import Scenarios
+package import Scenarios
 import SimEngine
 import TextFormats
 
@@ -46,7 +46,7 @@ package struct ResultWriter {
   ///
   /// Every file is checked again when it is replaced.
   /// - Throws: `FileError`; `InputError` for results in a newer format.
-  func check(for scenario: Scenario? = nil, sources: [RunSource] = []) throws {
+  package func check(for scenario: Scenario? = nil, sources: [RunSource] = []) throws {
     var names =
       kind == .headroom ? HeadroomStudy.fileNames : ["summary.csv", "timeseries.csv", "cdn.csv", "sessions.csv"]
     names.append(ResultFiles.manifestName)
@@ -87,19 +87,30 @@ package struct ResultWriter {
     for (configuration, source) in zip(content.configurations, content.sources) where hasTables {
       store.keepTraffic(of: configuration.replications, from: source)
     }
-    let last = hasTables ? ResultFiles.manifestName : HeadroomStudy.linksName
-    let manifest = try store.replace(kind, isComplete: content.isComplete, last: last) { folder in
+    let manifest = try Self.replace(kind, in: store, isComplete: content.isComplete) { folder in
       let tables = RunTables(
         content.configurations, scenario: content.scenario.name, seed: UInt64(content.scenario.seed))
       let manifest = manifest(of: content, tables: hasTables ? try tables.write(to: folder) : [])
       try folder.write(manifest.text, to: ResultFiles.manifestName)
       try addFiles(folder)
-      try DataPackage.simulation.write(to: folder)
       return manifest
     }
     guard appendsToDatabase else { return }
     try ResultsExport(folder: directory, manifest: manifest).append(
       toDatabase: directory.path(of: ResultsExport.fileName))
+  }
+
+  /// Replaces the earlier results by any files, such as the merged tables of a sweep, and describes them.
+  static func replace<Result>(
+    _ kind: ResultKind, in store: RunStore, isComplete: Bool = true, _ write: (OutputDirectory) throws -> Result
+  ) throws -> Result {
+    if kind != .headroom { _ = try RunManifest.readIfIntact(in: store.directory.path) }
+    let last = kind == .headroom ? HeadroomStudy.linksName : ResultFiles.manifestName
+    return try store.replace(kind, isComplete: isComplete, last: last) { folder in
+      let result = try write(folder)
+      try DataPackage.simulation.write(to: folder)
+      return result
+    }
   }
 
   private func manifest(of content: Content, tables: [String]) -> RunManifest {

@@ -1,6 +1,7 @@
 import NetModel
 import Platform
 import Scenarios
+import SimEngine
 
 extension RunRequest {
   /// Runs of one replication that a thread takes together: a played run, or cache runs with the same visits.
@@ -91,7 +92,7 @@ private struct VisitKey: Equatable {
     requests = file.requestSettings + ["\(file.sampleRate)"]
     scenario = scenario.withoutPrices
     scenario.cdn.capacity = .init()
-    scenario.cdn.chosenSampleRate = nil
+    scenario.cdn.chosenSampleRate = 1
     // The number of servers changes the visits only if some of them fail.
     guard scenario.failures.isEmpty else { return }
     scenario.cdn.edge.cache.servers = 1

@@ -1,10 +1,10 @@
 import Platform
 import Reporting
 import Scenarios
-import SimEngine
+package import SimEngine
 
 /// What the runs of a configuration are made from; the store finds them by its name and hashes.
-struct RunSource: Sendable {
+package struct RunSource: Sendable {
   let name: String
   private(set) var file: ScenarioFile
   /// The hash of all of it, and the same without the prices.

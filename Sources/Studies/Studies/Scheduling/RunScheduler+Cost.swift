@@ -47,7 +47,7 @@ extension RunScheduler {
 
   private static func announce(_ title: String, runs: Int, seconds: Double, gigabytes: Double) {
     guard seconds >= shortestAnnouncedS else { return }
-    let unit = seconds < 100 ? (seconds: 1.0, name: "s") : seconds < 6_000 ? (60, "min") : (3_600, "h")
+    let unit: (seconds: Double, name: String) = seconds < 100 ? (1, "s") : seconds < 6_000 ? (60, "min") : (3_600, "h")
     let time = "\(rounded(seconds / unit.seconds)) \(unit.name) of CPU time" + (runs > 1 ? " for \(runs) runs," : "")
     let memory = "\(rounded(gigabytes)) GB of memory" + (runs > 1 ? " for each" : "")
     ProgressLine.announce("\(title): expect about \(time) and \(memory)")

@@ -1,6 +1,6 @@
 import Findings
 import Platform
-package import Reporting
+import Reporting
 import Scenarios
 import SimEngine
 import TextFormats

@@ -51,7 +51,7 @@ package struct SweepCollection {
         missing: missing, finished: finished.count, results: nil, unpaired: 0, warnings: runs.warnings,
         keptEarlier: keepsEarlier)
     }
-    return try ResultFiles.replace(.sweep, in: directory) { folder in
+    return try ResultWriter.replace(.sweep, in: RunStore(in: directory)) { folder in
       var manifest = runs.manifest(since: start)
       manifest.tables = Self.tables(finished.map(\.manifest))
       for table in manifest.tables { try merge(table, finished.map(\.folder), into: folder) }
