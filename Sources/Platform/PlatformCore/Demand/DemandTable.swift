@@ -55,13 +55,13 @@ public struct DemandTable: Sendable {
       }
     }
     self.requests = requests
-    let files = Self.countedFiles(viewers: scenario.viewers, catalog: catalog)
+    let files = Self.countedFiles(scenario, catalog: catalog)
     rendition = files.rendition
     fileBytes = files.bytes
   }
 
   /// The size of each title in the rendition of its ladder that most viewers' accesses carry, and that of the first title.
-  static func countedFiles(viewers: ViewerSettings, catalog: Catalog) -> (rendition: Int, bytes: [Int64]) {
+  static func countedFiles(_ scenario: Scenario, catalog: Catalog) -> (rendition: Int, bytes: [Int64]) {
     let viewerShares = FileRanking.viewerShares(scenario, catalog: catalog)
     var byEncode = [Int?](repeating: nil, count: catalog.encodes.count)
     let renditions = (0..<catalog.titleCount).map { title in

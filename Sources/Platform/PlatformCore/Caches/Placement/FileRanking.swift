@@ -62,7 +62,9 @@ package struct FileRanking {
 
   /// - Parameter uses: how much each file of a title is used; if `nil`, viewers take the best one that their access carries.
   init(scenario: Scenario, catalog: Catalog, demand: ArrivalRates, audience: RegionalAudience? = nil, uses: FileUses?) {
-    let viewerShares = Self.viewerShares(viewers: audience?.viewers ?? scenario.viewers, catalog: catalog)
+    var regional = scenario
+    regional.viewers = audience?.viewers ?? scenario.viewers
+    let viewerShares = Self.viewerShares(regional, catalog: catalog)
     let episodes = EpisodeChains(scenario.viewers, catalog)
     let first = audience?.popularity ?? catalog.popularity.weights
     let popularity = episodes?.sessions(first: first) ?? first

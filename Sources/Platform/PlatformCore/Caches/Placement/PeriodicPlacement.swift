@@ -46,7 +46,7 @@ extension FillingPlan {
   ) throws(PolicyFailure) {
     let edge = scenario.cdn.edge
     guard edge.placesFiles, let choice = try edge.forecasterChoice else { return nil }
-    let table = DemandTable.countedFiles(viewers: scenario.viewers, catalog: catalog)
+    let table = DemandTable.countedFiles(scenario, catalog: catalog)
     rendition = table.rendition
     fileBytes = table.bytes
     interval = edge.refillInterval
