@@ -43,61 +43,20 @@ enum Simrun {
       ("Installation", [DoctorVerb.verb, ShellVerbs.completions, ShellVerbs.manual]),
     ])
 
-  /// What the verbs of the table do.
-  static let actions: [VerbAction] =
-    QuantVerbs.actions + [
-      VerbAction(path: ["run"], run: RunVerb.run), VerbAction(path: ["compare"], run: CompareVerb.run),
-      VerbAction(path: ["headroom"], run: HeadroomVerb.run),
-      VerbAction(path: ["report"], run: ReportVerb.run), VerbAction(path: ["sweep", "plan"], run: SweepVerbs.plan),
-      VerbAction(path: ["sweep", "collect"], run: SweepVerbs.collect),
-      VerbAction(path: ["init"], run: InitVerb.run), VerbAction(path: ["export"], run: ExportVerb.run),
-      VerbAction(path: ["verify"], run: VerifyVerb.run), VerbAction(path: ["swarm"], run: SwarmVerb.run),
-      VerbAction(path: ["fingerprint"], run: FingerprintVerb.run),
-      VerbAction(path: ["validate"], run: ValidateVerb.run), VerbAction(path: ["explain"], run: ExplainVerb.run),
-      VerbAction(path: ["metrics"], run: MetricsVerb.run), VerbAction(path: ["schema"], run: SchemaVerb.run),
-      VerbAction(path: ["queueing"], run: QueueingVerb.run),
-      VerbAction(path: ["network", "share"], run: NetworkVerbs.share),
-      VerbAction(path: ["network", "transfer"], run: NetworkVerbs.transfer),
-      VerbAction(path: ["network", "download"], run: NetworkVerbs.download),
-      VerbAction(path: ["network", "fit-line"], run: LineVerbs.fit),
-      VerbAction(path: ["network", "draw-line"], run: LineVerbs.draw),
-      VerbAction(path: ["media", "inspect"], run: MediaVerbs.inspect),
-      VerbAction(path: ["media", "samples"], run: MediaVerbs.samples),
-      VerbAction(path: ["media", "segments"], run: MediaVerbs.segments),
-      VerbAction(path: ["media", "rewrite"], run: MediaVerbs.rewrite),
-      VerbAction(path: ["media", "check"], run: MediaVerbs.check),
-      VerbAction(path: ["media", "init"], run: MediaVerbs.initialize),
-      VerbAction(path: ["media", "ladder"], run: MediaVerbs.ladder), VerbAction(path: ["cache"], run: CacheVerb.run),
-      VerbAction(path: ["fit"], run: FitVerb.run), VerbAction(path: ["logs"], run: LogsVerb.run),
-      VerbAction(path: ["cache", "generate"], run: CacheGenerateVerb.run),
-      VerbAction(path: ["play"], run: PlayVerb.run), VerbAction(path: ["qoe"], run: QoEVerb.run),
-      VerbAction(path: ["pipeline"], run: PipelineVerb.run),
-      VerbAction(path: ["cluster", "slot"], run: ClusterVerbs.slot),
-      VerbAction(path: ["cluster", "plan", "create"], run: ClusterVerbs.create),
-      VerbAction(path: ["cluster", "plan", "reshard"], run: ClusterVerbs.reshard),
-      VerbAction(path: ["cluster", "plan", "rebalance"], run: ClusterVerbs.rebalance),
-      VerbAction(path: ["cluster", "failover"], run: ClusterRunVerbs.failover),
-      VerbAction(path: ["cluster", "gossip"], run: ClusterRunVerbs.gossip),
-      VerbAction(path: ["cluster", "script"], run: ClusterRunVerbs.script),
-      VerbAction(path: ["doctor"], run: DoctorVerb.run),
-      VerbAction(path: ["completions"], run: ShellVerbs.printCompletions),
-      VerbAction(path: ["man"], run: ShellVerbs.printManual),
-    ]
-
   /// Runs the tool with the arguments after its name.
   static func run(_ arguments: [String]) -> ExitStatus {
     do {
       switch try table.parse(arguments) {
       case .show(let text):
-        print(text, terminator: "")
+        printText(text, terminator: "")
         try flushOutput()
         return .success
       case .run(let invocation):
-        guard let action = actions.first(where: { $0.path == invocation.verb }) else {
+        guard let action = table.callableVerbs.first(where: { $0.path == invocation.verb })?.verb.action else {
           preconditionFailure("the verb \(invocation.verb) has no action")
         }
         ForceOption.apply(invocation)
-        let status = try showingInputWarnings { try action.run(invocation) }
+        let status = try showingInputWarnings { try action(invocation) }
         try flushOutput()
         return status
       }

@@ -1,3 +1,4 @@
+import Reporting
 import Scenarios
 import Testing
 import TextFormats
@@ -38,7 +39,7 @@ struct KeyRoleTests {
 
   @Test("money has three digits, with cents, commas or millions")
   func money() {
-    let texts = [0, 0.004, 4.5, -21_649, 999_900, 1_312_000].map { Money.text($0) }
+    let texts = [0, 0.004, 4.5, -21_649, 999_900, 1_312_000].map { Currency.dollar.text($0) }
     #expect(texts == ["$0", "$0.004", "$4.50", "-$21,600", "$1 million", "$1.31 million"])
   }
 }

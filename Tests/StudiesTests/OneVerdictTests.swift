@@ -80,10 +80,11 @@ struct OneVerdictTests {
       func name(_ row: [String]) -> String { "cdn.edge.policy=\(row[0]) cdn.edge.disk=\(row[1])" }
       try #require(terminal.count == choices.rows.count && terminal == page, "seed \(seed): \(text)")
       #expect(
-        name(terminal[0]) == advice["configuration"] && terminal[0][2] == Money.text(cost) && terminal[0][3] == "*")
+        name(terminal[0]) == advice["configuration"] && terminal[0][2] == Currency.dollar.text(cost)
+          && terminal[0][3] == "*")
       for record in choices.file.records {
         let row = try #require(terminal.first { name($0) == record["configuration"] })
-        #expect(row[2] == record.number("cost_per_month").map { Money.text($0) })
+        #expect(row[2] == record.number("cost_per_month").map { Currency.dollar.text($0) })
         #expect((row[3] == "*") == (record["is_contender"] == "1"))
       }
       let costs = choices.rows.map { $0.figures[0] }
@@ -91,7 +92,7 @@ struct OneVerdictTests {
 
       let reference = try #require(terminal.first { name($0) == advice["reference"] })
       let headline = String(text.split(separator: "\n")[1])
-      #expect(reference[2] == Money.text(today) && html.contains("<h1>\(SVGText.escaped(headline))</h1>"))
+      #expect(reference[2] == Currency.dollar.text(today) && html.contains("<h1>\(SVGText.escaped(headline))</h1>"))
       guard advice["configuration"] != advice["reference"] else {
         #expect(headline == "Recommended: keep today's design")
         seen.insert("kept")
@@ -100,8 +101,10 @@ struct OneVerdictTests {
       let isSignificant = saving > half
       #expect(headline.hasPrefix(isSignificant ? "Recommended: " : "Best so far: "), "seed \(seed): \(text)")
       #expect((reference[3] == "*") == !isSignificant)
-      #expect(text.contains("\(Money.text(saving)) a year +- \(Money.text(half, digits: 2))"))
-      #expect(html.contains("<b>\(Money.text(saving))</b><span>saved a year ±\u{A0}\(Money.text(half, digits: 2))"))
+      #expect(text.contains("\(Currency.dollar.text(saving)) a year +- \(Currency.dollar.text(half, digits: 2))"))
+      #expect(
+        html.contains(
+          "<b>\(Currency.dollar.text(saving))</b><span>saved a year ±\u{A0}\(Currency.dollar.text(half, digits: 2))"))
 
       func changes(_ row: [String]) -> Int { zip(row, reference).prefix(2).count { $0 != $1 } }
       let hasSimpler = terminal.contains { $0[3] == "*" && changes($0) < changes(terminal[0]) }

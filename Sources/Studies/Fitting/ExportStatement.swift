@@ -234,7 +234,7 @@ struct ExportStatement {
   }
 
   private static func percent(_ share: Double) -> String {
-    "\(DisplayNumber.significant(100 * share, digits: share < 0.1 ? 2 : 3)) %"
+    DisplayNumber.percent(share, digits: share < 0.1 ? 2 : 3)
   }
 
   private static func padded(_ text: String, to width: Int) -> String {

@@ -114,13 +114,11 @@ struct FittedPolicy: Sendable {
     model == .lru ? "LRU" : model.policy + (model.admission == "none" ? "" : " behind \(model.admission)")
   }
 
-  private static func percent(_ share: Double) -> String { "\(DisplayNumber.significant(share * 100, digits: 3)) %" }
-
   /// The line of the statement, if the log has repeated requests with a cache status.
   var findings: [String] {
     let (requests, errors) = scores.reduce((0, 0)) { ($0.0 + $1.requests, $0.1 + $1.errors) }
     guard requests > 0 else { return [] }
-    let share = Self.percent(1 - Double(errors) / Double(requests))
+    let share = DisplayNumber.percent(1 - Double(errors) / Double(requests))
     return [
       "cache       \(doubtedSite == nil ? "" : "not recognised; assumed ")\(words), which explains \(share) of the repeated requests"
     ]
@@ -131,7 +129,7 @@ struct FittedPolicy: Sendable {
     InputWarnings.post(
       InputPlace(source: sites[site]),
       "no cache policy that was tried reproduces the logged hits of all sites; \(words) is assumed, and contradicts "
-        + "\(Self.percent(scores[site].mismatch)) of the repeated requests here",
+        + "\(DisplayNumber.percent(scores[site].mismatch)) of the repeated requests here",
       suggestion: "check --disk, or set cdn.edge.policy to your server's")
   }
 

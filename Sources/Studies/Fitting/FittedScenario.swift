@@ -238,7 +238,7 @@ struct FittedScenario {
   var findings: [String] {
     let total = measured.total()
     func share(_ part: Double, _ whole: Double) -> String {
-      "\(DisplayNumber.significant(part / max(whole, 1) * 100, digits: 3)) %"
+      DisplayNumber.percent(part / max(whole, 1))
     }
     func range(_ range: ClosedRange<Double>?) -> String {
       guard let range, range.lowerBound < range.upperBound else { return "" }

@@ -60,11 +60,13 @@ struct Verb: Sendable {
   var examples: [Example]
   /// Verbs below this word; a verb that has operands too takes any other word as its first operand.
   var verbs: [Verb]
+  /// `nil` for a group.
+  var action: VerbAction?
 
   /// A verb that can be called.
   init(
     _ name: String, _ summary: String, discussion: String = "", operands: [Operand] = [], options: [Option] = [],
-    examples: [Example] = [], verbs: [Verb] = []
+    examples: [Example] = [], verbs: [Verb] = [], action: VerbAction? = nil
   ) {
     self.name = name
     self.summary = summary
@@ -73,6 +75,7 @@ struct Verb: Sendable {
     self.options = options
     self.examples = examples
     self.verbs = verbs
+    self.action = action
   }
 
   /// A group of verbs: `media inspect`, `media samples`.

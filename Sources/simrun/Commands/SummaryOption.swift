@@ -30,6 +30,6 @@ enum SummaryOption {
   static func show(_ summary: Screen, folder: String, _ invocation: Invocation) {
     var screen = summary
     screen.location(folder, hasPage: !invocation.flag("no-html"))
-    print(screen.text, terminator: "")
+    printText(screen.text, terminator: "")
   }
 }

@@ -4,19 +4,8 @@ import Glibc
 import Reporting
 import TextFormats
 
-/// A verb with what it does.
-struct VerbAction: Sendable {
-  /// Path of the verb, for example `["media", "inspect"]`.
-  let path: [String]
-  /// Does it; returns the exit status where that is not decided by an error.
-  let run: @Sendable (Invocation) throws -> ExitStatus
-
-  /// The action of the verb at a path.
-  init(path: [String], run: @escaping @Sendable (Invocation) throws -> ExitStatus) {
-    self.path = path
-    self.run = run
-  }
-}
+/// What a verb does; it returns the exit status unless an error decides that.
+typealias VerbAction = @Sendable (Invocation) throws -> ExitStatus
 
 /// Says something to the user beside the data, on the standard error.
 func complain(_ text: String) {
@@ -26,13 +15,13 @@ func complain(_ text: String) {
   _ = write(STDERR_FILENO, line, line.count)
 }
 
-/// Prints text for people like Swift's `print`, which it hides in every command, with control characters made visible.
-func print(_ text: String, terminator: String = "\n") {
-  Swift.print(fitted(text.safeForTerminal, to: STDOUT_FILENO), terminator: terminator)
+/// Prints text for people, wrapped to the terminal and with control characters made visible.
+func printText(_ text: String, terminator: String = "\n") {
+  print(fitted(text.safeForTerminal, to: STDOUT_FILENO), terminator: terminator)
 }
 
 /// Prints JSON, a script or other text that must keep its lines.
-func printData(_ text: String, terminator: String = "\n") { Swift.print(text.safeForTerminal, terminator: terminator) }
+func printData(_ text: String, terminator: String = "\n") { print(text.safeForTerminal, terminator: terminator) }
 
 /// Wraps lines to a terminal; in a pipe they stay whole, for scripts that search them.
 private func fitted(_ text: String, to descriptor: Int32) -> String {

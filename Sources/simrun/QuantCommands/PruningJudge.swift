@@ -20,10 +20,12 @@ struct PruningJudge {
     guard let rows, let outputs else { return .empty }
     let score = ModelScore(Forward(pruned).outputs(rows.inputs), float: outputs, labels: rows.labels, kind: kind)
     func short(_ value: Double) -> String { DisplayNumber.significant(value, digits: 3) }
-    var detail = score.agreement.isNaN ? "" : ", and \(short(100 * score.agreement)) % top-1 agreement"
+    var detail = score.agreement.isNaN ? "" : ", and \(DisplayNumber.percent(score.agreement)) top-1 agreement"
     if let embedding = score.embedding {
       detail = ", a pooled cosine of \(short(embedding.pooledCosine))"
-      if let overlap = embedding.neighbourOverlap { detail += " and \(short(100 * overlap)) % neighbour overlap" }
+      if let overlap = embedding.neighbourOverlap {
+        detail += " and \(DisplayNumber.percent(overlap)) neighbour overlap"
+      }
     }
     complain(
       "simrun: without \(what) the outputs have a cosine of \(short(score.logits.cosine)) with those of the whole "

@@ -58,7 +58,7 @@ enum QuantEvalVerb {
         "simrun quant eval cnn.onnx --data digits.csv --features p0:p63 --label label --scale 1/16 --rows test "
           + "--calibration-rows calib --bits 8,4 --activations minmax,kl-ncnn",
         "A grid over the files of simrun init quant.")
-    ])
+    ], action: run)
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     let configurations = try configurations(invocation)

@@ -50,7 +50,7 @@ enum QuantPruneVerb {
     ],
     examples: [
       Example("simrun quant prune cnn.onnx --method fpgm --rate 0.25", "Which filters are nearest to the median.")
-    ])
+    ], action: run)
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     try refuseIgnored(invocation)
@@ -163,7 +163,7 @@ enum QuantPruneVerb {
 
   private static func warnOfEmptiedLayers(_ pruned: Network, _ what: String) {
     let layers = MagnitudePruning.nearlyEmptyLayers(pruned).map {
-      "\(pruned.nodes[$0.layer].name) (\(DisplayNumber.fixed(100 * $0.sparsity, decimals: 1)) % zeros)"
+      "\(pruned.nodes[$0.layer].name) (\(DisplayNumber.percent($0.sparsity, decimals: 1)) zeros)"
     }
     guard !layers.isEmpty else { return }
     complain(

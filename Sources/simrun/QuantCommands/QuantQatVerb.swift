@@ -41,7 +41,7 @@ enum QuantQatVerb {
       Example(
         "simrun quant qat cnn.onnx --data digits.csv --features p0:p63 --label label --scale 1/16 --rows train "
           + "--calibration-rows calib --test-rows test --bits 3,3 --epochs 5 --seed 1", "Three bits.")
-    ])
+    ], action: run)
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     let network = try QuantData.network(invocation, isWritten: true)

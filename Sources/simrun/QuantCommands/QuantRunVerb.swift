@@ -18,7 +18,7 @@ enum QuantRunVerb {
     ],
     examples: [
       Example("simrun quant run detector.onnx --data images.npy --out boxes", "Boxes for a detector's own score.")
-    ])
+    ], action: run)
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     let network = try QuantData.network(invocation, runsAsStored: true)

@@ -60,7 +60,8 @@ struct QuantSummary {
       let (signal, agreement) = (row.score.logits, row.score.agreement)
       guard signal.isFinite else { return "overflows" }
       guard signal.signalToNoise_dB != .infinity else { return "has the output of the original" }
-      let answers = agreement.isNaN ? "" : "changes \(Self.percent(1 - agreement)) of the answers, "
+      let answers =
+        agreement.isNaN ? "" : "changes \(DisplayNumber.percent(1 - agreement, decimals: 1)) of the answers, "
       return answers + "has an output SQNR of \(Self.decibels(signal))" + parts
     }
     let lost = original.correct - row.correct
@@ -71,7 +72,8 @@ struct QuantSummary {
   private func saving(_ row: Row) -> String {
     let share = 1 - Double(row.bytes) / Double(max(1, original.bytes))
     return share > 0
-      ? "saves \(Self.percent(share)) of the size" : share < 0 ? "is \(Self.percent(-share)) larger" : "saves no size"
+      ? "saves \(DisplayNumber.percent(share, decimals: 1)) of the size"
+      : share < 0 ? "is \(DisplayNumber.percent(-share, decimals: 1)) larger" : "saves no size"
   }
 
   private func table(_ shown: [Row]) -> MarkedTable {
@@ -83,10 +85,10 @@ struct QuantSummary {
       let cells: [String?] = [
         row.name, total > 0 ? "\(row.correct)" : nil,
         total > 0 && isOther ? points(original.correct - row.correct) : nil,
-        isOther && !score.agreement.isNaN ? Self.percent(score.agreement) : nil,
+        isOther && !score.agreement.isNaN ? DisplayNumber.percent(score.agreement, decimals: 1) : nil,
         isOther ? score.embedding.map { DisplayNumber.fixed($0.pooledCosine, decimals: 4) } : nil,
         isOther ? Self.decibels(score.logits) : nil, TerminalSummary.size(row.bytes),
-        isOther ? Self.percent(1 - Double(row.bytes) / Double(max(1, original.bytes))) : nil,
+        isOther ? DisplayNumber.percent(1 - Double(row.bytes) / Double(max(1, original.bytes)), decimals: 1) : nil,
       ]
       table.append(cells.map { MarkedTable.Cell($0 ?? "") })
     }
@@ -96,8 +98,6 @@ struct QuantSummary {
   private func points(_ lost: Int) -> String {
     DisplayNumber.fixed(100 * Double(lost) / Double(total), decimals: total > 1_000 ? 2 : 1)
   }
-
-  private static func percent(_ share: Double) -> String { "\(DisplayNumber.fixed(100 * share, decimals: 1)) %" }
 
   private static func decibels(_ signal: SignalComparison) -> String {
     guard signal.isFinite else { return "overflow" }

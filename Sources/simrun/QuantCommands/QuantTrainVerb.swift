@@ -45,7 +45,7 @@ enum QuantTrainVerb {
     examples: [
       Example(
         "simrun quant train --task abr --scenario scenarios/smoke.json --out abr.onnx", "A learned ABR algorithm.")
-    ])
+    ], action: run)
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     guard let task = invocation.text("task") else {

@@ -13,17 +13,6 @@ enum QuantVerbs {
       QuantTrainVerb.verb,
     ])
 
-  /// What each of them does.
-  static let actions = [
-    VerbAction(path: ["quant", "compare"], run: QuantCompareVerb.run),
-    VerbAction(path: ["quant", "eval"], run: QuantEvalVerb.run),
-    VerbAction(path: ["quant", "run"], run: QuantRunVerb.run),
-    VerbAction(path: ["quant", "calibrate"], run: QuantCalibrateVerb.run),
-    VerbAction(path: ["quant", "prune"], run: QuantPruneVerb.run),
-    VerbAction(path: ["quant", "qat"], run: QuantQatVerb.run),
-    VerbAction(path: ["quant", "train"], run: QuantTrainVerb.run),
-  ]
-
   /// Lets scenarios name networks: bitrate rules `neural:model=FILE`, placements `learned:model=FILE`.
   static func installModels() {
     NeuralBitrateModel.install()
@@ -44,7 +33,7 @@ enum QuantCalibrateVerb {
       Example(
         "simrun quant calibrate cnn.onnx --data digits.csv --features p0:p63 --scale 1/16 --rows calib",
         "Calibrate with some rows of a CSV.")
-    ])
+    ], action: run)
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     let network = try QuantData.network(invocation)

@@ -65,7 +65,7 @@ struct QuantVerdict {
 
   private func figures(_ score: ModelScore) -> String {
     if score.agreement.isNaN { return "\(DisplayNumber.fixed(score.logits.signalToNoise_dB, decimals: 1)) dB SQNR" }
-    let agreement = "\(DisplayNumber.significant(score.agreement * 100, digits: 3)) % agreement with float"
+    let agreement = "\(DisplayNumber.percent(score.agreement)) agreement with float"
     guard score.total > 0 else { return agreement }
     return "\(score.correct) correct, \(agreement)"
   }

@@ -42,7 +42,7 @@ enum CacheGenerateVerb {
       Example(
         "simrun cache generate zipf.bin --titles 100000 --segments 1 --shift 0 --exponent 1 --releases 0 --drift 0",
         "Independent Zipf requests, one object a title."),
-    ])
+    ], action: run)
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     let path = invocation.required("FILE")

@@ -63,7 +63,7 @@ enum CacheVerb {
         "Replay a log through other policies."),
       Example("simrun cache trace.csv --policy lru,sieve --plot misses.svg", "Plot a miss-ratio curve per policy."),
       Example("simrun cache trace.csv --tiers 9*fifo@2%,s3fifo@10%", "Nine edge sites in front of one regional cache."),
-    ], verbs: [CacheGenerateVerb.verb])
+    ], verbs: [CacheGenerateVerb.verb], action: run)
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     try refuseUnused(invocation)

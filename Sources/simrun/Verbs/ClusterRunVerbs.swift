@@ -29,14 +29,14 @@ enum ClusterRunVerbs {
     ],
     examples: [
       Example("simrun cluster failover --masters 3 --replicas 1 --node-timeout 2s --runs 200", "The median and p95.")
-    ])
+    ], action: failover)
 
   static let gossipVerb = Verb(
     "gossip", "Print the gossip traffic of an idle cluster, per node and second.",
     options: sizeOptions + [.value("duration", "DURATION", standard: "60s", "Measurement period.")],
     examples: [
       Example("simrun cluster gossip --masters 6 --replicas 1 --node-timeout 5s --duration 60s", "One row a message.")
-    ])
+    ], action: gossip)
 
   static let scriptVerb = Verb(
     "script", "Send commands to a cluster at each stage of a slot migration and print the replies.",
@@ -56,7 +56,7 @@ enum ClusterRunVerbs {
       instead, for example yes,no,1 of 3 masters dead,HOST0,own GET (or other-live, dead; SET; no-key PING).
       """,
     operands: [Operand("FILE", "Commands, as CSV.", completion: .file)], options: [OutputFormat.option],
-    examples: [Example("simrun cluster script steps.csv", "The same rows, each with its reply.")])
+    examples: [Example("simrun cluster script steps.csv", "The same rows, each with its reply.")], action: script)
 
   @Sendable static func failover(_ invocation: Invocation) throws -> ExitStatus {
     var experiment = FailoverExperiment(settings: try settings(invocation))
@@ -72,7 +72,7 @@ enum ClusterRunVerbs {
       try ClusterVerbs.refusing(invocation) { () throws(PlanRefusal) in try experiment.timeline(run: run) }
     }
     if invocation.text("format") == nil, let width = Screen.terminalWidth() {
-      print(FailoverSummary(timelines: timelines).screen(width: width).text, terminator: "")
+      printText(FailoverSummary(timelines: timelines).screen(width: width).text, terminator: "")
       return .success
     }
     for (run, timeline) in timelines.enumerated() {

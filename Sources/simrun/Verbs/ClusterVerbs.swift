@@ -21,8 +21,9 @@ enum ClusterVerbs {
         "KEY", "Keys; read from standard input, one per line, if none is given.", count: 0...100_000, completion: .none)
     ],
     options: [.flag("hex", "Keys are written as hexadecimal bytes."), OutputFormat.option],
-    examples: [Example("simrun cluster slot '{viewer7}.resume' '{viewer7}.profile'", "Keys with one tag share a slot.")]
-  )
+    examples: [
+      Example("simrun cluster slot '{viewer7}.resume' '{viewer7}.profile'", "Keys with one tag share a slot.")
+    ], action: slot)
 
   @Sendable static func slot(_ invocation: Invocation) throws -> ExitStatus {
     var keys = invocation.operands("KEY").map { Array($0.utf8) }
@@ -53,7 +54,8 @@ enum ClusterVerbs {
   private static let createVerb = Verb(
     "create", "Print the slots of a new cluster's masters.",
     options: [.value("masters", "N", "Number of masters, at least 3."), OutputFormat.option],
-    examples: [Example("simrun cluster plan create --masters 6", "One row a master: node,first_slot,last_slot.")])
+    examples: [Example("simrun cluster plan create --masters 6", "One row a master: node,first_slot,last_slot.")],
+    action: create)
 
   private static let stateOption = Option.value(
     "from-file", "STATE", completion: .file,
@@ -69,7 +71,7 @@ enum ClusterVerbs {
     ],
     examples: [
       Example("simrun cluster plan reshard --from-file state.json --slots 1000 --to a", "Rows of slots that move.")
-    ])
+    ], action: reshard)
 
   private static let rebalanceVerb = Verb(
     "rebalance", "Plan to balance the slots over the masters.",
@@ -82,7 +84,7 @@ enum ClusterVerbs {
     ],
     examples: [
       Example("simrun cluster plan rebalance --from-file state.json --use-empty", "Scale out to a new, empty master.")
-    ])
+    ], action: rebalance)
 
   @Sendable static func create(_ invocation: Invocation) throws -> ExitStatus {
     let masters = Int(try required(try invocation.integer("masters", in: 0...1_000_000), "masters", invocation))

@@ -15,7 +15,8 @@ enum ColdCacheWarnings {
       let cold = ColdStart(trace, capacity: row.capacity, ignoringSizes: row.ignoresSizes)
     {
       warnings.append(
-        "a cache of \(size(row)) was \(percent(cold.occupancy)) full when counting began; \(remedy(cold, trace))")
+        "a cache of \(size(row)) was \(DisplayNumber.percent(cold.occupancy, digits: 2)) full when counting began; \(remedy(cold, trace))"
+      )
     }
     if let refill = finished.filter(\.policy.entry.placesFiles).map({ $0.policy.arguments.nanoseconds("refill") })
       .max(),
@@ -38,11 +39,11 @@ enum ColdCacheWarnings {
       // The bytes that have been requested at least once grow more slowly than the trace.
       let factor = DisplayNumber.significant(1 / cold.finalOccupancy, digits: 2)
       return
-        "the whole trace fills \(percent(cold.finalOccupancy)) of it, so it needs one at least \(factor) times as long"
+        "the whole trace fills \(DisplayNumber.percent(cold.finalOccupancy, digits: 2)) of it, so it needs one at least \(factor) times as long"
     }
     guard trace.times.count == trace.count else {
       return
-        "it fills after \(percent(Double(requests) / Double(trace.count))) of the requests, which --warmup leaves out"
+        "it fills after \(DisplayNumber.percent(Double(requests) / Double(trace.count), digits: 2)) of the requests, which --warmup leaves out"
     }
     return "it is full with --warmup \(trace.times[requests - 1] / 60_000_000 + 1)min"
   }
@@ -51,5 +52,4 @@ enum ColdCacheWarnings {
     row.ignoresSizes ? "\(row.capacity) objects" : "\(DisplayNumber.scaled(Double(row.capacity)))B"
   }
 
-  private static func percent(_ share: Double) -> String { "\(DisplayNumber.significant(share * 100, digits: 2)) %" }
 }

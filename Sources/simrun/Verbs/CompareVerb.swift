@@ -70,7 +70,7 @@ enum CompareVerb {
       Example(
         "simrun init smoke && simrun compare smoke.json --vary player.abr=bola,throughput --fail-if 'rebuffer_ratio.mean > 0.01'",
         "A check for continuous integration."),
-    ])
+    ], action: run)
 
   static let rankOption = Option.value(
     "rank-by", "M",
@@ -153,7 +153,7 @@ enum CompareVerb {
         try CompareReport(
           results, choices: choices, name: file.scenario.name,
           scenario: Scenario.settings.resolved(file.scenario),
-          folder: ResultFolder(folder.path, title: writer.directory.path),
+          folder: ResultFolder(folder, title: writer.directory.path, holding: results.configurations),
           metrics: shown.isEmpty ? results.firstMetrics : shown
         ).write(to: folder)
       }

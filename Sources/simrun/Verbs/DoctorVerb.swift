@@ -13,7 +13,7 @@ enum DoctorVerb {
       required part is missing.
       """,
     options: [OutputFormat.option],
-    examples: [Example("simrun doctor", "Start here when something does not work.")])
+    examples: [Example("simrun doctor", "Start here when something does not work.")], action: run)
 
   /// One thing looked at.
   private struct Finding {

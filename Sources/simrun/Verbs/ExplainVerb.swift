@@ -20,7 +20,7 @@ enum ExplainVerb {
     examples: [
       Example("simrun explain scenarios/peak.json", "Estimate the load."),
       Example("simrun explain scenarios/peak.json --against reports/peak", "Compare the estimates with a run."),
-    ])
+    ], action: run)
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     let folder = invocation.text("against")
@@ -30,7 +30,7 @@ enum ExplainVerb {
       complain("simrun: warning: the run in \(folder) had other viewers than this scenario")
     }
     if !invocation.isGiven("print"), let width = Screen.terminalWidth() {
-      print(study.screen(name: file.scenario.name, width: width).text, terminator: "")
+      printText(study.screen(name: file.scenario.name, width: width).text, terminator: "")
     } else {
       try OutputFormat.show(study.table(withRun: folder != nil), invocation, option: "print")
     }

@@ -23,7 +23,7 @@ enum ExportVerb {
       Example(
         "simrun export scenarios/peak.json --set scale.fraction=0.004 --history -o edge-0.oracleGeneral.zst",
         "The history and the run, for one site.")
-    ])
+    ], action: run)
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     guard let path = invocation.text("out") else { throw invocation.missing("out") }
@@ -35,7 +35,7 @@ enum ExportVerb {
     } catch {
       throw invocation.error(error.option, error.reason, suggestion: error.suggestion)
     }
-    for line in try study.run(on: RunScheduler(jobs: ScenarioOptions.jobs(invocation))) { print(line) }
+    for line in try study.run(on: RunScheduler(jobs: ScenarioOptions.jobs(invocation))) { printText(line) }
     return .success
   }
 }

@@ -38,7 +38,7 @@ enum FindOptions {
       }
     }
     guard let (answer, folder, _) = found else { return .interrupted }
-    if !invocation.flag("quiet") { print(study.text(answer) + "  results in \(folder)") }
+    if !invocation.flag("quiet") { printText(study.text(answer) + "  results in \(folder)") }
     try ResultFolder(folder).warnings.filter { $0.configuration != nil }.show()
     return answer.value == nil ? .thresholdNotMet : .success
   }

@@ -69,7 +69,7 @@ enum FitVerb {
       Example(
         "simrun run evening.json --replications 10 --against measured",
         "Check a fitted scenario against the measurements."),
-    ])
+    ], action: run)
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     guard let output = invocation.text("output") else { throw invocation.missing("output") }
@@ -136,7 +136,7 @@ enum FitVerb {
       writing: output, version: Simrun.version, arguments: Array(CommandLine.arguments.dropFirst()))
     reading.finish()
     let fitted = Screen.terminalWidth().map { FitStudy.text(of: findings, width: $0) }
-    print(fitted ?? findings.map { $0 + "\n" }.joined(), terminator: "")
+    printText(fitted ?? findings.map { $0 + "\n" }.joined(), terminator: "")
     return .success
   }
 
@@ -151,8 +151,7 @@ enum FitVerb {
     }
     let scheduler = RunScheduler(jobs: try ScenarioOptions.jobs(invocation), isQuiet: false)
     let fit = try TodayFit(path: paths[0], writing: output, on: scheduler)
-    Money.symbol = fit.currency
-    print(fit.screen().text, terminator: "")
+    printText(fit.screen().text, terminator: "")
     return .success
   }
 

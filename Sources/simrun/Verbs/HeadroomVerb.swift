@@ -31,7 +31,7 @@ enum HeadroomVerb {
       Example(
         "simrun headroom europe.json --target 0.9 --set cdn.edge.sites.lille.link=40Gbit/s",
         "A tighter target, with one link already enlarged."),
-    ])
+    ], action: run)
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     try SummaryOption.begin(invocation)

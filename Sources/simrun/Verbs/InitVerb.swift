@@ -15,7 +15,7 @@ enum InitVerb {
       Example("simrun init service", "Write service.json, a commented starter for your own service."),
       Example("simrun init", "List the examples."), Example("simrun init peak", "Write peak.json and clip/."),
       Example("simrun init quant", "Write models and data for simrun quant."),
-    ])
+    ], action: run)
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     let examples = ExampleScenarios(near: SourceRevision.executablePath)
@@ -40,25 +40,25 @@ enum InitVerb {
     let isExport = name == ExampleScenarios.export.name
     let isModel = name == ExampleScenarios.models.name
     let file = isExport ? ExampleScenarios.export.file : isModel ? ExampleScenarios.models.files[0] : "\(name).json"
-    print("\(file): \(count) file\(count == 1 ? "" : "s") written")
+    printText("\(file): \(count) file\(count == 1 ? "" : "s") written")
     if isExport {
-      print("  fit a scenario:     simrun fit \(file) -o mine/service.json")
+      printText("  fit a scenario:     simrun fit \(file) -o mine/service.json")
     } else if isModel {
-      print("  Quantize it to 8 and 4 bits:")
-      print("  simrun quant eval \(file) --data digits.csv --features p0:p63 --label label --scale 1/16 \\")
-      print("    --rows test --calibration-rows calib --bits 8,4")
+      printText("  Quantize it to 8 and 4 bits:")
+      printText("  simrun quant eval \(file) --data digits.csv --features p0:p63 --label label --scale 1/16 \\")
+      printText("    --rows test --calibration-rows calib --bits 8,4")
     } else if name == StarterScenario.name {
-      print("  Put your own numbers into it, and then ask:")
-      print("  the cost?     simrun \(file)")
-      print("  what to add?  simrun headroom \(file)")
-      print("  which disks?  simrun compare \(file) --vary cdn.edge.disk_factor=1,2,4")
-      print("  If it states today's figures, match them first, and ask about matched.json instead:")
-      print("                simrun fit \(file) -o matched.json")
+      printText("  Put your own numbers into it, and then ask:")
+      printText("  the cost?     simrun \(file)")
+      printText("  what to add?  simrun headroom \(file)")
+      printText("  which disks?  simrun compare \(file) --vary cdn.edge.disk_factor=1,2,4")
+      printText("  If it states today's figures, match them first, and ask about matched.json instead:")
+      printText("                simrun fit \(file) -o matched.json")
     } else {
-      print("  estimate its size:  simrun explain \(file)")
-      print("  run it:             simrun \(file)")
+      printText("  estimate its size:  simrun explain \(file)")
+      printText("  run it:             simrun \(file)")
     }
-    if name != StarterScenario.name { print("  other examples:     simrun init") }
+    if name != StarterScenario.name { printText("  other examples:     simrun init") }
     return .success
   }
 }

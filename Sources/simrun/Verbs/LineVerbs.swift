@@ -18,7 +18,7 @@ enum LineVerbs {
       .value("outage-below", "RATE", standard: "200kbit/s", "A line that stays below this rate for over 4 s is down."),
       .value("units", "UNITS", "Units of time and rate in the traces, such as ms,kbit/s; detected by default."),
     ],
-    examples: [Example("simrun network fit-line traces/", "An access class like the recorded lines.")])
+    examples: [Example("simrun network fit-line traces/", "An access class like the recorded lines.")], action: fit)
 
   static let drawVerb = Verb(
     "draw-line", "Print one line of the Markov model as a trace for 'play --network'.",
@@ -29,7 +29,8 @@ enum LineVerbs {
       .value("rtt", "TIME", standard: "40ms", "Round-trip time to write into the trace."),
       .value("seed", "S", standard: "1", "Seed of all random choices."),
     ],
-    examples: [Example("simrun network draw-line --line mobile --rate 8Mbit/s", "An hour of a mobile line.")])
+    examples: [Example("simrun network draw-line --line mobile --rate 8Mbit/s", "An hour of a mobile line.")],
+    action: draw)
 
   @Sendable static func fit(_ invocation: Invocation) throws -> ExitStatus {
     let folder = invocation.required("FOLDER")

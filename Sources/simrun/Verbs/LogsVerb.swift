@@ -1,5 +1,6 @@
 import AccessLogs
 import Fitting
+import Reporting
 import TextFormats
 
 /// `simrun logs FILE...`: how access logs are read.
@@ -19,7 +20,7 @@ enum LogsVerb {
     examples: [
       Example("simrun logs access.log*", "Check the fields before a fit."),
       Example("simrun logs edge.log --columns duration_ms=7,cache=8", "Correct two guesses."),
-    ])
+    ], action: run)
 
   /// The options of `logs` and `fit` that say how lines are read.
   static let options: [Option] = [
@@ -67,7 +68,7 @@ enum LogsVerb {
       patterns: try invocation.texts("url").map { try AddressPattern($0) }
     ) { read, all in reading.update(Double(read) / Double(max(all, 1))) }
     reading.finish()
-    for line in lines { print(line) }
+    for line in lines { printText(line) }
     return .success
   }
 }

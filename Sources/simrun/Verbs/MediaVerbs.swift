@@ -24,19 +24,21 @@ enum MediaVerbs {
         examples: [
           Example(
             "simrun media inspect scenarios/media/seg-0-001.m4s --init scenarios/media/init-0.mp4", "One segment.")
-        ]),
+        ], action: inspect),
       Verb(
         "samples", "Print the sample table of a file.", operands: [file],
         options: [initialization, OutputFormat.option],
-        examples: [Example("simrun media samples movie.mp4 | head", "One row a sample.")]),
+        examples: [Example("simrun media samples movie.mp4 | head", "One row a sample.")], action: samples),
       Verb(
         "segments", "Print the segments that a manifest lists.", operands: [manifest], options: [OutputFormat.option],
-        examples: [Example("simrun media segments scenarios/media/manifest.mpd", "Times are exact fractions.")]),
+        examples: [Example("simrun media segments scenarios/media/manifest.mpd", "Times are exact fractions.")],
+        action: segments),
       Verb(
         "rewrite", "Decode a file and encode it again; the bytes stay the same.",
         operands: [Operand("IN", "A valid file.", completion: .file), Operand("OUT", "The copy.", completion: .file)],
         options: [ForceOption.file],
-        examples: [Example("simrun media rewrite in.mp4 out.mp4", "cmp in.mp4 out.mp4 then finds no difference.")]),
+        examples: [Example("simrun media rewrite in.mp4 out.mp4", "cmp in.mp4 out.mp4 then finds no difference.")],
+        action: rewrite),
       Verb(
         "check", "Check a manifest against the fragments on disk.",
         discussion: """
@@ -45,7 +47,8 @@ enum MediaVerbs {
           any is an error.
           """, operands: [manifest],
         options: [OutputFormat.option],
-        examples: [Example("simrun media check scenarios/media/manifest.mpd", "Ranges, durations, bandwidths, gaps.")]),
+        examples: [Example("simrun media check scenarios/media/manifest.mpd", "Ranges, durations, bandwidths, gaps.")],
+        action: check),
       Verb(
         "init", "Write the initialisation segment of a representation.",
         discussion: "For Smooth Streaming it is made from the manifest's CodecPrivateData.", operands: [manifest],
@@ -54,8 +57,9 @@ enum MediaVerbs {
           .value("out", "FILE", short: "o", completion: .file, "Where to write it."),
           ForceOption.file,
         ],
-        examples: [Example("simrun media init pres.ism/Manifest --quality 0 -o init.mp4", "For a Smooth presentation.")]
-      ),
+        examples: [
+          Example("simrun media init pres.ism/Manifest --quality 0 -o init.mp4", "For a Smooth presentation.")
+        ], action: initialize),
       Verb(
         "ladder", "Print the size and duration of every segment that a player can choose.",
         discussion: """
@@ -64,8 +68,9 @@ enum MediaVerbs {
           languages, subtitles) or assumed is reported on the standard error.
           """, operands: [manifest],
         options: [OutputFormat.option],
-        examples: [Example("simrun media ladder scenarios/media/manifest.mpd", "The segments that a player downloads.")]
-      ),
+        examples: [
+          Example("simrun media ladder scenarios/media/manifest.mpd", "The segments that a player downloads.")
+        ], action: ladder),
     ])
 
   @Sendable static func inspect(_ invocation: Invocation) throws -> ExitStatus {

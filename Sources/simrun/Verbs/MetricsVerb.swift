@@ -17,7 +17,7 @@ enum MetricsVerb {
     examples: [
       Example("simrun metrics startup", "Everything about start-up."),
       Example("simrun metrics --format csv", "All metrics, for a data dictionary."),
-    ])
+    ], action: run)
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     let word = invocation.operand("WORD")?.lowercased()

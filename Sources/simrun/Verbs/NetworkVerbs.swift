@@ -15,7 +15,7 @@ enum NetworkVerbs {
           cap_kbps, weight}]}.
           """,
         operands: [Operand("FILE", "Links and flows, as JSON.", completion: .file)], options: [OutputFormat.option],
-        examples: [Example("simrun network share links.json", "One row a flow: name,flow,rate_kbps.")]),
+        examples: [Example("simrun network share links.json", "One row a flow: name,flow,rate_kbps.")], action: share),
       Verb(
         "transfer", "Print the completion times of flows that start and end.",
         discussion: """
@@ -23,7 +23,8 @@ enum NetworkVerbs {
           """,
         operands: [Operand("FILE", "Links and flows with sizes, as JSON.", completion: .file)],
         options: [OutputFormat.option],
-        examples: [Example("simrun network transfer flows.json", "One row a flow: name,flow,completion_s.")]),
+        examples: [Example("simrun network transfer flows.json", "One row a flow: name,flow,completion_s.")],
+        action: transfer),
       Verb(
         "download", "Download objects over one bottleneck with the fluid TCP model.",
         discussion: """
@@ -51,7 +52,7 @@ enum NetworkVerbs {
           Example(
             "simrun network download --rate 10000 --rtt 50 --flows 2 --bytes 1000000 --starts 0,0.02",
             "Two overlapping downloads.")
-        ]),
+        ], action: download),
       LineVerbs.fitVerb, LineVerbs.drawVerb,
     ])
 

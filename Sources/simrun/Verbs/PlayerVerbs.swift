@@ -93,7 +93,7 @@ enum PlayVerb {
       Example(
         "simrun play --live --target 3s --title title.json --network mobile.json --abr dash.js@5.1",
         "Measure the latency of a low-latency live session."),
-    ])
+    ], action: run)
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     func needed(_ name: String) throws -> String {
@@ -227,7 +227,7 @@ enum QoEVerb {
         "model", QoEOptions.Model.allCases.map(\.rawValue), standard: QoEOptions.Model.p1203.rawValue, "The model."),
       .flag("fast", "P.1203: one score per segment instead of one per frame."), OutputFormat.option,
     ],
-    examples: [Example("simrun qoe session.json --model p1203", "O.23, O.34, O.35 and related scores.")])
+    examples: [Example("simrun qoe session.json --model p1203", "O.23, O.34, O.35 and related scores.")], action: run)
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     var options = QoEOptions()
@@ -256,7 +256,8 @@ enum PipelineVerb {
       .value("init", "INIT", completion: .file, "Initialisation segment that the file needs."),
       .flag("stages", "Print the stages too."), OutputFormat.option,
     ],
-    examples: [Example("simrun pipeline scenarios/media/manifest.mpd --stages", "From data source to last frame.")])
+    examples: [Example("simrun pipeline scenarios/media/manifest.mpd --stages", "From data source to last frame.")],
+    action: run)
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     let path = invocation.required("FILE")
@@ -266,7 +267,7 @@ enum PipelineVerb {
     let isSummary = TerminalSummary.isWanted(invocation)
     if isSummary, report.failure == nil { TerminalSummary.show(PipelineSummary(report: report, path: path).screen) }
     if invocation.flag("stages") || report.failure != nil && !isSummary {
-      if isSummary, report.failure == nil { print("") }
+      if isSummary, report.failure == nil { printText("") }
       try OutputFormat.show(Table(PipelineReport.stageColumns, texts: report.stageRows), invocation)
     }
     if !isSummary { try OutputFormat.show(Table(PipelineReport.counterColumns, texts: report.counterRows), invocation) }

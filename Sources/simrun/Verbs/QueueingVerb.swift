@@ -27,7 +27,7 @@ enum QueueingVerb {
       Example("simrun queueing --model M/M/1 --arrival-rate 0.9 --service-rate 1", "L and W should be near 9 and 10."),
       Example(
         "simrun queueing --model M/G/c/c --arrival-rate 8 --service-rate 1 --servers 10 --scv 4", "Erlang's loss."),
-    ])
+    ], action: run)
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     func needed<Value>(_ value: Value?, _ name: String) throws -> Value {

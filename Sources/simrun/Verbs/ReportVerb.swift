@@ -18,13 +18,13 @@ enum ReportVerb {
     examples: [
       Example("simrun report reports/peak", "Regenerate the page, for example after an upgrade."),
       Example("simrun report reports/new reports/peak", "Overlay two runs."),
-    ])
+    ], action: run)
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     let folders = try invocation.operands("DIR").map { try ResultFolder($0) }
-    try Money.adopt(from: folders)
+    let currency = try Currency(commonTo: folders)
     let directory = try OutputDirectory(folders[0].path)
-    try directory.replacePage { stage in
+    try directory.replacePage(in: currency) { stage in
       if folders.count == 1, let report = try comparison(in: folders[0]) {
         try report.write(to: stage)
       } else {
@@ -32,7 +32,7 @@ enum ReportVerb {
       }
     }
     folders[0].warnings.show()
-    print(directory.path(of: "report.html"))
+    printText(directory.path(of: "report.html"))
     return .success
   }
 

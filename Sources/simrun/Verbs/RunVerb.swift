@@ -75,7 +75,7 @@ enum RunVerb {
       Example(
         "simrun run peak.json --set scale.fraction=0.04 --set player.abr=throughput",
         "Override scenario keys."),
-    ])
+    ], action: run)
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     if let version = invocation.text(SweepDesign.versionOption) {
@@ -170,7 +170,7 @@ enum RunVerb {
       if measured == nil || outcome.interruption != nil {
         SummaryOption.show(screen, folder: folder, invocation)
       } else {
-        print(screen.text)
+        printText(screen.text)
       }
     } else if !invocation.isGiven("replication") {
       // Those of a sweep's lines are shown when they are collected.
@@ -183,12 +183,12 @@ enum RunVerb {
     }
     if let measured {
       let comparison = MeasuredComparison(try ResultFolder(folder), measured: measured)
-      try comparison.write(redrawingPage: !invocation.flag("no-html"))
+      try comparison.write(redrawingPage: !invocation.flag("no-html"), in: Currency(of: file.scenario))
       if !isQuiet {
         let verdict = comparison.verdict
-        print(verdict.screen().text, terminator: "")
+        printText(verdict.screen().text, terminator: "")
         if invocation.flag("verbose") { try OutputFormat.show(comparison.table, as: .table) }
-        if verdict.hasDifferences { print(comparison.explanation, terminator: "") }
+        if verdict.hasDifferences { printText(comparison.explanation, terminator: "") }
         let scheduler = RunScheduler(jobs: try ScenarioOptions.jobs(invocation), isQuiet: false)
         let gap: GapExplanation?
         do { gap = try GapExplanation(study, comparison, on: scheduler) } catch is Interrupted {
@@ -196,10 +196,10 @@ enum RunVerb {
           return .interrupted
         }
         if let gap {
-          try OutputDirectory(folder).addToDescribedResult {
+          try OutputDirectory(folder).addToDescribedResult(in: Currency(of: file.scenario)) {
             try $0.write(gap.table, to: GapExplanation.tableName)
           }
-          if verdict.hasDifferences { print(gap.text, terminator: "") }
+          if verdict.hasDifferences { printText(gap.text, terminator: "") }
         }
         SummaryOption.show(Screen(), folder: folder, invocation)
       }
@@ -209,10 +209,10 @@ enum RunVerb {
     }
     if let baseline {
       let comparison = BaselineComparison(try ResultFolder(folder), baseline: baseline)
-      try OutputDirectory(folder).addToDescribedResult {
+      try OutputDirectory(folder).addToDescribedResult(in: Currency(of: file.scenario)) {
         try $0.write(comparison.table(configuration: "run"), to: "baseline.csv")
       }
-      if !isQuiet { print(comparison.verdict(against: baseline.path), terminator: "") }
+      if !isQuiet { printText(comparison.verdict(against: baseline.path), terminator: "") }
     }
     if thresholds.isEmpty { return .success }
     let comparison = BaselineComparison(try ResultFolder(folder), baseline: baseline)

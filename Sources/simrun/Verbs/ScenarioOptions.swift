@@ -80,7 +80,6 @@ enum ScenarioOptions {
       overrides.append(ScenarioOverride(path: "fidelity", value: "exact", origin: "--exact"))
     }
     let file = try read(path ?? invocation.required("SCENARIO"), overrides, varying: variations)
-    Money.symbol = file.scenario.cdn.prices.currency
     for note in file.notes { complain(SummaryOption.wrapped("simrun: \(note)")) }
     if !isVaried, file.scenario.vary.isEmpty { warnOfUnusedOverrides(in: [file]) }
     guard let until = try invocation.quantity("until", .duration, in: 1...Int64.max) else { return file }

@@ -9,11 +9,11 @@ enum ShellVerbs {
       Example("source <(simrun completions bash)", "In ~/.bashrc."),
       Example("simrun completions fish > ~/.config/fish/completions/simrun.fish", "For fish."),
       Example("simrun completions zsh > ~/.zfunc/_simrun", "For zsh, with ~/.zfunc in fpath."),
-    ])
+    ], action: printCompletions)
 
   static let manual = Verb(
     "man", "Print the manual page, in troff.",
-    examples: [Example("simrun man | man -l -", "Read it now.")])
+    examples: [Example("simrun man | man -l -", "Read it now.")], action: printManual)
 
   @Sendable static func printCompletions(_ invocation: Invocation) throws -> ExitStatus {
     let name = invocation.required("SHELL")

@@ -43,7 +43,7 @@ enum SwarmVerb {
       Example("simrun swarm --agree --seeds 12", "Each of the six shortcuts on two platforms."),
       Example("simrun swarm --laws --seeds 10", "The advice for ten platforms."),
       Example("simrun swarm --seed 85 --kind cluster", "Reproduce one seed."),
-    ])
+    ], action: run)
 
   /// One of the swarms.
   private struct Swarm {
@@ -110,7 +110,7 @@ enum SwarmVerb {
       if invocation.flag("list") { return try list(Int(seed)..<Int(seed) + 1) }
       let finding = try swarm.finding(Int(seed))
       try Interruption.check()
-      print(finding.text)
+      printText(finding.text)
       return finding.hasFailed ? .failure : .success
     }
     let first = Int(try invocation.integer("from", in: seeds) ?? 1)
@@ -128,7 +128,7 @@ enum SwarmVerb {
     let failures = outcomes.count(where: \.hasFailed)
     let excused = swarm.summary(outcomes.map(\.text))
     try Interruption.check()
-    print("\(count) scenarios, \(failures) failed\(excused)")
+    printText("\(count) scenarios, \(failures) failed\(excused)")
     return failures == 0 ? .success : .failure
   }
 
@@ -164,7 +164,7 @@ private final class InOrder: Sendable {
     state.withLock { state in
       state.waiting[number] = text
       while let next = state.waiting.removeValue(forKey: state.printed) {
-        print(next, terminator: "")
+        printText(next, terminator: "")
         state.printed += 1
       }
       fflush(nil)

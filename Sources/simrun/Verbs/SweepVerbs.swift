@@ -40,7 +40,7 @@ enum SweepVerbs {
         "simrun sweep plan scenarios/peak.json --design latin-hypercube --points 50 --vary cdn.edge.disk=1TB..20TB "
           + "--vary network.edge_link=10Gbit/s..100Gbit/s --replications 1 --out reports/sizes",
         "Fifty combinations of disk and link size, for a response surface."),
-    ])
+    ], action: plan)
 
   private static let collectVerb = Verb(
     "collect", "Merge the results of a sweep.",
@@ -56,7 +56,7 @@ enum SweepVerbs {
       CompareVerb.rankOption, .flag("no-html", "No report.html and no charts."),
       .flag("quiet", short: "q", "No summary."), SummaryOption.verbose, ForceOption.folder,
     ],
-    examples: [Example("simrun sweep collect reports/disks", "Merge the sixty runs.")])
+    examples: [Example("simrun sweep collect reports/disks", "Merge the sixty runs.")], action: collect)
 
   @Sendable static func plan(_ invocation: Invocation) throws -> ExitStatus {
     let file = try ScenarioOptions.file(
@@ -87,7 +87,7 @@ enum SweepVerbs {
     let references = UnchangedScenario.all(file, among: configurations).filter(\.isCompared).map(\.configuration.name)
     let names = [unvaried ?? ""] + references.filter { $0 != unvaried }
     try design.write(unvaried: names)
-    print("\(design.folder)/\(SweepDesign.fileName)")
+    printText("\(design.folder)/\(SweepDesign.fileName)")
     let word = design.lines.count == 1 ? "run" : "runs"
     let command = ArgumentLine.text(["simrun", "sweep", "collect", ArgumentLine.operand(design.folder)])
     complain("\(design.lines.count) \(word); collect them with: \(command)")
@@ -120,12 +120,12 @@ enum SweepVerbs {
     } else {
       if let results = outcome.results {
         let screen = RankedChoices(results, rankedBy: rank).screen(name: "sweep", isVerbose: invocation.flag("verbose"))
-        print(screen.text, terminator: "")
+        printText(screen.text, terminator: "")
       }
       // The screen has the warnings of the results.
       let shown = outcome.results?.warnings ?? []
       outcome.warnings.filter { !shown.contains($0) }.show()
-      print("Results: \(design.folder), \(outcome.finished) of \(design.lines.count) runs")
+      printText("Results: \(design.folder), \(outcome.finished) of \(design.lines.count) runs")
     }
     if outcome.unpaired > 0 {
       complain("simrun: compare.csv leaves out \(outcome.unpaired) runs that lack a counterpart")

@@ -11,7 +11,8 @@ enum ValidateVerb {
     options: ScenarioOptions.options + [
       .flag("plain", "Only check the syntax, and print the file as plain JSON, without comments or defaults.")
     ],
-    examples: [Example("simrun validate scenarios/peak.json", "Prints 'ok', or every error with its location.")])
+    examples: [Example("simrun validate scenarios/peak.json", "Prints 'ok', or every error with its location.")],
+    action: run)
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     if invocation.flag("plain") {
@@ -22,7 +23,7 @@ enum ValidateVerb {
       return .success
     }
     let file = try ScenarioOptions.file(invocation)
-    print("\(file.path): ok")
+    printText("\(file.path): ok")
     return .success
   }
 }
@@ -35,7 +36,8 @@ enum SchemaVerb {
       .flag("markdown", "Print all keys as Markdown tables instead."),
       .flag("tables", "Print the columns of the CSV files of results instead, as Markdown."),
     ],
-    examples: [Example("simrun schema > simrun.schema.json", "Editors complete and check scenarios with it.")])
+    examples: [Example("simrun schema > simrun.schema.json", "Editors complete and check scenarios with it.")],
+    action: run)
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     if invocation.flag("tables") {

@@ -15,7 +15,7 @@ enum VerifyVerb {
       identical. Otherwise it prints the first differing event of both runs, and the exit status is 1.
       """,
     operands: [Operand("SCENARIO", "A scenario file.", completion: .file)], options: options,
-    examples: [Example("simrun verify scenarios/smoke.json", "Verify the smoke scenario.")])
+    examples: [Example("simrun verify scenarios/smoke.json", "Verify the smoke scenario.")], action: run)
 
   private static let options: [Option] = ScenarioOptions.options.filter { $0.name != "jobs" }
 
@@ -34,7 +34,7 @@ enum VerifyVerb {
         }
         return try ChildProcess.fingerprint(arguments: arguments, environment: way.environment)
       },
-      report: { print($0.text) })
+      report: { printText($0.text) })
     return allAgree ? .success : .failure
   }
 }
@@ -57,7 +57,8 @@ enum FingerprintVerb {
       .flag("check-rollback", "Roll every window of fast mode back once and repeat it; no result may change."),
       .value("trace", "PARTITION:FROM:TO", "Events to print in full, numbered from 0 within their partition."),
     ],
-    examples: [Example("simrun fingerprint scenarios/smoke.json --trace 0:0:20", "The first twenty events of site 0.")])
+    examples: [Example("simrun fingerprint scenarios/smoke.json --trace 0:0:20", "The first twenty events of site 0.")],
+    action: run)
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     let file = try ScenarioOptions.file(invocation)

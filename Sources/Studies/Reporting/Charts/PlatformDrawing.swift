@@ -74,13 +74,12 @@ package struct PlatformDrawing: Chart {
     let failed = sites.filter(\.hasFailed).map(\.name)
     var text = "\(sites.count) sites, \(Self.gbps(sites.reduce(0) { $0 + $1.gbps }))"
     if let fullest = sites.max(by: { $0.use < $1.use }) {
-      text += "; the busiest link is at \(fullest.name), \(Self.percent(fullest.use))"
+      text += "; the busiest link is at \(fullest.name), \(DisplayNumber.percent(fullest.use))"
     }
     return text + (failed.isEmpty ? "." : "; failed: \(failed.joined(separator: ", ")).")
   }
 
   private static func gbps(_ value: Double) -> String { DisplayNumber.amount(value, "Gbit/s") }
-  private static func percent(_ use: Double) -> String { "\(DisplayNumber.significant(use * 100, digits: 3)) %" }
 
   // MARK: - Layout
 
@@ -218,7 +217,7 @@ package struct PlatformDrawing: Chart {
     _ site: Site, radius: Double, x: Double, y: Double, nameAt: Double?, room: Double
   ) -> String {
     let (cx, cy) = (SVGText.coordinate(x), SVGText.coordinate(y))
-    let words = "\(site.name): \(Self.gbps(site.gbps)), \(Self.percent(site.use)) of its link"
+    let words = "\(site.name): \(Self.gbps(site.gbps)), \(DisplayNumber.percent(site.use)) of its link"
     var text = "<g><title>\(SVGText.escaped(site.hasFailed ? words + ", failed" : words))</title>\n"
     let css = site.hasFailed ? "failed" : Self.band(site.use)
     let around = 2 * Double.pi * radius
@@ -238,7 +237,7 @@ package struct PlatformDrawing: Chart {
 
   /// A bar that is as full as the link.
   private func drawing(_ link: Link, x: Double, y: Double, width: Double) -> String {
-    let words = link.use.map { Self.percent($0) } ?? Self.gbps(link.gbps)
+    let words = link.use.map { DisplayNumber.percent($0) } ?? Self.gbps(link.gbps)
     let bar = 90.0
     var text = SVGText.rectangle("gauge", x, y, bar, 10, tooltip: "\(link.name): \(Self.gbps(link.gbps)), \(words)")
     if let use = link.use { text += SVGText.rectangle(Self.band(use), x, y, bar * min(1, use), 10) }

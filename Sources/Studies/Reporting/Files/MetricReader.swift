@@ -12,6 +12,17 @@ package enum MetricReader {
     package let time: Double?
     /// The fields of the further columns that were asked for.
     package let others: [String]
+
+    package init(
+      run: ResultFolder.Run, key: ResultFolder.Key, unit: String, value: Double, time: Double?, others: [String] = []
+    ) {
+      self.run = run
+      self.key = key
+      self.unit = unit
+      self.value = value
+      self.time = time
+      self.others = others
+    }
   }
 
   /// Calls `body` with each row.

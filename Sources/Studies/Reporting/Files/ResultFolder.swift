@@ -26,6 +26,11 @@ package struct ResultFolder: Sendable {
     package var configuration: String
     /// Number of the replication, from 0.
     package var replication: String
+
+    package init(configuration: String, replication: String) {
+      self.configuration = configuration
+      self.replication = replication
+    }
   }
 
   /// One metric of summary.csv.
@@ -70,6 +75,16 @@ package struct ResultFolder: Sendable {
   /// - Parameter title: what pages call it, where its files are still to move; else its path.
   /// - Throws: `FileError` when summary.csv is missing, `InputError` for a file that is none of ours.
   package init(_ path: String, title: String? = nil) throws {
+    try self.init(path, title: title) { isSeries, add in
+      let file = isSeries ? "\(path)/timeseries.csv" : "\(path)/summary.csv"
+      if !isSeries || Self.exists(file) { try Self.readMetrics(file, isSeries: isSeries, add) }
+    }
+  }
+
+  /// Opens a folder, and takes the rows of summary.csv and timeseries.csv from `metrics`.
+  package init(
+    _ path: String, title: String?, metrics: (_ isSeries: Bool, _ add: (MetricReader.Row) -> Void) throws -> Void
+  ) throws {
     self.path = path
     self.title = title ?? path
     try OutputDirectory.recover(path)
@@ -77,23 +92,21 @@ package struct ResultFolder: Sendable {
     manifest = try RunManifest.read(in: path)?.root.value
     var runs = RunList()
     var figures = FigureTable()
-    try Self.readMetrics("\(path)/summary.csv") {
+    try metrics(false) {
       figures.add($0.value, of: $0.key, unit: $0.unit, run: runs.index($0.run))
     }
 
     var series: [Series] = []
     var seriesIndex: [Key: Int] = [:]
-    if Self.exists("\(path)/timeseries.csv") {
-      try Self.readMetrics("\(path)/timeseries.csv", isSeries: true) { row in
-        let run = runs.index(row.run)
-        let place = seriesIndex[row.key] ?? series.count
-        if place == series.count {
-          seriesIndex[row.key] = place
-          series.append(Series(key: row.key, unit: row.unit, points: []))
-        }
-        while series[place].points.count <= run { series[place].points.append([]) }
-        series[place].points[run].append(ChartPoint(row.time ?? .nan, row.value))
+    try metrics(true) { row in
+      let run = runs.index(row.run)
+      let place = seriesIndex[row.key] ?? series.count
+      if place == series.count {
+        seriesIndex[row.key] = place
+        series.append(Series(key: row.key, unit: row.unit, points: []))
       }
+      while series[place].points.count <= run { series[place].points.append([]) }
+      series[place].points[run].append(ChartPoint(row.time ?? .nan, row.value))
     }
     try OutputDirectory.checkUnchanged(path, since: stamp)
     let count = runs.all.count

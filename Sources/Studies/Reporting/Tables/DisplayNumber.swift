@@ -60,9 +60,33 @@ package enum DisplayNumber {
     return text.contains { $0 != "-" && $0 != "0" && $0 != "." } ? text : String(text.drop { $0 == "-" })
   }
 
+  /// A share as a percentage with significant digits: `84.3 %`.
+  package static func percent(_ share: Double, digits: Int = 3) -> String {
+    "\(significant(100 * share, digits: digits)) %"
+  }
+
+  /// A share as a percentage with a fixed number of decimals: `84.0 %`.
+  package static func percent(_ share: Double, decimals: Int) -> String {
+    "\(fixed(100 * share, decimals: decimals)) %"
+  }
+
+  /// A length of time: `40 s`, `5 min`, `2.5 h`.
+  package static func duration(_ seconds: Double) -> String {
+    let unit = DisplayUnit(for: seconds, in: "s")
+    let digits = unit.name == "min" && seconds < 6_000 ? 2 : 3
+    return "\(unit.number(seconds, digits: digits)) \(unit.name)"
+  }
+
   private static func formatted(_ format: String, _ number: Double) -> String {
     var buffer = [CChar](repeating: 0, count: 400)
     let count = withVaList([number]) { vsnprintf(&buffer, buffer.count, format, $0) }
     return String(decoding: buffer.prefix(Int(max(0, min(count, 399)))).map { UInt8(bitPattern: $0) }, as: UTF8.self)
+  }
+}
+
+extension Double {
+  /// Rounded to significant digits.
+  package func rounded(toDigits digits: Int) -> Double {
+    Double(DisplayNumber.significant(self, digits: digits)) ?? self
   }
 }

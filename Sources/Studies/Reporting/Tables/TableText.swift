@@ -23,8 +23,8 @@ struct TableText {
   private let format: TableFormat
   /// Rows printed so far.
   private(set) var rowCount = 0
-  /// Characters of each aligned column; empty until the first piece is known.
-  private var widths: [Int] = []
+  private var hasBegun = false
+  private var layout: ColumnLayout
   /// What stands before the value of each column in JSON.
   private var keys: [[UInt8]] = []
   /// An aligned field before its place is known.
@@ -33,6 +33,7 @@ struct TableText {
   init(_ columns: [Table.Column], _ format: TableFormat) {
     self.columns = columns
     self.format = format
+    layout = ColumnLayout(columns, fitting: [])
     if format == .json {
       keys = columns.enumerated().map { index, column in
         Array("\(index == 0 ? "" : ",")\n    \(JSONValue.text(column.name).text()): ".utf8)
@@ -71,8 +72,8 @@ struct TableText {
 
   /// Prints the header, once.
   private mutating func begin(_ rows: Table, _ leading: [Table.Cell], _ text: inout [UInt8]) {
-    guard widths.isEmpty else { return }
-    widths = columns.map(\.name.count)
+    guard !hasBegun else { return }
+    hasBegun = true
     switch format {
     case .json: break
     case .csv:
@@ -82,6 +83,7 @@ struct TableText {
       }
       text.append(UInt8(ascii: "\n"))
     case .table:
+      var widths = columns.map(\.name.count)
       for (index, cell) in leading.enumerated() { widths[index] = max(widths[index], cell.displayText.count) }
       var reader = rows.fields.makeReader()
       for _ in 0..<rows.count {
@@ -90,16 +92,13 @@ struct TableText {
           widths[index] = max(widths[index], scratchWidth)
         }
       }
+      layout.widths = widths
       for (index, column) in columns.enumerated() {
         scratch = Array(column.name.shortened(to: .max).utf8)
-        align(index, &text)
+        layout.append(scratch, width: scratchWidth, in: index, to: &text)
       }
-      endLine(&text)
-      for (index, width) in widths.enumerated() {
-        if index > 0 { text.append(contentsOf: "  ".utf8) }
-        text.append(contentsOf: repeatElement(UInt8(ascii: "-"), count: width))
-      }
-      text.append(UInt8(ascii: "\n"))
+      ColumnLayout.endLine(&text)
+      text.append(contentsOf: layout.line(layout.rule, in: columns.indices).utf8)
     }
   }
 
@@ -129,7 +128,7 @@ struct TableText {
       }
     case .table:
       display(field, of: bytes)
-      align(index, &text)
+      layout.append(scratch, width: scratchWidth, in: index, to: &text)
     }
   }
 
@@ -138,7 +137,7 @@ struct TableText {
     switch format {
     case .csv: text.append(UInt8(ascii: "\n"))
     case .json: text.append(contentsOf: "\n  }".utf8)
-    case .table: endLine(&text)
+    case .table: ColumnLayout.endLine(&text)
     }
   }
 
@@ -161,19 +160,6 @@ struct TableText {
   /// Characters of the field in `scratch`, as a reader counts them.
   private var scratchWidth: Int {
     scratch.allSatisfy { $0 < 0x80 } ? scratch.count : String(decoding: scratch, as: UTF8.self).count
-  }
-
-  private func align(_ index: Int, _ text: inout [UInt8]) {
-    if index > 0 { text.append(contentsOf: "  ".utf8) }
-    let padding = repeatElement(UInt8(ascii: " "), count: max(0, widths[index] - scratchWidth))
-    if columns[index].kind == .number { text.append(contentsOf: padding) }
-    text.append(contentsOf: scratch)
-    if columns[index].kind == .text { text.append(contentsOf: padding) }
-  }
-
-  private func endLine(_ text: inout [UInt8]) {
-    while text.last == UInt8(ascii: " ") { text.removeLast() }
-    text.append(UInt8(ascii: "\n"))
   }
 }
 

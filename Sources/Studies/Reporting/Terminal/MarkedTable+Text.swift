@@ -1,7 +1,6 @@
 import TextFormats
 
 extension MarkedTable {
-  private static let gutter = 2
   /// Texts are not cut to less than this.
   private static let leastTextWidth = 8
 
@@ -16,24 +15,16 @@ extension MarkedTable {
   }
 
   private func text(_ lines: [[String]], of wanted: [Int], width: Int, continues: Bool) -> String {
-    var widths = columns.indices.map { column in lines.map { $0[column].displayWidth }.max() ?? 0 }
+    var layout = ColumnLayout(columns, fitting: lines)
     let filled = wanted.filter { column in lines.dropFirst().contains { !$0[column].isEmpty } }
     var kept = filled
-    var excess: Int { kept.reduce(-Self.gutter) { $0 + widths[$1] + Self.gutter } - width }
-    for column in optionalColumns where excess > 0 && kept.count > 2 { kept.removeAll { $0 == column } }
-    let dropped = filled.filter { continues && !kept.contains($0) }
-    while excess > 0 {
-      let texts = kept.filter { columns[$0].kind == .text && widths[$0] > Self.leastTextWidth }
-      guard let widest = texts.max(by: { widths[$0] < widths[$1] }) else { break }
-      widths[widest] -= 1
+    for column in optionalColumns where layout.width(of: kept) > width && kept.count > 2 {
+      kept.removeAll { $0 == column }
     }
+    let dropped = filled.filter { continues && !kept.contains($0) }
+    layout.narrow(kept, to: width, least: columns.map { $0.kind == .text ? Self.leastTextWidth : .max })
     return lines.map { line in
-      let fields = kept.map {
-        Self.cut(line[$0], to: widths[$0]).padded(to: widths[$0], isLeft: columns[$0].kind == .text)
-      }
-      var text = fields.joined(separator: String(repeating: " ", count: Self.gutter))
-      while text.last == " " { text.removeLast() }
-      return text + "\n"
+      layout.line(kept.map { Self.cut(line[$0], to: layout.widths[$0]) }, in: kept)
     }.joined() + (dropped.isEmpty ? "" : "\n" + text(lines, of: [0] + dropped, width: width, continues: true))
   }
 

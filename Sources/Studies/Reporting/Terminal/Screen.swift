@@ -145,8 +145,5 @@ extension String {
     }
   }
 
-  func padded(to width: Int, isLeft: Bool = true) -> String {
-    let space = String(repeating: " ", count: Swift.max(0, width - displayWidth))
-    return isLeft ? self + space : space + self
-  }
+  func padded(to width: Int) -> String { self + String(repeating: " ", count: Swift.max(0, width - displayWidth)) }
 }

@@ -8,10 +8,9 @@ struct WrappedTable {
   private let columns: [Table.Column]
   /// The heading, then the rows.
   private let lines: [[String]]
-  private let naturalWidths: [Int]
+  private let natural: ColumnLayout
   private let width: Int
 
-  private static let gutter = 2
   /// A text column is not wrapped to less than this, nor to less than its longest word.
   private static let leastTextWidth = 24
 
@@ -19,53 +18,41 @@ struct WrappedTable {
   init?(_ table: Table, width: Int) {
     let rows = table.rows.map { $0.map { $0.displayText.shortened(to: .max) } }
     let lines = [table.columns.map { $0.name.shortened(to: .max) }] + rows
-    let widths = table.columns.indices.map { column in lines.map { $0[column].displayWidth }.max() ?? 0 }
-    guard Self.total(widths) > width else { return nil }
+    natural = ColumnLayout(table.columns, fitting: lines)
+    guard natural.width(of: Array(table.columns.indices)) > width else { return nil }
     columns = table.columns
     self.lines = lines
-    naturalWidths = widths
     self.width = width
   }
 
-  private static func total(_ widths: [Int]) -> Int { widths.reduce(-gutter) { $0 + $1 + gutter } }
-
   var text: String {
-    let least = columns.indices.map { column in
+    var least = natural
+    least.widths = columns.indices.map { column in
       let longestWord = lines.flatMap { $0[column].split(separator: " ") }.map { String($0).displayWidth }.max() ?? 0
-      return min(naturalWidths[column], max(Self.leastTextWidth, longestWord), width / 2 - 1)
+      return min(natural.widths[column], max(Self.leastTextWidth, longestWord), width / 2 - 1)
     }
     var keys = [0]
     while keys.count < columns.count - 1, columns[keys.count].kind == .text,
-      Self.total((keys + [keys.count]).map { naturalWidths[$0] }) < width / 2
+      natural.width(of: keys + [keys.count]) < width / 2
     {
       keys.append(keys.count)
     }
     var blocks = [keys]
     for column in columns.indices.dropFirst(keys.count) {
       let last = blocks[blocks.count - 1]
-      if last != keys, Self.total((last + [column]).map { least[$0] }) > width { blocks.append(keys) }
+      if last != keys, least.width(of: last + [column]) > width { blocks.append(keys) }
       blocks[blocks.count - 1].append(column)
     }
-    return blocks.map { text(of: $0, least: least) }.joined(separator: "\n")
+    return blocks.map { text(of: $0, least: least.widths) }.joined(separator: "\n")
   }
 
   private func text(of block: [Int], least: [Int]) -> String {
-    var widths = naturalWidths
-    while Self.total(block.map { widths[$0] }) > width,
-      let widest = block.filter({ widths[$0] > least[$0] }).max(by: { widths[$0] < widths[$1] })
-    {
-      widths[widest] -= 1
-    }
-    let rule = widths.map { String(repeating: "-", count: $0) }
-    return ([lines[0], rule] + lines.dropFirst()).map { row in
-      let cells = block.map { Self.wrapped(row[$0], to: widths[$0]) }
+    var layout = natural
+    layout.narrow(block, to: width, least: least)
+    return ([lines[0], layout.rule] + lines.dropFirst()).map { row in
+      let cells = block.map { Self.wrapped(row[$0], to: layout.widths[$0]) }
       return (0..<(cells.map(\.count).max() ?? 1)).map { number in
-        let fields = zip(block, cells).map { column, parts in
-          (number < parts.count ? parts[number] : "").padded(to: widths[column], isLeft: columns[column].kind == .text)
-        }
-        var line = fields.joined(separator: String(repeating: " ", count: Self.gutter))
-        while line.last == " " { line.removeLast() }
-        return line + "\n"
+        layout.line(cells.map { number < $0.count ? $0[number] : "" }, in: block)
       }.joined()
     }.joined()
   }

@@ -75,7 +75,7 @@ enum AdviceFiles {
           table.append(limit.map { decision.name($0.winner) } ?? "")
         }
         table.append(known: range.noSaving.map { $0 * price.value })
-        table.append("\(Money.symbol) \(price.words.unit)")
+        table.append("\(decision.candidates.currency.symbol) \(price.words.unit)")
         table.append(Int64(price.isAssumed ? 1 : 0))
         table.append(known: [range.lower, range.upper].compactMap(\.?.replications).min().map { Double($0) })
         table.endRow()

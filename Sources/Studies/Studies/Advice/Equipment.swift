@@ -42,7 +42,7 @@ enum Equipment {
     let all = (0..<max(1, scenario.cdn.edge.listed.count)).flatMap(scenario.providerShares)
     let names = scenario.cdn.providers.enumerated().map { number, provider in
       let shares = all.filter { points[$0.point].number == number }.map(\.share)
-      let ends = [shares.min(), shares.max()].compactMap { $0.map { Recommendation.percent($0) } }.withoutRepeats
+      let ends = [shares.min(), shares.max()].compactMap { $0.map { DisplayNumber.percent($0) } }.withoutRepeats
       let facts = [
         ends.isEmpty ? nil : ends.joined(separator: " to "), provider.capacityBitsPerSecond.map { rate(Double($0)) },
       ]

@@ -9,23 +9,20 @@ extension Recommendation {
   /// What one screen leaves out.
   var details: [Fact] {
     guard let winner else { return [] }
-    let changes = decision.contributions.map { "\(Self.percent($0.share, digits: 2)) from \($0.words)" }
+    let changes = decision.contributions.map { "\(DisplayNumber.percent($0.share, digits: 2)) from \($0.words)" }
     let (new, old) = decision.bills(winner, decision.reference)
     let perGB = [new, old].map { $0.mean(Metrics.investment.perGB) }
     let isChange = winner != decision.reference
     let facts: [(String, String?)] = [
       (
         "A GB costs",
-        isChange && perGB.allSatisfy(\.isFinite) ? perGB.map { Money.text($0) }.joined(separator: " instead of ") : nil
+        isChange && perGB.allSatisfy(\.isFinite)
+          ? perGB.map { currency.text($0) }.joined(separator: " instead of ") : nil
       ),
       ("Saving", changes.count > 1 ? changes.joined(separator: ", then ") : nil),
       ("Break-even", breakEvens.isEmpty ? nil : breakEvens.joined(separator: "; ")), ("Interval", coverage),
     ]
     return facts.compactMap { label, text in text.map { Fact(label, $0) } }
-  }
-
-  static func percent(_ share: Double, digits: Int = 3) -> String {
-    "\(DisplayNumber.significant(100 * share, digits: digits)) %"
   }
 
   static func months(_ count: Double) -> String {
@@ -41,11 +38,11 @@ extension Recommendation {
     return nearest.compactMap { price in ranges.first { $0.price == price } }.map { range in
       let price = range.price
       let ends = [range.lower, range.upper].map { limit in
-        limit.flatMap { $0.distance <= Self.farthestFactor ? Money.text(price.value * $0.factor) : nil }
+        limit.flatMap { $0.distance <= Self.farthestFactor ? currency.text(price.value * $0.factor) : nil }
       }
       let side = ends[0] == nil ? "under " : ends[1] == nil ? "over " : ""
       return "\(subject(of: price, among: ranges)) costs \(side)\(ends.compactMap(\.self).joined(separator: " to ")) "
-        + "\(price.words.unit) (now \(Money.text(price.value, digits: 6)))"
+        + "\(price.words.unit) (now \(currency.text(price.value, digits: 6)))"
     }.joined(separator: ", and ")
   }
 
@@ -70,7 +67,7 @@ extension Recommendation {
     return (firsts + nearest.indices).withoutRepeats.prefix(3).sorted().map { index in
       let (price, limit) = nearest[index]
       return "if \(subject(of: price, among: ranges)) costs \(limit.factor > 1 ? "more" : "less") than "
-        + "\(Money.text(price.value * limit.factor)) \(price.words.unit) (now \(Money.text(price.value, digits: 6))), "
+        + "\(currency.text(price.value * limit.factor)) \(price.words.unit) (now \(currency.text(price.value, digits: 6))), "
         + "\(decision.words(limit.winner)) wins"
     }
   }
@@ -106,7 +103,7 @@ extension Recommendation {
     var clauses = ["wins in \(outcomes.count { $0.result == .wins }) of \(outcomes.count)"]
     let savings = outcomes.compactMap(\.saving?.mean)
     if decision.winner != decision.reference, let low = savings.min(), let high = savings.max() {
-      let ends = [low, high].map { Money.text(abs($0), digits: 2) }
+      let ends = [low, high].map { currency.text(abs($0), digits: 2) }
       if low < 0, high > 0 {
         clauses.append("ranges from a loss of \(ends[0]) to a saving of \(ends[1]) a year")
       } else {
@@ -124,7 +121,7 @@ extension Recommendation {
       clauses.append("\(verb) \(stresses.map(\.words.condition).joined(separator: " or "))")
     }
     if let regret = outcomes.filter({ $0.result != .wins }).compactMap(\.regret).max(), regret > 0 {
-      clauses.append("another design then saves up to \(Money.text(regret, digits: 2)) a year more")
+      clauses.append("another design then saves up to \(currency.text(regret, digits: 2)) a year more")
     }
     lines.append(clauses.joined(separator: "; "))
     clauses = []

@@ -9,6 +9,7 @@ import TextFormats
 /// The terminal and the page both show these texts.
 struct Recommendation {
   let decision: Decision
+  var currency: Currency { decision.candidates.currency }
 
   /// With fewer replications, Student's intervals are too wide to say that a difference is small.
   private static let fewReplications = 5
@@ -52,18 +53,18 @@ struct Recommendation {
   var money: [Fact] {
     guard let winner, let saving = decision.saving(of: winner) else { return [] }
     let (new, old) = decision.bills(winner, reference)
-    guard winner != reference else { return [Fact("Costs", "\(Money.text(new.total)) a month")] }
+    guard winner != reference else { return [Fact("Costs", "\(currency.text(new.total)) a month")] }
     guard abs(saving.mean) > 1e-8 * old.total else { return [Fact("Costs", "the same")] }
-    var size = Money.text(abs(saving.mean)) + (saving.mean > 0 ? " a year" : " a year more")
+    var size = currency.text(abs(saving.mean)) + (saving.mean > 0 ? " a year" : " a year more")
     if let half = saving.halfWidth, half >= 0.01 {
-      size += " +- \(Money.text(half, digits: 2))" + (decision.runs[winner].count == 1 ? " (sampling only)" : "")
+      size += " +- \(currency.text(half, digits: 2))" + (decision.runs[winner].count == 1 ? " (sampling only)" : "")
     }
     size += decision.shapes?.text(isCost: saving.mean < 0) ?? ""
-    if old.total > 0 { size += ", or \(Self.percent(abs(saving.mean) / 12 / old.total)) of the bill" }
+    if old.total > 0 { size += ", or \(DisplayNumber.percent(abs(saving.mean) / 12 / old.total)) of the bill" }
     let investment = new.investment(from: old)
     let payback = new.paybackMonths(from: old).map { "paid back in \(Self.months($0))" } ?? "never paid back"
     return [Fact(saving.mean > 0 ? "Saves" : "Costs", size)]
-      + (investment > 0 ? [Fact("Investment", "\(Money.text(investment)), \(payback)")] : [])
+      + (investment > 0 ? [Fact("Investment", "\(currency.text(investment)), \(payback)")] : [])
   }
 
   /// What else could change the decision.
@@ -95,9 +96,9 @@ struct Recommendation {
     }
     let rival = cured.first.flatMap { decision.isByCost && $0.total < costs[best] ? $0 : nil }
     let clauses = [
-      own.map { "to stay within \(Self.percent($0.target)), add \(isFull ? "at least " : "")\($0.text)" },
+      own.map { "to stay within \(DisplayNumber.percent($0.target)), add \(isFull ? "at least " : "")\($0.text)" },
       rival.map {
-        "\(decision.words($0.index)) would cost \(Money.text(costs[best] - $0.total)) a month less, even with \($0.cure.text)"
+        "\(decision.words($0.index)) would cost \(currency.text(costs[best] - $0.total)) a month less, even with \($0.cure.text)"
       },
     ].compactMap(\.self)
     return clauses.isEmpty ? nil : clauses.joined(separator: "; ")
@@ -124,7 +125,7 @@ struct Recommendation {
     let words = decision.words(other, against: reference) + " alone"
     let costs = decision.figures(of: Metrics.monthlyCost.total)
     guard decision.isByCost, costs[other] < costs[reference] else { return verdict.map { "\(words) is \($0) worse" } }
-    return "\(words) saves \(Money.text(12 * (costs[reference] - costs[other])))"
+    return "\(words) saves \(currency.text(12 * (costs[reference] - costs[other])))"
       + (verdict.map { ", which is \($0) less" } ?? "")
   }
 
@@ -146,7 +147,7 @@ struct Recommendation {
     let clauses = [
       ViewerHarm.differ([points[best], points[reference]]) ? "video quality is \(change(best))" : nil,
       cheaper.min { costs[$0] < costs[$1] }.map {
-        "\(decision.words($0)) would save \(Money.text(12 * (costs[best] - costs[$0]))) a year more, but is \(change($0)), "
+        "\(decision.words($0)) would save \(currency.text(12 * (costs[best] - costs[$0]))) a year more, but is \(change($0)), "
           + "and viewers.tolerated_quality_loss is \(DisplayNumber.significant(tolerated))"
       },
     ].compactMap(\.self)
@@ -163,7 +164,7 @@ struct Recommendation {
       guard let share = change.relativeDifference, abs(share) >= (change.difference.halfWidth == nil ? 0.01 : 0.001),
         abs(change.difference.mean) > change.difference.halfWidth ?? 0
       else { return nil }
-      return "\(metric.phrase) \(share < 0 ? "falls" : "rises") by \(Self.percent(abs(share), digits: 2))"
+      return "\(metric.phrase) \(share < 0 ? "falls" : "rises") by \(DisplayNumber.percent(abs(share), digits: 2))"
     }
     if !notable.isEmpty { return notable.joined(separator: ", ") }
     // The doubts of the comparison say where viewers were not simulated.

@@ -33,6 +33,7 @@ struct RecordedSaving {
   /// The same for a record with only one week: the median of the least steady record that was studied.
   private static let assumedSpread = 0.6
 
+  private let currency: Currency
   private let parts: [Part]
   /// The runs at about the audience at which the saving vanishes.
   private let probe: Part?
@@ -48,6 +49,7 @@ struct RecordedSaving {
     }
     let halves = [RecordPart.firstHalf, .secondHalf].compactMap(runs)
     parts = halves.count == 2 ? halves : [runs(.whole)].compactMap(\.self)
+    currency = decision.candidates.currency
     probe = runs(.otherAudience)
     guard !parts.isEmpty, parts.allSatisfy({ $0.saving.isFinite && $0.days > 0 }) else { return nil }
   }
@@ -125,7 +127,7 @@ struct RecordedSaving {
 
   /// The range for other weeks, and the audience that the saving assumes.
   var facts: [Fact] {
-    let ends = [range.lowerBound, range.upperBound].map { Money.text($0, digits: 2) }.joined(separator: " to ")
+    let ends = [range.lowerBound, range.upperBound].map { currency.text($0, digits: 2) }.joined(separator: " to ")
     let isShort = parts[0].old[0].value(Metrics.record.recordedDays) ?? 0 < 14
     let reason = isShort ? "fewer than two weeks are recorded" : "this run cannot compare two weeks of the record"
     let basis = parts.count == 2 ? "from how the halves of \(days) recorded days differ" : "assumed, because \(reason)"

@@ -6,6 +6,7 @@ import SimEngine
 struct ShapeOutcomes {
   /// Its saving a year, over these shapes and the scenario's own.
   let range: ClosedRange<Double>
+  private let currency: Currency
   /// The finalists that beat it under a shape.
   private(set) var winners: [(shape: PopularityShape, candidate: Int)] = []
 
@@ -34,6 +35,7 @@ struct ShapeOutcomes {
         winners.append((shape, best))
       }
     }
+    currency = decision.candidates.currency
     range = (savings.min() ?? 0)...(savings.max() ?? 0)
   }
 
@@ -41,10 +43,9 @@ struct ShapeOutcomes {
   ///
   /// - Parameter isCost: whether the amount is shown as an extra cost.
   func text(isCost: Bool = false) -> String {
-    let ends = (isCost ? [-range.upperBound, -range.lowerBound] : [range.lowerBound, range.upperBound]).map {
-      Money.text($0)
-    }
-    return ends[0] == ends[1] ? "" : " (range \(ends[0]) to \(ends[1]))"
+    let ends = isCost ? [-range.upperBound, -range.lowerBound] : [range.lowerBound, range.upperBound]
+    let texts = ends.map { currency.text($0) }
+    return texts[0] == texts[1] ? "" : " (range \(texts[0]) to \(texts[1]))"
   }
 }
 

@@ -28,7 +28,7 @@ enum FittedParameter: CaseIterable, Sendable {
 
   /// What a factor does to it, in words; popularity is raised to its power.
   func phrase(_ factor: Double) -> String {
-    let percent = "\(DisplayNumber.significant(abs(factor - 1) * 100, digits: 2)) %"
+    let percent = DisplayNumber.percent(abs(factor - 1), digits: 2)
     switch self {
     case .sessions: return "\(percent) \(factor > 1 ? "more" : "fewer")"
     case .watched: return "\(percent) \(factor > 1 ? "longer" : "shorter")"

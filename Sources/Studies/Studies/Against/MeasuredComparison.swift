@@ -114,14 +114,14 @@ package struct MeasuredComparison: Sendable {
   }
 
   /// Writes both tables into the folder of the run, and the measured curves over the simulated ones on its page.
-  package func write(redrawingPage hasPage: Bool) throws {
+  package func write(redrawingPage hasPage: Bool, in currency: Currency) throws {
     let directory = try OutputDirectory(run.path)
-    try directory.addToDescribedResult { folder in
+    try directory.addToDescribedResult(in: currency) { folder in
       try folder.write(table, to: Self.tableName)
       try folder.write(series, to: Self.seriesName)
     }
     // The page reads both tables from their final place.
-    if hasPage { try directory.replacePage { try RunReport(run).write(to: $0) } }
+    if hasPage { try directory.replacePage(in: currency) { try RunReport(run).write(to: $0) } }
   }
 
   // MARK: - Conditions
@@ -194,8 +194,8 @@ package struct MeasuredComparison: Sendable {
     }
     let total = fetched ?? edge
     func percent(_ measured: Double, _ simulated: Double) -> String {
-      let difference = (simulated / measured - 1) * 100
-      return "\(difference < 0 ? "" : "+")\(DisplayNumber.significant(difference, digits: 2)) %"
+      let difference = simulated / measured - 1
+      return "\(difference < 0 ? "" : "+")\(DisplayNumber.percent(difference, digits: 2))"
     }
     func size(_ factor: Factor) -> Double {
       max(factor.simulated / factor.measured, factor.measured / factor.simulated)

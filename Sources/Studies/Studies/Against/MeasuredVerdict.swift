@@ -70,8 +70,7 @@ package struct MeasuredVerdict: Sendable {
     if row.stated != nil, row.key == ResultFolder.Key(Metrics.edge.byteHitRatio) {
       return "\(row.difference > 0 ? "+" : "")\(DisplayNumber.fixed(100 * row.difference, decimals: 1)) points"
     }
-    return row.relativeDifference.map { "\($0 > 0 ? "+" : "")\(DisplayNumber.significant(100 * $0, digits: 2)) %" }
-      ?? ""
+    return row.relativeDifference.map { "\($0 > 0 ? "+" : "")\(DisplayNumber.percent($0, digits: 2))" } ?? ""
   }
 
   private static func list(_ rows: [Row]) -> String {

@@ -80,7 +80,7 @@ extension RankedChoices {
     guard share < 0.9999, shown.contains(where: { Purchase(for: designs[$0.design].replications) != nil }) else {
       return nil
     }
-    return "The capacity to add is scaled up from the peaks of \(Recommendation.percent(share)) of the viewers."
+    return "The capacity to add is scaled up from the peaks of \(DisplayNumber.percent(share)) of the viewers."
   }
 
   /// How the comparison was simulated, a sentence or two each.

@@ -89,7 +89,7 @@ extension ComparisonResults {
           let words = metric == missed ? "more deadlines missed" : "fewer titles published"
           reasons[index] = ViewerHarm.gap(in: pair, ofTitles: titles).map { "\(DisplayNumber.count($0)) \(words)" }
         } else if ViewerHarm.isHigher(pair, byMoreThan: 0.001) {
-          reasons[index] = "\(Recommendation.percent(ranking.means[index], digits: 2)) of requests failed"
+          reasons[index] = "\(DisplayNumber.percent(ranking.means[index], digits: 2)) of requests failed"
         }
       }
     }

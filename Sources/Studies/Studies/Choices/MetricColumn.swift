@@ -10,7 +10,9 @@ struct MetricColumn {
   private let decimals: Int
 
   /// A column for some values; those that are not finite are left out of account.
-  init(_ metric: Metric, _ values: [Double]) { self.init(metric.name, unit: metric.unit, values, digits: 4) }
+  init(_ metric: Metric, _ values: [Double], in currency: Currency) {
+    self.init(metric.name, unit: currency.unit(metric.unit), values, digits: 4)
+  }
 
   init(_ name: String, unit: String, _ values: [Double], digits: Int) {
     let text = MetricText(name, unit: unit)

@@ -1,25 +1,28 @@
 import Findings
 package import Reporting
-import Synchronization
+package import Scenarios
 import TextFormats
 
-/// Money for people: `$0.004`, `€4.50`, `CHF 21,600`, `$1.31 million`.
-package enum Money {
-  private static let current = Mutex("$")
+extension Currency {
+  private static let moneyKeys = Set(Metrics.all.filter { $0.unit == "$" }.map { ResultFolder.Key($0) })
 
-  /// The currency of the command; everything that one command shows has the same.
-  package static var symbol: String {
-    get { current.withLock { $0 } }
-    set { current.withLock { $0 = newValue } }
+  package init(of scenario: Scenario) { self.init(scenario.cdn.prices.currency) }
+
+  /// Runs have their currency as the unit of their costs.
+  init(of runs: [Replication]) {
+    let cost = runs.lazy.flatMap(\.summary).first { Self.moneyKeys.contains(ResultFolder.Key($0)) }
+    self.init(cost?.unit ?? "$")
   }
 
-  /// Takes the currency of stored results.
-  package static func adopt(from folders: [ResultFolder]) throws {
+  init(of table: FigureTable) { self.init(table.figures.first { Self.moneyKeys.contains($0.key) }?.unit ?? "$") }
+
+  /// Throws `InputError` if the bills of the folders have different currencies.
+  package init(commonTo folders: [ResultFolder]) throws {
     let units = folders.compactMap { folder in
       folder.figures[ResultFolder.Key(Metrics.monthlyCost.total)].map { (source: folder.path, currency: $0.unit) }
     }
-    try checkSame(units)
-    symbol = units.first?.currency ?? symbol
+    try Self.checkSame(units)
+    self.init(units.first?.currency ?? "$")
   }
 
   static func checkSame(_ all: [(source: String, currency: String)]) throws {
@@ -27,17 +30,5 @@ package enum Money {
     throw InputError(
       InputPlace(source: other.source, path: "cdn.prices.currency"),
       "costs in \(other.currency) cannot be compared with costs in \(all[0].currency), because nothing is converted")
-  }
-
-  static func text(_ dollars: Double, digits: Int = 3) -> String {
-    let size = abs(dollars).rounded(toDigits: digits)
-    let sign = (dollars < 0 && size > 0 ? "-" : "") + symbol + (symbol.last?.isCurrencySymbol == true ? "" : " ")
-    for (unit, word) in [(1e9, "billion"), (1e6, "million")] where size >= unit {
-      return "\(sign)\(DisplayNumber.significant(size / unit, digits: digits)) \(word)"
-    }
-    let parts = DisplayNumber.significant(size, digits: digits).split(separator: ".")
-    let whole =
-      size >= 1_000 ? DisplayNumber.grouped(size.rounded(.down)).replacing("\u{202F}", with: ",") : "\(parts[0])"
-    return sign + whole + (parts.count < 2 ? "" : ".\(parts[1])\(parts[1].count == 1 ? "0" : "")")
   }
 }

@@ -68,7 +68,7 @@ extension RankedChoices {
     let over = marked.filter { $0.objection?.limit != nil }
     let worse = marked.filter { $0.objection?.harm != nil }
     let prices = over.compactMap { $0.objection?.cure?.monthly }.filter { $0 > 0 }
-    let range = [prices.min(), prices.max()].compactMap { $0.map { Money.text($0) } }.withoutRepeats
+    let range = [prices.min(), prices.max()].compactMap { $0.map { results.currency.text($0) } }.withoutRepeats
     let cure = range.isEmpty ? "" : " (an upgrade costs \(range.joined(separator: " to ")) a month)"
     return [
       over.isEmpty ? nil : "Over a limit: \(subject(of: over))\(cure).",

@@ -28,7 +28,7 @@ extension RankedChoices {
     var shown: [[String]] = []
     for (index, metric) in columns.enumerated() {
       let values = rows.map { $0.figures[index] }
-      let text = Self.format(metric, values)
+      let text = format(metric, values)
       let texts = values.map(text)
       let hasBounds = metric == Metrics.edge.byteHitRatio && !bounds.isEmpty
       // A column is left out if it is the same for all designs, or repeats another one.
@@ -73,14 +73,15 @@ extension RankedChoices {
   }
 
   /// Writes the values of a column with three digits and their unit.
-  static func format(_ metric: Metric, _ values: [Double]) -> (Double) -> String {
-    if metric.unit == "$" { return { $0.isFinite ? Money.text($0) : "" } }
+  private func format(_ metric: Metric, _ values: [Double]) -> (Double) -> String {
+    if metric.unit == "$" { return { $0.isFinite ? results.currency.text($0) : "" } }
     if JudgedPart.heading(metric) != nil {
       let text = MetricText(metric.name, unit: metric.unit)
       let unit = DisplayUnit(for: (values.filter(\.isFinite).min() ?? 0) * text.factor, in: text.unit)
       return { $0.isFinite ? unit.number($0 * text.factor) + (unit.name.isEmpty ? "" : " \(unit.name)") : "" }
     }
-    let scale = MetricColumn(metric.name, unit: metric.unit, values, digits: metric.unit == "bytes" ? 3 : 4)
+    let unit = results.currency.unit(metric.unit)
+    let scale = MetricColumn(metric.name, unit: unit, values, digits: metric.unit == "bytes" ? 3 : 4)
     let isShare = scale.unit == "%" && values.contains { $0 >= 0.1 }
     return { value in
       guard value.isFinite else { return "" }
@@ -98,7 +99,7 @@ extension RankedChoices {
       Metrics.playback.rebufferRatio: "rebuffering", Metrics.playback.pictureQuality: "quality",
     ]
     let measured = results.values(of: Metrics.cost.hours).joined().first(where: \.isFinite).map {
-      MetricSummary.duration($0 * 3_600)
+      DisplayNumber.duration($0 * 3_600)
     }
     if let name = names[metric] { return name + (measured.flatMap { metric.unit == "bytes" ? ", \($0)" : nil } ?? "") }
     guard !metric.name.hasPrefix(Metrics.monthlyCost.total.name), metric.component == Metrics.cost.total.component,
@@ -117,9 +118,9 @@ extension RankedChoices {
       return "\(sign)\(DisplayNumber.significant(100 * abs(difference), digits: 2)) points"
     }
     guard text(row.reference) != text(0) else { return sign + text(abs(difference)) }
-    let percent = 100 * abs(difference / row.reference)
-    guard percent >= 0.1 else { return "\(sign)\(DisplayNumber.significant(percent, digits: 1)) %" }
-    return "\(sign)\(DisplayNumber.fixed(percent, decimals: percent < 100 ? 1 : 0)) %"
+    let share = abs(difference / row.reference)
+    guard 100 * share >= 0.1 else { return sign + DisplayNumber.percent(share, digits: 1) }
+    return sign + DisplayNumber.percent(share, decimals: share < 1 ? 1 : 0)
   }
 
   private func remark(_ row: Row, _ detail: ObjectionDetail) -> String {

@@ -176,9 +176,9 @@ package struct RankedChoices {
     func distinct(_ metric: Metric) -> [Double] {
       results.values(of: metric).joined().filter(\.isFinite).withoutRepeats
     }
-    let periods = distinct(Metrics.cost.hours).map { MetricSummary.duration($0 * 3_600) }
+    let periods = distinct(Metrics.cost.hours).map { DisplayNumber.duration($0 * 3_600) }
     let parts = distinct(Metrics.monthlyCost.simulatedShare).map {
-      $0 > 0.9999 ? "the whole platform" : "\(Recommendation.percent($0)) of the platform"
+      $0 > 0.9999 ? "the whole platform" : "\(DisplayNumber.percent($0)) of the platform"
     }
     return parts.isEmpty
       ? nil : [periods, parts].map { $0.withoutRepeats.joined(separator: " or ") }.joined(separator: " on ")

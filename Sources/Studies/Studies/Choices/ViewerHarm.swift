@@ -59,7 +59,7 @@ extension ComparisonResults {
       }
       for index in shares.indices where ViewerHarm.isHigher((shares[best], shares[index]), byMoreThan: least) {
         reasons[index] =
-          "\(Recommendation.percent(Estimate(known: shares[index]).mean, digits: 2)) of \(period) unserved"
+          "\(DisplayNumber.percent(Estimate(known: shares[index]).mean, digits: 2)) of \(period) unserved"
       }
     }
     return reasons
@@ -75,7 +75,7 @@ extension ComparisonResults {
     var reasons: [Int: String] = [:]
     for index in shares.indices
     where ViewerHarm.isHigher((shares[best], shares[index]), byMoreThan: ViewerHarm.toleratedThrottling) {
-      reasons[index] = "\(Recommendation.percent(means[index], digits: 2)) of an event's traffic throttled"
+      reasons[index] = "\(DisplayNumber.percent(means[index], digits: 2)) of an event's traffic throttled"
     }
     return reasons
   }

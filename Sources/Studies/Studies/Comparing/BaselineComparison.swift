@@ -166,9 +166,9 @@ extension BaselineComparison.Row {
     var text = "\(component).\(metric): \(before) -> \(now)"
     if !unit.isEmpty { text += " \(unit)" }
     if let relative = relativeDifference {
-      text += ", \(relative > 0 ? "+" : "")\(DisplayNumber.significant(relative * 100, digits: 3)) %"
+      text += ", \(relative > 0 ? "+" : "")\(DisplayNumber.percent(relative))"
       if let halfWidth = difference?.halfWidth, let compared {
-        text += " +- \(DisplayNumber.significant(halfWidth / abs(compared.before) * 100, digits: 2)) %"
+        text += " +- \(DisplayNumber.percent(halfWidth / abs(compared.before), digits: 2))"
       }
     }
     return text

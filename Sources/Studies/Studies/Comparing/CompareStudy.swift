@@ -88,7 +88,7 @@ package struct CompareStudy {
 
   /// One sampling rate for all, so that they meet the same segments and play the same viewers.
   static func sharingRates(_ configurations: [Configuration]) throws -> [Configuration] {
-    try Money.checkSame(configurations.map { ($0.file.path, $0.file.scenario.cdn.prices.currency) })
+    try Currency.checkSame(configurations.map { ($0.file.path, $0.file.scenario.cdn.prices.currency) })
     let sameSegments = try sharingLowest(
       "cdn.sample_rate", among: sharingInterval(sharingDuration(configurations)), automatic: \.automaticSampleRate)
     return try sharingLowest("viewers.sample_rate", among: sameSegments, automatic: \.automaticViewerSampleRate)

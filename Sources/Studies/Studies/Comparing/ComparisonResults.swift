@@ -8,6 +8,7 @@ package import TextFormats
 package struct ComparisonResults: Sendable {
   let configurations: [ResultFiles.Configuration]
   let baseline: Int
+  let currency: Currency
   /// The configuration that equals the scenario as it was given, if there is one.
   var own: Int?
   /// The unchanged scenario under each varied assumption, without replications: they are those of the configuration with
@@ -60,6 +61,7 @@ package struct ComparisonResults: Sendable {
   init(configurations: [ResultFiles.Configuration], baseline: Int) {
     self.configurations = configurations
     self.baseline = baseline
+    currency = Currency(of: configurations.flatMap(\.replications))
     // One column of values a metric; all runs list the same platform-wide metrics in the same order.
     let metrics = Self.metrics(of: configurations)
     let byReplication = configurations.map { configuration in

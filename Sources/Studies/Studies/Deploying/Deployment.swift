@@ -128,8 +128,8 @@ package struct Deployment {
     let saving = Self.saving(of: best, in: decision)
     var text =
       saving > 0
-      ? "\(design) saves \(Money.text(saving)) a year"
-      : "no compared setting saves money: \(design) costs \(saving < 0 ? "\(Money.text(-saving)) a year more" : "the same")"
+      ? "\(design) saves \(decision.candidates.currency.text(saving)) a year"
+      : "no compared setting saves money: \(design) costs \(saving < 0 ? "\(decision.candidates.currency.text(-saving)) a year more" : "the same")"
     if let objection = decision.objections[best] { text += ", and is \(Objection.kinds(of: [objection]))" }
     if !decision.assumptions.isEmpty { text += ", with \(SettingWords.list(decision.assumptions))" }
     steps.append(

@@ -9,6 +9,7 @@ struct GrowthReport {
   static let (fileName, billName) = (schema.fileName, billSchema.fileName)
 
   let study: GrowthStudy
+  private var currency: Currency { Currency(of: study.file.scenario) }
   /// Whether some failure leaves viewers unserved, however large the links are.
   let strandsViewers: Bool
 
@@ -90,14 +91,14 @@ struct GrowthReport {
   }
 
   private var answer: String {
-    "With \(Recommendation.percent(study.growth.rate)) more viewers a year, the next 12 months cost \(Money.text(cost(of: 1...12))), "
-      + "and the next \(months) cost \(Money.text(cost(of: 1...months))). "
-      + "A month costs \(Money.text(study.bills[0])) today."
+    "With \(DisplayNumber.percent(study.growth.rate)) more viewers a year, the next 12 months cost \(currency.text(cost(of: 1...12))), "
+      + "and the next \(months) cost \(currency.text(cost(of: 1...months))). "
+      + "A month costs \(currency.text(study.bills[0])) today."
   }
 
   private var purchases: String {
-    let target = Recommendation.percent(study.plan.target)
-    guard let first = study.steps.first, let purchase = Purchase(study.plan) else {
+    let target = DisplayNumber.percent(study.plan.target)
+    guard let first = study.steps.first, let purchase = Purchase(study.plan, in: currency) else {
       return "No load reaches \(target) within \(months) months"
         + (strandsViewers ? ", but a failure leaves viewers unserved." : ".")
     }
@@ -127,7 +128,7 @@ struct GrowthReport {
           first == last ? "\(last)" : "\(first)-\(last)",
           "x \(DisplayNumber.fixed(study.growth.factor(inMonth: last), decimals: 2))",
         ]
-        + dollars.map { Money.text($0) }
+        + dollars.map { currency.text($0) }
       table.append(texts.prefix(headings.count).map { .init($0) })
     }
     return table
@@ -143,9 +144,9 @@ struct GrowthReport {
       let order = step.order
       let texts = [
         (step.simulated == nil ? "about " : "") + "\(step.month)", name(order),
-        DisplayNumber.fixed(100 * step.today.worst, decimals: 0) + " %", study.audience(step.factor).first?.value ?? "",
-        order.text, order.investment > 0 ? Money.text(order.investment) : "",
-        order.monthly > 0 ? Money.text(order.monthly) : "no price",
+        DisplayNumber.percent(step.today.worst, decimals: 0), study.audience(step.factor).first?.value ?? "",
+        order.text, order.investment > 0 ? currency.text(order.investment) : "",
+        order.monthly > 0 ? currency.text(order.monthly) : "no price",
       ]
       table.append(texts.map { .init($0) })
     }
@@ -180,7 +181,7 @@ struct GrowthReport {
       return LineChart.Span("first upgrade: \(name(step.order))", month...month)
     }
     return LineChart(
-      "The bill of each month", x: ChartAxis("month", includesZero: false), y: ChartAxis("cost", unit: Money.symbol),
+      "The bill of each month", x: ChartAxis("month", includesZero: false), y: ChartAxis("cost", unit: currency.symbol),
       series: [series("traffic and today's equipment", study.bills)]
         + (upgrades[months] > 0 ? [series("upgrades", upgrades)] : []),
       spans: [first].compactMap(\.self), isStacked: true, height: 320)

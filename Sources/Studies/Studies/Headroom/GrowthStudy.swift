@@ -33,7 +33,7 @@ struct GrowthStudy {
   private(set) var steps: [Step] = []
   /// The bill by month from month 0, with today's equipment.
   private(set) var bills: [Double] = []
-  private let file: ScenarioFile
+  let file: ScenarioFile
   private let scheduler: RunScheduler
   private var curves: LoadCurves
 

@@ -20,8 +20,9 @@ package struct HeadroomReport {
 
   private static func number(_ value: Double) -> String { DisplayNumber.significant(value, digits: 3) }
   private static func gbps(_ rate: Double) -> String { DisplayNumber.amount(rate / 1e9, "Gbit/s") }
-  private var target: String { "\(Self.number(100 * study.target)) %" }
-  private var purchase: Purchase? { Purchase(study.plan) }
+  private var target: String { DisplayNumber.percent(study.target) }
+  private var currency: Currency { Currency(of: study.file.scenario) }
+  private var purchase: Purchase? { Purchase(study.plan, in: currency) }
   private var portCount: Int { study.plan.orders.count { $0.resource == .link && $0.link.kind != .provider } }
 
   // MARK: - Words
@@ -70,7 +71,7 @@ package struct HeadroomReport {
   /// What to reserve at the providers that have no capacity.
   private var unlimitedVendors: String? {
     let plan = study.firstReservations
-    guard let price = Purchase(plan).map(\.price) else { return nil }
+    guard let price = Purchase(plan, in: currency).map(\.price) else { return nil }
     let amounts = plan.orders.map { "\(Self.gbps($0.amount)) at \($0.link.name)" }
     return "without 'capacity' a vendor is unlimited; to stay within \(target), reserve \(Purchase.list(amounts))"
       + (price.map { ", for \($0)" } ?? "")
@@ -96,18 +97,18 @@ package struct HeadroomReport {
   /// What the scenario's failure of several sites needs, for which the additions are not sized.
   private var incident: String? {
     guard scenario.cdn.edge.ownsSites, let incident = study.headroom.incident else { return nil }
-    func percent(_ use: Double) -> String { DisplayNumber.fixed(100 * use, decimals: 0) + " %" }
     let start = ScenarioTimeline(scenario: Scenario.settings.resolved(scenario)).text(incident.start.seconds)
     let failure = "the scenario's failure of \(incident.sites) sites at \(start)"
     guard let worst = incident.peaks.max(by: { $0.rate / $0.link.capacity < $1.rate / $1.link.capacity }) else {
       return "\(failure) raises the peak of no other site, so larger links would not help in it"
     }
-    let today = "at this peak, \(failure) would load \(worst.link.name) to " + percent(worst.rate / worst.link.capacity)
+    let use = DisplayNumber.percent(worst.rate / worst.link.capacity, decimals: 0)
+    let today = "at this peak, \(failure) would load \(worst.link.name) to \(use)"
     let enlarged = incident.peaks.map { link, rate in
       (rate: rate, use: rate / (link.capacity + (study.plan.order(.link, at: link)?.amount ?? 0)))
     }
-    let highest = enlarged.reduce(0) { max($0, $1.use) }
-    let added = portCount > 0 ? "; with the additions, the busiest link is at \(percent(highest))" : ""
+    let highest = DisplayNumber.percent(enlarged.reduce(0) { max($0, $1.use) }, decimals: 0)
+    let added = portCount > 0 ? "; with the additions, the busiest link is at \(highest)" : ""
     let short = enlarged.filter { $0.use > study.target }
     guard let most = short.map(\.rate).max() else { return today + added }
     let needing = short.count == 1 ? "1 link needs" : "\(short.count) links need up to"
@@ -150,7 +151,7 @@ package struct HeadroomReport {
     let start = scenario.viewers.recording == nil ? study.simulated.warmup : .zero
     return [
       "Peaks are five-minute means. The measured period begins at \(timeline.text(start.seconds)), and lasts "
-        + "\(MetricSummary.duration((study.simulated.duration - start).seconds)). A worst peak is the demand if no link were too small.",
+        + "\(DisplayNumber.duration((study.simulated.duration - start).seconds)). A worst peak is the demand if no link were too small.",
       "Disks are sized only for their drive_writes_per_day.",
       !study.simulated.events.isEmpty ? "Each event is measured in full, on its own weekday." : nil,
       scenario.failures.isEmpty ? nil : "The additions are not sized for the scenario's own failures.",
@@ -162,7 +163,7 @@ package struct HeadroomReport {
     let (asked, made) = (scenario.duration - scenario.warmup, study.simulated.duration - study.simulated.warmup)
     guard scenario.runsCachesOnly, asked >= .day, made > asked else { return nil }
     return
-      "The measured period was extended to \(MetricSummary.duration(made.seconds)), to include the peak and all events."
+      "The measured period was extended to \(DisplayNumber.duration(made.seconds)), to include the peak and all events."
   }
 
   private var doubts: [String] {
@@ -195,7 +196,7 @@ package struct HeadroomReport {
             ? DisplayNumber.fixed(100 * need.worstPeak / need.link.capacity, decimals: 0) + " %" : "",
           (need.cause ?? "") + (need.isAtReturn ? " (return)" : ""),
           orders.map { $0.resource == .link ? $0.ports : $0.text }.joined(separator: ", "),
-          monthly > 0 ? Money.text(monthly) : "",
+          monthly > 0 ? currency.text(monthly) : "",
         ]
       table.append(texts.map { .init($0) })
     }
@@ -264,7 +265,7 @@ package struct HeadroomReport {
       series: [series("normal peak", \.normalPeak), series("worst failure", \.worstPeak)])
     chart.target = 100 * study.target
     var figures = [(purchase?.items() ?? "nothing", "to add")]
-    if let purchase, purchase.monthly > 0 { figures.append((Money.text(purchase.monthly), "a month for it")) }
+    if let purchase, purchase.monthly > 0 { figures.append((currency.text(purchase.monthly), "a month for it")) }
     figures.append((Self.gbps(study.failures.map(\.unserved).max() ?? 0), "unserved in the worst failure today"))
     if scenario.cdn.edge.ownsSites {
       figures.append((Self.gbps(study.failures.map(\.overflow).max() ?? 0), "most overflow to a third-party CDN today"))

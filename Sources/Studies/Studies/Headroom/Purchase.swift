@@ -9,13 +9,15 @@ struct Purchase {
   let reservedGbps: Double
   let servers: Double
   let diskBytes: Double
-  /// Dollars; the monthly cost includes the write-off of the investment.
+  /// The monthly cost includes the write-off of the investment.
   let monthly: Double
   let investment: Double
+  private let currency: Currency
 
   /// `nil` if nothing has to be bought.
-  init?(_ plan: CapacityPlan) {
+  init?(_ plan: CapacityPlan, in currency: Currency) {
     guard !plan.orders.isEmpty else { return nil }
+    self.currency = currency
     target = plan.target
     gbps = (plan.amount(of: .link) - plan.reserved) / 1e9
     reservedGbps = plan.reserved / 1e9
@@ -36,6 +38,7 @@ struct Purchase {
     guard let most = plans.max(by: { $0.lexicographicallyPrecedes($1) }), most[1...3].contains(where: { $0 > 0 }) else {
       return nil
     }
+    currency = Currency(of: runs)
     monthly = most[0]
     gbps = most[1] - most[6]
     reservedGbps = most[6]
@@ -61,11 +64,11 @@ struct Purchase {
   }
 
   /// `nil` if it has no price.
-  var price: String? { monthly > 0 ? "\(Money.text(monthly)) a month" : nil }
+  var price: String? { monthly > 0 ? "\(currency.text(monthly)) a month" : nil }
 
   /// The price with the investment that it writes off.
   var fullPrice: String? {
-    price.map { $0 + (investment > 0 ? ", including the write-off of \(Money.text(investment)) of hardware" : "") }
+    price.map { $0 + (investment > 0 ? ", including the write-off of \(currency.text(investment)) of hardware" : "") }
   }
 
   var text: String { items() + (price.map { " for \($0)" } ?? " (no price given)") }

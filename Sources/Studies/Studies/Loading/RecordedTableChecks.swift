@@ -52,7 +52,7 @@ struct RecordedTableChecks {
     InputWarnings.post(
       place,
       "the shares of the sites have no effect: the table of sessions gives '\(scenario.cdn.edge.name(ofSite: site))' "
-        + "\(Recommendation.percent(recorded[site])) of the viewers",
+        + "\(DisplayNumber.percent(recorded[site])) of the viewers",
       suggestion: "change the column 'site' of the sessions")
   }
 

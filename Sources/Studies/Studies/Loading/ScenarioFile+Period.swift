@@ -50,7 +50,7 @@ extension ScenarioFile {
       $0.weekday = run.weekday
     }
     guard run.duration > scenario.duration || run.warmup < warmup else { return file }
-    func text(_ length: SimDuration) -> String { MetricSummary.duration(length.seconds) }
+    func text(_ length: SimDuration) -> String { DisplayNumber.duration(length.seconds) }
     let change =
       run.duration > scenario.duration
       ? "the run is extended from \(text(scenario.duration)) to \(text(run.duration))"

@@ -1,6 +1,7 @@
 import BackendModel
 import NetModel
 import Platform
+import Reporting
 import Scenarios
 import SimEngine
 package import TextFormats
@@ -39,7 +40,7 @@ extension ScenarioFile {
     scenario.refillIntervalOfBilledDay.map { interval in
       RunWarning(
         "billed-refills",
-        "the day behind the monthly bill refills only every \(MetricSummary.duration(interval.seconds)) to save time, so "
+        "the day behind the monthly bill refills only every \(DisplayNumber.duration(interval.seconds)) to save time, so "
           + "its fill traffic may be too low (--days 2 keeps cdn.edge.refill)")
     }
   }
@@ -79,7 +80,7 @@ extension ScenarioFile {
       : "the monthly bill and limits may be too high"
     return RunWarning(
       "slow-misses",
-      "a miss can take \(MetricSummary.duration(total)), mostly because of \(longest.key), so viewers may switch down or leave. "
+      "a miss can take \(DisplayNumber.duration(total)), mostly because of \(longest.key), so viewers may switch down or leave. "
         + "Visits do not wait for misses, so \(effect)")
   }
 

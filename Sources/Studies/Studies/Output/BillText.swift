@@ -19,7 +19,6 @@ enum BillText {
   static func basis(_ figures: MetricSummary) -> String? {
     let metrics = Metrics.monthlyCost
     guard let share = figures.mean(metrics.simulatedShare) else { return nil }
-    func percent(_ share: Double) -> String { "\(DisplayNumber.significant(100 * share, digits: 3)) %" }
     let isPart = share < 0.9999
     let isRough = figures.mean(metrics.isExtrapolated) == 1
     // The results of earlier releases do not have this metric.
@@ -30,7 +29,7 @@ enum BillText {
     } else {
       text += days > 0 ? "\(days) d" : figures.placed("{period}", metrics.total)
     }
-    if isPart { text += " of \(percent(share)) of the viewers" }
+    if isPart { text += " of \(DisplayNumber.percent(share)) of the viewers" }
     if isRough {
       text += days == 0 ? " and the daily curve" : "; live channels are a rough estimate from the daily curve"
     }
@@ -44,7 +43,7 @@ enum BillText {
   static func playedEvent(_ figures: MetricSummary) -> String? {
     let peak = Metrics.monthlyCost.playedProviderPeak
     let held = figures.mean(Metrics.unserved.throttledShare) ?? 0
-    let throttled = held >= 0.01 ? "; full links hold back \(Recommendation.percent(held, digits: 2)) of it" : ""
+    let throttled = held >= 0.01 ? "; full links hold back \(DisplayNumber.percent(held, digits: 2)) of it" : ""
     return figures.mean(peak).map { gbps in
       "the live event was played for it" + (gbps > 0 ? ", and providers then peak at \(figures.text(peak) ?? "")" : "")
         + throttled
@@ -64,6 +63,7 @@ enum BillText {
       $0["configuration"] == configuration
     }
     guard !rows.isEmpty else { return nil }
+    let currency = Currency(of: folder.figures)
     let runs = Double(folder.runs(of: configuration).count)
     func mean(_ rows: [TableRecord], _ column: String) -> Double { rows.mean(column) * Double(rows.count) / runs }
     var table = MarkedTable([
@@ -73,17 +73,17 @@ enum BillText {
       let line = same[0]
       let tier = line.number("tier_above_gb").map { ", from \(Equipment.bytes($0 * 1e9))" } ?? ""
       let price =
-        Money.text(line.number("price") ?? 0, digits: 6) + line["price_unit"].drop { $0 != " " }
+        currency.text(line.number("price") ?? 0, digits: 6) + line["price_unit"].drop { $0 != " " }
         + (line.number("write_off_months").map { ", over \(Recommendation.months($0))" } ?? "")
         + (line["price_source"] == "default" ? " (default)" : "")
       let quantity = mean(same, "quantity")
       let texts = [
         line["item"] + tier, Self.quantity(quantity, pricedIn: line["price_unit"]),
-        line["price_source"] == "missing" ? "none per GB" : price, Money.text(mean(same, "cost_per_month")),
+        line["price_source"] == "missing" ? "none per GB" : price, currency.text(mean(same, "cost_per_month")),
       ]
       table.append(texts.map { .init($0) })
     }
-    table.append(["total", "", "", Money.text(mean(rows, "cost_per_month"))].map { .init($0, isMarked: true) })
+    table.append(["total", "", "", currency.text(mean(rows, "cost_per_month"))].map { .init($0, isMarked: true) })
     return table
   }
 

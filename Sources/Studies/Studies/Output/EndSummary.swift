@@ -88,11 +88,11 @@ package struct EndSummary: Sendable {
 
   private func heading(_ summary: RunSummary, _ timeline: ScenarioTimeline) -> String {
     let reached = replications[0].reached.seconds
-    var period = MetricSummary.duration(reached)
+    var period = DisplayNumber.duration(reached)
     if case .clock = timeline.axis.scale, reached < 86_400 {
       period = "\(timeline.text(0)) to \(timeline.text(reached))"
     }
-    if scenario.runsCachesOnly { period = "cache run of " + MetricSummary.duration(reached) }
+    if scenario.runsCachesOnly { period = "cache run of " + DisplayNumber.duration(reached) }
     let scale = PlatformScale(scenario: scenario)
     let hasSites = scenario.kind == .platform && scenario.cdn.edge.ownsSites
     let parts = [period, hasSites ? "\(scale.keptSites) of \(scale.allSites) edge sites" : nil, summary.audience]
@@ -111,7 +111,7 @@ package struct EndSummary: Sendable {
       reused > 0 ? "Reused \(reused) of \(count) replications from the output folder" : nil,
       scenario.settingThatNeedsExactMode.map { "Mode: exact, because fast mode does not support \($0)" },
       figures.line(.fidelity, of: fallbacks).map { "Mode: \($0)" }, played(figures).map { "Played \($0)" },
-      "The run took \(MetricSummary.duration(machine.wallSeconds))",
+      "The run took \(DisplayNumber.duration(machine.wallSeconds))",
     ]
     return sentences.compactMap { $0.map { $0 + "." } }
   }

@@ -142,8 +142,8 @@ struct FailureOutcome {
 
   /// `12 sites failed for 20 min`.
   var event: String {
-    "\(name) \(remaining.map { "dropped to \(Recommendation.percent($0))" } ?? "failed") for "
-      + MetricSummary.duration(period.upperBound - period.lowerBound)
+    "\(name) \(remaining.map { "dropped to \(DisplayNumber.percent($0))" } ?? "failed") for "
+      + DisplayNumber.duration(period.upperBound - period.lowerBound)
   }
 
   /// `6,650 viewers were lost, and 104,000 were affected`; `nil` if viewers did not notice it.
@@ -170,7 +170,7 @@ struct FailureOutcome {
       effect(measure).map { DisplayNumber.count(max(1, $0.observed)) }.map { "\($0) \($0 == "1" ? one : many)" }
     }
     guard let late = count(.lateTitles, "title was late", "titles were late") else { return nil }
-    let delay = effect(.titleDelay).map { " by \(MetricSummary.duration($0.observed)) on average" } ?? ""
+    let delay = effect(.titleDelay).map { " by \(DisplayNumber.duration($0.observed)) on average" } ?? ""
     let clauses = [
       late + delay, count(.unpublishedTitles, "fewer was published", "fewer were published"),
       count(.missedDeadlines, "more missed its deadline", "more missed their deadlines"),

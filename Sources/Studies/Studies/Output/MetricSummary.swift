@@ -20,6 +20,7 @@ struct MetricSummary {
   private let table: FigureTable
   private var runs: [Int]
   private let style: Style
+  var currency: Currency { Currency(of: table) }
 
   /// The figures of some runs of a folder.
   init(folder: ResultFolder, runs: [Int]) {
@@ -104,7 +105,7 @@ struct MetricSummary {
   /// are for.
   func placed(_ text: String, _ metric: Metric) -> String {
     if text.contains("{period}") {
-      let period = mean(Metrics.cost.hours).map { Self.duration($0 * 3_600) }
+      let period = mean(Metrics.cost.hours).map { DisplayNumber.duration($0 * 3_600) }
       return text.replacing("{period}", with: period ?? "the measured period")
     }
     guard text.contains("{where}") else { return text }
@@ -127,14 +128,14 @@ struct MetricSummary {
     let values = values(metric, entity)
     guard !values.isEmpty else { return nil }
     let estimate = Estimate(replications: values)
-    let text = MetricText(metric.name, unit: metric.unit)
+    let text = MetricText(metric.name, unit: metric.unit.hasPrefix("$") ? currency.unit(metric.unit) : metric.unit)
     if text.unit.hasPrefix("bytes") {
       let size = DisplayUnit(for: estimate.mean, in: "B")
       return (size.number(estimate.mean), nil, " \(size.name)\(text.unit.dropFirst("bytes".count))")
     }
     if metric.unit == "$", estimate.mean == 0 || estimate.mean >= 0.0001 {
-      let halfWidth = estimate.halfWidth.flatMap { $0 > 1e-5 * estimate.mean ? Money.text($0, digits: 2) : nil }
-      return (Money.text(estimate.mean), halfWidth, "")
+      let halfWidth = estimate.halfWidth.flatMap { $0 > 1e-5 * estimate.mean ? currency.text($0, digits: 2) : nil }
+      return (currency.text(estimate.mean), halfWidth, "")
     }
     let shown = estimate.mean * text.factor
     let display = DisplayUnit(for: shown, in: text.unit)
@@ -147,12 +148,6 @@ struct MetricSummary {
     }
     return (display.number(shown), halfWidth.map { display.number($0, digits: 2) }, unit)
   }
-
-  /// A length of time: `40 s`, `5 min`, `2.5 h`.
-  static func duration(_ seconds: Double) -> String {
-    let unit = DisplayUnit(for: seconds, in: "s")
-    return "\(unit.number(seconds, digits: unit.name == "min" && seconds < 6_000 ? 2 : 3)) \(unit.name)"
-  }
 }
 
 extension ResultFolder.Key {
@@ -162,9 +157,4 @@ extension ResultFolder.Key {
   }
 
   init(_ row: MetricRow) { self.init(component: row.component, entity: row.entity, metric: row.metric) }
-}
-
-extension Double {
-  /// Rounded to significant digits.
-  func rounded(toDigits digits: Int) -> Double { Double(DisplayNumber.significant(self, digits: digits)) ?? self }
 }

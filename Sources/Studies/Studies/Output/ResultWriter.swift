@@ -90,9 +90,10 @@ package struct ResultWriter {
     let manifest = try Self.replace(kind, in: store, isComplete: content.isComplete) { folder in
       let tables = RunTables(
         content.configurations, scenario: content.scenario.name, seed: UInt64(content.scenario.seed))
-      let manifest = manifest(of: content, tables: hasTables ? try tables.write(to: folder) : [])
+      let manifest = self.manifest(of: content, tables: hasTables ? try tables.write(to: folder) : [])
       try folder.write(manifest.text, to: ResultFiles.manifestName)
       try addFiles(folder)
+      try DataPackage.simulation.write(to: folder, in: Currency(of: content.scenario))
       return manifest
     }
     guard appendsToDatabase else { return }
@@ -100,17 +101,13 @@ package struct ResultWriter {
       toDatabase: directory.path(of: ResultsExport.fileName))
   }
 
-  /// Replaces the earlier results by any files, such as the merged tables of a sweep, and describes them.
+  /// Replaces the earlier results by any files, such as the merged tables of a sweep.
   static func replace<Result>(
     _ kind: ResultKind, in store: RunStore, isComplete: Bool = true, _ write: (OutputDirectory) throws -> Result
   ) throws -> Result {
     if kind != .headroom { _ = try RunManifest.readIfIntact(in: store.directory.path) }
     let last = kind == .headroom ? HeadroomStudy.linksName : ResultFiles.manifestName
-    return try store.replace(kind, isComplete: isComplete, last: last) { folder in
-      let result = try write(folder)
-      try DataPackage.simulation.write(to: folder)
-      return result
-    }
+    return try store.replace(kind, isComplete: isComplete, last: last, write)
   }
 
   private func manifest(of content: Content, tables: [String]) -> RunManifest {

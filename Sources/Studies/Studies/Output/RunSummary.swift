@@ -48,7 +48,7 @@ struct RunSummary {
 
   /// Every figure that a metric declares for the summary.
   var details: [Fact] {
-    let investment = figures.mean(Metrics.investment.total).flatMap { $0 > 0 ? Money.text($0) : nil }
+    let investment = figures.mean(Metrics.investment.total).flatMap { $0 > 0 ? figures.currency.text($0) : nil }
     let perGB = figures.text(Metrics.investment.perGB).map { "; with its write-off, a GB costs \($0)" } ?? ""
     let lines: [(String, String?)] =
       SummaryLine.allCases.filter { $0 != .warning && $0 != .coldCache }.map { ($0.rawValue, figures.line($0)) } + [
@@ -109,8 +109,8 @@ struct RunSummary {
     let left = [Metrics.viewers.leftInStall, Metrics.viewers.leftAfterJump].reduce(0) { $0 + (figures.mean($1) ?? 0) }
     guard unplayed + left > 0 else { return nil }
     let all = new + (figures.mean(Metrics.viewers.earlierSessions) ?? 0)
-    return "\(Recommendation.percent(unplayed / new, digits: 2)) never played, "
-      + "\(Recommendation.percent(left / all, digits: 2)) left while waiting"
+    return "\(DisplayNumber.percent(unplayed / new, digits: 2)) never played, "
+      + "\(DisplayNumber.percent(left / all, digits: 2)) left while waiting"
   }
 
   /// The live viewers whom failures and full links kept away.

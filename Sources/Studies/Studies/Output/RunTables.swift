@@ -78,6 +78,24 @@ struct RunTables {
   }
 }
 
+extension ResultFolder {
+  /// Opens the folder that some runs have just been written to, without parsing their metrics again.
+  init(_ folder: OutputDirectory, title: String, holding configurations: [ResultFiles.Configuration]) throws {
+    try self.init(folder.path, title: title) { isSeries, add in
+      for configuration in configurations {
+        for replication in configuration.replications {
+          let run = Run(configuration: configuration.name, replication: "\(replication.number)")
+          for row in isSeries ? replication.timeseries : replication.summary {
+            add(
+              .init(
+                run: run, key: Key(row), unit: row.unit, value: row.value.isFinite ? row.value : .nan, time: row.timeS))
+          }
+        }
+      }
+    }
+  }
+}
+
 extension Table {
   /// Adds the fields of `TableSchema.metricValue` to the row that was begun.
   mutating func append(fieldsOf metric: MetricRow) {

@@ -135,7 +135,8 @@ package struct CompareReport {
       (Metrics.normalPeaks.edgeUse, "busiest edge link without failures"),
     ]
     let columns = metrics.map { ($1, $0, results.values(of: $0).map { Estimate(known: $0).mean }) }
-      .filter { $2.allSatisfy(\.isFinite) }.map { (heading: $0, scale: MetricColumn($1, $2), means: $2) }
+      .filter { $2.allSatisfy(\.isFinite) }
+      .map { (heading: $0, scale: MetricColumn($1, $2, in: results.currency), means: $2) }
     var table = MarkedTable(
       [.init(""), .init("configuration", .text)] + columns.map { .init("\($0.heading) [\($0.scale.unit)]") })
     for index in choices.order {

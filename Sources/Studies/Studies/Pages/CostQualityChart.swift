@@ -15,7 +15,7 @@ extension RankedChoices {
       (cost.values, cost.metric.better == .less), (quality.values, quality.metric.better == .less))
     guard !front.members.isEmpty else { return nil }
     func axis(_ ranking: Ranking) -> (ChartAxis, (Int) -> BarChart.Value) {
-      let scale = MetricColumn(ranking.metric, ranking.means)
+      let scale = MetricColumn(ranking.metric, ranking.means, in: results.currency)
       return (
         ChartAxis(heading(ranking.metric), unit: scale.unit, includesZero: false),
         { configuration in

@@ -10,6 +10,7 @@ struct DecisionSections {
   private let winner: Int
   private let new: PricedBill
   private let old: PricedBill
+  private var currency: Currency { advice.currency }
 
   /// `nil` where nothing is recommended.
   init?(_ advice: Recommendation) {
@@ -26,21 +27,20 @@ struct DecisionSections {
   var summary: [ReportPage.Item] {
     var figures: [(value: String, meaning: String)] = []
     if isChange, let saving = decision.saving(of: winner) {
-      let interval =
-        saving.halfWidth.map { " ± \(Money.text($0, digits: 2))" } ?? decision.shapes?.text(isCost: saving.mean < 0)
-        ?? ""
-      let share = old.total > 0 ? ", \(Recommendation.percent(abs(saving.mean) / 12 / old.total)) of the bill" : ""
+      let error = saving.halfWidth.map { " ± \(currency.text($0, digits: 2))" }
+      let interval = error ?? decision.shapes?.text(isCost: saving.mean < 0) ?? ""
+      let share = old.total > 0 ? ", \(DisplayNumber.percent(abs(saving.mean) / 12 / old.total)) of the bill" : ""
       figures.append(
-        (Money.text(abs(saving.mean)), (saving.mean < 0 ? "more" : "saved") + " a year" + interval + share))
+        (currency.text(abs(saving.mean)), (saving.mean < 0 ? "more" : "saved") + " a year" + interval + share))
       if case let dollars = new.investment(from: old), dollars > 0 {
-        figures.append((Money.text(dollars), "to invest; the saving is net of its write-off"))
+        figures.append((currency.text(dollars), "to invest; the saving is net of its write-off"))
         figures.append((new.paybackMonths(from: old).map(Recommendation.months) ?? "never", "to pay it back"))
       }
     }
     for (metric, unit) in [(Metrics.monthlyCost.total, "a month"), (Metrics.investment.perGB, "per GB delivered")]
     where new.mean(metric).isFinite {
       figures.append(
-        (Money.text(new.mean(metric)), unit + (isChange ? ", instead of \(Money.text(old.mean(metric)))" : "")))
+        (currency.text(new.mean(metric)), unit + (isChange ? ", instead of \(currency.text(old.mean(metric)))" : "")))
     }
     let facts = advice.facts + (advice.coverage.map { [Fact("Interval", $0)] } ?? [])
     return (figures.isEmpty ? [] : [.keyFigures(figures)]) + [.sideBySide([.facts(facts)], purchase)]
@@ -91,11 +91,14 @@ struct DecisionSections {
       var result = outcome.result.rawValue
       if outcome.result != .wins {
         result += " \(outcome.result == .ties ? "with" : "to") \(decision.words(outcome.best))"
-        if let regret = outcome.regret, regret > 0 { result += ", which saves \(Money.text(regret, digits: 2)) more" }
+        if let regret = outcome.regret, regret > 0 {
+          result += ", which saves \(currency.text(regret, digits: 2)) more"
+        }
       }
       if let objection = outcome.objection { result += "; \(objection.text)" }
       table.append([
-        .init(outcome.stress.words.condition), .init(outcome.saving.map { Money.text($0.mean) } ?? ""), .init(result),
+        .init(outcome.stress.words.condition), .init(outcome.saving.map { currency.text($0.mean) } ?? ""),
+        .init(result),
       ])
     }
     return [.sideBySide([.markedTable(table)], [figure(chart(outcomes))])]
@@ -106,7 +109,7 @@ struct DecisionSections {
     let best = zip(own, outcomes).map { $0 + ($1.regret ?? .nan) }
     return BarChart(
       "Saving under other assumptions", x: "audience, catalog, and change of popularity",
-      y: ChartAxis("saving a year", unit: Money.symbol), categories: outcomes.map(\.stress.words.label),
+      y: ChartAxis("saving a year", unit: currency.symbol), categories: outcomes.map(\.stress.words.label),
       series: [.init("recommendation", own.map { .init($0) }), .init("best design tested", best.map { .init($0) })])
   }
 
@@ -120,7 +123,7 @@ struct DecisionSections {
       let costs = [old, new].map { $0.mean(metric) }.map { $0.isFinite ? $0 : 0 }
       guard costs != [0, 0] else { continue }
       let saved = (1_200 * (costs[0] - costs[1])).rounded() / 100
-      let texts = [name] + (costs + [saved]).map { Money.text($0) }
+      let texts = [name] + (costs + [saved]).map { currency.text($0) }
       bill.append(texts.map { .init($0, isMarked: metric == Metrics.monthlyCost.total) })
     }
     let contributions = decision.contributions
@@ -130,7 +133,7 @@ struct DecisionSections {
     ])
     for (words, share) in contributions {
       let texts = [
-        words.capitalisedFirst, Money.text(share * saving.mean), "\(DisplayNumber.fixed(100 * share, decimals: 0)) %",
+        words.capitalisedFirst, currency.text(share * saving.mean), DisplayNumber.percent(share, decimals: 0),
       ]
       changes.append(texts.map { .init($0) })
     }
@@ -145,13 +148,13 @@ struct DecisionSections {
     for price in (paid + ranges.map(\.price)).withoutRepeats {
       let range = ranges.first { $0.price == price }
       var effects = [("below", range?.lower), ("above", range?.upper)].compactMap { side, limit in
-        limit.map { "\(side) \(Money.text(price.value * $0.factor)), \(decision.words($0.winner)) wins" }
+        limit.map { "\(side) \(currency.text(price.value * $0.factor)), \(decision.words($0.winner)) wins" }
       }
       if let factor = range?.noSaving, factor != range?.lower?.factor, factor != range?.upper?.factor {
-        effects.append("no saving at \(Money.text(price.value * factor))")
+        effects.append("no saving at \(currency.text(price.value * factor))")
       }
       let cells: [MarkedTable.Cell] = [
-        .init(price.words.subject), "\(Money.text(price.value, digits: 6)) \(price.words.unit)",
+        .init(price.words.subject), "\(currency.text(price.value, digits: 6)) \(price.words.unit)",
         .init(price.isAssumed ? "assumed" : "given", isMarked: price.isAssumed),
         .init(effects.isEmpty ? "same winner at any price" : effects.joined(separator: "; ")),
       ]
@@ -165,12 +168,11 @@ struct DecisionSections {
     var table = MarkedTable([.init("with", .text), .init("decision", .text), .init("saving a year, whole platform")])
     for advice in recommendations {
       let saving = advice.decision.winner.flatMap(advice.decision.saving)
-      let interval =
-        saving?.halfWidth.flatMap { $0 > 0 ? " ± \(Money.text($0, digits: 2))" : nil } ?? advice.decision.shapes?.text()
-        ?? ""
+      let error = saving?.halfWidth.flatMap { $0 > 0 ? " ± \(advice.currency.text($0, digits: 2))" : nil }
+      let interval = error ?? advice.decision.shapes?.text() ?? ""
       table.append([
         .init(advice.assumptionWords), .init(advice.headline),
-        .init(saving.map { Money.text($0.mean) + interval } ?? ""),
+        .init(saving.map { advice.currency.text($0.mean) + interval } ?? ""),
       ])
     }
     return table

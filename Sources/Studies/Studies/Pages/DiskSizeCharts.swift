@@ -39,7 +39,7 @@ struct DiskSizeCharts {
       "Origin traffic by disk size", "origin_bytes", factor: 1e-9, y: ChartAxis("origin traffic", unit: "GB"))
     let cost = chart(
       "Monthly cost by disk size", "cost_per_month", factor: 1,
-      y: ChartAxis("cost per month", unit: Money.symbol, includesZero: false))
+      y: ChartAxis("cost per month", unit: choices.results.currency.symbol, includesZero: false))
     charts = [("cost-by-disk", cost), ("byte-hit-ratio-by-disk", hits), ("origin-traffic-by-disk", origin)].compactMap {
       name, chart in
       chart.map { (name, $0) }

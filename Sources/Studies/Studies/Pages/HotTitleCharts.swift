@@ -43,7 +43,7 @@ struct HotTitleCharts {
       (mean: $0, halfWidth: Estimate(known: $1).halfWidth)
     }
     guard !estimates.isEmpty, estimates.allSatisfy(\.mean.isFinite) else { return nil }
-    let scale = MetricColumn(metric, estimates.map(\.mean))
+    let scale = MetricColumn(metric, estimates.map(\.mean), in: choices.results.currency)
     let values = estimates.map {
       BarChart.Value($0.mean * scale.factor, halfWidth: $0.halfWidth.map { $0 * scale.factor })
     }

@@ -39,7 +39,7 @@ struct MetricText {
       self.unit = "Mbit/s"
       factor = 0.001
     } else {
-      self.unit = unit == "$" || unit == "$/GB" ? Money.symbol + unit.dropFirst() : unit
+      self.unit = unit
       factor = 1
     }
     if !unit.isEmpty {

@@ -29,12 +29,14 @@ struct PlatformLimit {
     if let first = findings.first {
       return first + ((full + overload).first?.contains("link") == true ? " (simrun headroom sizes the links)" : "")
     }
-    return nearest.map { "nothing reached its limit, and the busiest resource was \($0.name), at \(percent($0.use))" }
+    return nearest.map {
+      "nothing reached its limit, and the busiest resource was \($0.name), at \(DisplayNumber.percent($0.use))"
+    }
   }
 
   /// All that limits the platform; where nothing does, what was nearest to its limit.
   var summary: String? {
-    bottlenecks ?? nearest.map { "none; the busiest resource was \($0.name), at \(percent($0.use))" }
+    bottlenecks ?? nearest.map { "none; the busiest resource was \($0.name), at \(DisplayNumber.percent($0.use))" }
   }
 
   var bottlenecks: String? { findings.isEmpty ? nil : findings.joined(separator: "; ") }
@@ -54,8 +56,7 @@ struct PlatformLimit {
     [(Metrics.hardware.serverUse, "server throughput"), (Metrics.hardware.writeUse, "drive writes")].compactMap {
       metric, words in
       guard let use = figures.mean(metric), use > 1 else { return nil }
-      let percent = DisplayNumber.significant(100 * use, digits: 3)
-      return figures.placed("\(words) at \(percent) % of the limit ({where})", metric)
+      return figures.placed("\(words) at \(DisplayNumber.percent(use)) of the limit ({where})", metric)
     }
   }
 
@@ -72,7 +73,7 @@ struct PlatformLimit {
         guard let longest = parts.first else { return nil }
         let (list, isOne) = (Self.list(parts.map(\.entity)), parts.count == 1)
         return words.replacing("{where}", with: list).replacing("{s}", with: isOne ? "" : "s")
-          + (isOne ? " was full for " : " were full for up to ") + MetricSummary.duration(longest.value)
+          + (isOne ? " was full for " : " were full for up to ") + DisplayNumber.duration(longest.value)
       }
       return nil
     }
@@ -83,7 +84,7 @@ struct PlatformLimit {
     let sites = figures.parts(Metrics.diversion.peakShare).filter { $0.value >= Self.notableDiversion }
     guard let most = sites.first else { return nil }
     return
-      "\(Self.list(sites.map(\.entity))) sent up to \(percent(most.value)) of \(sites.count == 1 ? "its" : "their") "
+      "\(Self.list(sites.map(\.entity))) sent up to \(DisplayNumber.percent(most.value)) of \(sites.count == 1 ? "its" : "their") "
       + "viewers elsewhere because of the load"
   }
 
@@ -119,7 +120,7 @@ struct PlatformLimit {
 
   private var failures: String? {
     worst(\.failedShare, from: Self.notable).map { station, share in
-      "\(percent(share)) of the requests to \(station.failedShare.component) failed"
+      "\(DisplayNumber.percent(share)) of the requests to \(station.failedShare.component) failed"
     }
   }
 
@@ -200,9 +201,7 @@ struct PlatformLimit {
     return names.count == 1 ? names[0] : "\(names.dropLast().joined(separator: ", ")) and \(names[names.count - 1])"
   }
 
-  private func notable(_ share: Double) -> String? { share >= Self.notable ? percent(share) : nil }
-
-  private func percent(_ share: Double) -> String { "\(number(share * 100)) %" }
+  private func notable(_ share: Double) -> String? { share >= Self.notable ? DisplayNumber.percent(share) : nil }
 
   private func number(_ value: Double) -> String { DisplayNumber.significant(value, digits: 3) }
 }

@@ -21,7 +21,7 @@ struct PopularitySections {
         let row = folder.summary.first { $0.key.metric == metric.name && $0.key.entity == name }
         return Estimate(known: runs.compactMap { row?.values[$0] }).mean
       }
-      return (metric.name, metric.unit, metric.phrase, values)
+      return (metric.name, Currency(of: folder.figures).unit(metric.unit), metric.phrase, values)
     }
     let places = folder.manifest?["scenario"]?["cdn"]?["hot_titles"]
     var items = [ReportPage.Item.paragraph("Hot set: \(line).")]

@@ -28,7 +28,7 @@ enum ReportFiles {
 
 extension OutputDirectory {
   /// Replaces the page of the result in this folder, with its charts; `write` may add tables.
-  package func replacePage(_ write: (OutputDirectory) throws -> Void) throws {
-    try addToDescribedResult(supersedes: ReportFiles.isPartOfPage, write)
+  package func replacePage(in currency: Currency, _ write: (OutputDirectory) throws -> Void) throws {
+    try addToDescribedResult(in: currency, supersedes: ReportFiles.isPartOfPage, write)
   }
 }

@@ -230,7 +230,8 @@ struct ReportPlotter {
 
   private func bars(_ layout: FigureLayout) -> Drawing? {
     // A price of zero is no category of the bill.
-    let paid = totals(layout).filter { $0.row.unit != Money.symbol || $0.row.values.contains { $0 > 0 } }
+    let currency = Currency(of: folder.figures)
+    let paid = totals(layout).filter { $0.row.unit != currency.symbol || $0.row.values.contains { $0 > 0 } }
     let rows = Array(paid.prefix(Self.barLimit))
     guard let first = rows.first else { return nil }
     let names = Self.withoutCommonWords(Self.distinct(rows.map { ($0.name, $0.row.key, $0.row.unit) }))

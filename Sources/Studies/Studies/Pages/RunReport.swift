@@ -266,7 +266,7 @@ package struct RunReport {
     {
       parts.append(
         "Simulated: \(sites == 1 ? "one edge site" : "\(DisplayNumber.significant(sites)) edge sites"), "
-          + "\(DisplayNumber.significant(share * 100, digits: 3)) % of the platform; results cover the simulated "
+          + "\(DisplayNumber.percent(share)) of the platform; results cover the simulated "
           + "part"
           + (figures.mean(Metrics.ingest.simulatedShare) == nil ? "." : "; ingest is simulated whole."))
     }

@@ -35,7 +35,7 @@ package struct PrecisionTarget: Sendable {
       if isReached, relativeHalfWidth == 0 {
         return "reached after \(count) replications, all with the same value of \(widest): the event may just be rare"
       }
-      let width = relativeHalfWidth.map { "+- \(DisplayNumber.significant($0 * 100, digits: 2)) %" } ?? "no interval"
+      let width = relativeHalfWidth.map { "+- \(DisplayNumber.percent($0, digits: 2))" } ?? "no interval"
       return "\(isReached ? "reached" : "NOT reached") after \(count) replications (widest: \(widest), \(width))"
     }
   }

@@ -62,7 +62,9 @@ package struct RunStudy {
     try writer.write(content) { folder in
       try backTest?.write(to: folder)
       try plan?.write(to: folder)
-      if writer.hasPage { try RunReport(ResultFolder(folder.path, title: writer.directory.path)).write(to: folder) }
+      if writer.hasPage {
+        try RunReport(ResultFolder(folder, title: writer.directory.path, holding: [base])).write(to: folder)
+      }
     }
     return Outcome(
       summary: summary, eventProfile: base.replications[0].eventProfile, interruption: interruption, warnings: warnings,

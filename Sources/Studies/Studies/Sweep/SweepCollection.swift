@@ -59,7 +59,7 @@ package struct SweepCollection {
       let (results, unpaired) = try compare(folder, baseline: baseline, of: runs)
       manifest.warnings = try commandWarnings(of: runs) + (results?.warnings ?? ResultFolder(folder.path).warnings)
       try folder.write(manifest.text, to: ResultFiles.manifestName)
-      try Money.adopt(from: [ResultFolder(folder.path)])
+      let currency = try Currency(commonTo: [ResultFolder(folder.path)])
       if let results {
         try folder.write(results.file, to: TableSchema.compare.fileName)
         let choices = RankedChoices(results, rankedBy: metric)
@@ -72,6 +72,7 @@ package struct SweepCollection {
           ).write(to: folder)
         }
       }
+      try DataPackage.simulation.write(to: folder, in: currency)
       return Outcome(
         missing: missing, finished: finished.count, results: results, unpaired: unpaired, warnings: manifest.warnings)
     }

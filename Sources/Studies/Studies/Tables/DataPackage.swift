@@ -42,12 +42,14 @@ package struct DataPackage: Sendable {
   /// Writes the description of the tables in a folder of new files.
   ///
   /// - Parameter result: the folder whose tables the new files are added to.
-  package func write(to folder: OutputDirectory, besides result: OutputDirectory? = nil) throws {
+  package func write(
+    to folder: OutputDirectory, besides result: OutputDirectory? = nil, in currency: Currency = .dollar
+  ) throws {
     var resources: [JSONValue] = []
     for table in tables {
       let isKept = result?.isOwnAndUnchanged(table.fileName) == true
       guard let source = folder.contains(table.fileName) ? folder : isKept ? result : nil else { continue }
-      resources.append(try Self.resource(table, at: source.path(of: table.fileName)))
+      resources.append(try Self.resource(table, at: source.path(of: table.fileName), in: currency))
     }
     guard !resources.isEmpty else { return }
     let descriptor: JSONValue = [
@@ -80,11 +82,11 @@ package struct DataPackage: Sendable {
 
   private static func sentence(_ phrase: String) -> String { phrase.prefix(1).uppercased() + phrase.dropFirst() + "." }
 
-  private static func resource(_ table: TableSchema, at path: String) throws -> JSONValue {
+  private static func resource(_ table: TableSchema, at path: String, in currency: Currency) throws -> JSONValue {
     let fields = try fields(of: table, at: path).map { field -> JSONValue in
       [
         "name": .text(field.name), "type": .text(field.kind.rawValue),
-        "unit": .text(field.unit.replacing("$", with: Money.symbol)), "description": .text(field.meaning),
+        "unit": .text(currency.unit(field.unit)), "description": .text(field.meaning),
       ]
     }
     return [
@@ -118,11 +120,11 @@ package struct DataPackage: Sendable {
 extension OutputDirectory {
   /// Adds tables or a page to the result in this folder, and updates the description of its tables.
   package func addToDescribedResult(
-    supersedes: (String) -> Bool = { _ in false }, _ write: (OutputDirectory) throws -> Void
+    in currency: Currency, supersedes: (String) -> Bool = { _ in false }, _ write: (OutputDirectory) throws -> Void
   ) throws {
     try addToResult(supersedes: supersedes) { folder in
       try write(folder)
-      try DataPackage.simulation.write(to: folder, besides: self)
+      try DataPackage.simulation.write(to: folder, besides: self, in: currency)
     }
   }
 }

@@ -58,7 +58,7 @@ struct MeanBitRate {
     if let cap = caps.first, share > 0 || !low.isEmpty {
       write(cappedShare: share, at: cap, to: &text)
       let rung = DisplayNumber.amount(ladder.rungs[low.map { devices[$0].topRung }.max() ?? cap], "bit/s")
-      words.append("viewers.devices: \(Recommendation.percent(share, digits: 2)) stop at \(rung)")
+      words.append("viewers.devices: \(DisplayNumber.percent(share, digits: 2)) stop at \(rung)")
       if ladder.heights == nil {
         text.set("catalog.heights", to: .array(heights.map { .integer(Int64($0)) }))
         words.append("catalog.heights: assumed, \(heights[0]) to \(heights[heights.count - 1])")

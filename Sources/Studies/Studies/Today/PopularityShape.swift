@@ -1,4 +1,5 @@
 import Platform
+import Reporting
 import Scenarios
 import SimEngine
 import TextFormats

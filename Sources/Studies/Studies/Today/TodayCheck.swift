@@ -64,8 +64,8 @@ extension StatedFigure.Kind {
   }
 
   /// A value with its unit; traffic stays in TB, as on an invoice.
-  func text(_ value: Double) -> String {
+  func text(_ value: Double, in currency: Currency) -> String {
     if self == .traffic, value >= 1e15 { return "\(DisplayNumber.count((value / 1e12).rounded(toDigits: 3))) TB" }
-    return self == .bill ? Money.text(value) : MetricText(metric.name, unit: metric.unit).text(value)
+    return self == .bill ? currency.text(value) : MetricText(metric.name, unit: metric.unit).text(value)
   }
 }

@@ -61,8 +61,6 @@ package struct TodayFit {
     try OutputFile.write(text.bytes, to: output)
   }
 
-  package var currency: String { before.file.scenario.cdn.prices.currency }
-
   /// Each figure as stated, before and after, with the setting that it has changed.
   package func screen(width: Int = Screen.width()) -> Screen {
     var screen = Screen(width: width)
@@ -82,7 +80,7 @@ package struct TodayFit {
       let kind = figure.kind
       let checked = "only checked" + (targets.reasonForChecking(kind).map { ": \($0)" } ?? "")
       let changes = targets.solved.contains(kind) ? matched.changes[kind] ?? [] : [checked]
-      let values = [figure.value, before[kind], matched.run[kind]].map(kind.text)
+      let values = [figure.value, before[kind], matched.run[kind]].map { kind.text($0, in: targets.currency) }
       table.append(([kind.name] + values + [changes.first ?? "unchanged"]).map { .init($0) })
       for change in changes.dropFirst() { table.append(["", "", "", "", .init(change)]) }
     }

@@ -16,6 +16,7 @@ struct TodayTargets {
   let ofPeak: Kind?
   let ofExponent: Kind?
 
+  var currency: Currency { Currency(of: file.scenario) }
   var solved: [Kind] { [ofSessions, ofBitRate, ofPeak, ofExponent].compactMap(\.self) }
 
   /// - Throws: `InputError` if nothing is stated, or arithmetic shows that the figures contradict each other.
@@ -60,7 +61,7 @@ struct TodayTargets {
     InputError(file.document.place(of: kind.key) ?? InputPlace(source: file.path), reason, suggestion: suggestion)
   }
 
-  private func text(_ kind: Kind) -> String { kind.text(values[kind] ?? .nan) }
+  private func text(_ kind: Kind) -> String { kind.text(values[kind] ?? .nan, in: currency) }
 
   private func checkArithmetic() throws {
     if values[.byteHitRatio] != nil, !file.scenario.cdn.edge.ownsSites {
@@ -76,7 +77,7 @@ struct TodayTargets {
       guard let mean = values[total].map({ $0 * factor }), values[peak] ?? .infinity < 0.99 * mean else { continue }
       throw refusal(
         peak,
-        "a peak of \(text(peak)) is below the mean: \(text(total))\(words) in 30 days are \(peak.text(mean)) on average"
+        "a peak of \(text(peak)) is below the mean: \(text(total))\(words) in 30 days are \(peak.text(mean, in: currency)) on average"
       )
     }
   }
@@ -85,7 +86,7 @@ struct TodayTargets {
   ///
   /// - Parameter nearest: the run in which its setting went as far as it can.
   func refusal(_ kind: Kind, nearest: TodayRun) -> InputError {
-    let reached = kind.text(nearest[kind])
+    let reached = kind.text(nearest[kind], in: currency)
     if kind == ofBitRate {
       let (ladder, needed) = (
         LadderUse(file), (values[.traffic] ?? 0) * 8 / 3_600 / (values[.hours] ?? nearest[.hours])

@@ -51,15 +51,15 @@ struct ComparePage {
       figures.insert((decibels(worst.signalToNoise_dB), "SQNR of the worst part"), at: 2)
     }
     if !model.score.agreement.isNaN {
-      figures.append(("\(percent(model.score.agreement)) %", "top-1 agreement by \(unit)"))
+      figures.append((DisplayNumber.percent(model.score.agreement, decimals: 1), "top-1 agreement by \(unit)"))
     }
     if let embedding = model.score.embedding {
       figures.append((cosine(embedding.pooledCosine), "cosine of pooled vectors"))
       if let overlap = embedding.neighbourOverlap {
-        figures.append(("\(percent(overlap)) %", "top-\(embedding.neighbours) neighbour overlap"))
+        figures.append((DisplayNumber.percent(overlap, decimals: 1), "top-\(embedding.neighbours) neighbour overlap"))
       }
     }
-    if let accuracy = model.accuracy { figures.append(("\(percent(accuracy.loss)) points", "accuracy loss")) }
+    if let accuracy = model.accuracy { figures.append(("\(points(accuracy.loss)) points", "accuracy loss")) }
     return figures
   }
 
@@ -67,7 +67,7 @@ struct ComparePage {
     let format = model.format
     var sentences = [
       "Format: \(format.name), stored with \(format.weightBits)-bit weights and \(format.activationBits)-bit layer inputs. "
-        + "Its size is \(percent(model.sizeRatio)) % of the original's \(size(original))."
+        + "Its size is \(DisplayNumber.percent(model.sizeRatio, decimals: 1)) of the original's \(size(original))."
     ]
     if let worst = model.score.parts.worst, worst.signalToNoise_dB < ComparedModel.exact_dB {
       let verdict = model.score.parts.lost.isEmpty ? "" : " That part is lost, whatever the overall SQNR says."
@@ -77,7 +77,7 @@ struct ComparePage {
       let interval = accuracy.interval
       sentences.append(
         "It gets \(accuracy.correct) of \(accuracy.total) \(unit)s right, the original \(accuracy.originalCorrect). "
-          + "The paired 95 % interval of the loss is \(percent(interval.lowerBound)) to \(percent(interval.upperBound)) "
+          + "The paired 95 % interval of the loss is \(points(interval.lowerBound)) to \(points(interval.upperBound)) "
           + "points" + (interval.contains(0) ? ", which includes zero." : "."))
     }
     if let worst = model.errorSources.first {
@@ -128,7 +128,7 @@ struct ComparePage {
 
   private var unit: String { reference.hasTokens ? "token" : "row" }
 
-  private func percent(_ share: Double) -> String { DisplayNumber.fixed(100 * share, decimals: 1) }
+  private func points(_ share: Double) -> String { DisplayNumber.fixed(100 * share, decimals: 1) }
 
   private func size(_ model: ComparedModel) -> String {
     let text = DisplayNumber.scaled(Double(model.format.fileBytes))

@@ -39,7 +39,7 @@ enum QuantCompareVerb {
       Example(
         "simrun quant compare cnn.onnx int8.onnx --data x.npy --labels y.npy --fail-if 'accuracy_loss > 0.01'",
         "Fail if more than one point of accuracy is lost."),
-    ])
+    ], action: run)
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     let conditions = try QuantCondition.all(invocation, columns: CompareTables.numericColumns)
