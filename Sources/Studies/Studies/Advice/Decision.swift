@@ -246,4 +246,6 @@ struct Decision {
   }
 
   static let mostFinalists = 5
+  /// The replications of each finalist, with the first run.
+  static let finalistReplications = 4
 }

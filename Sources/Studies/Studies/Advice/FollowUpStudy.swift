@@ -8,9 +8,6 @@ import TextFormats
 /// Makes the extra runs of a finished comparison: the unchanged scenario, the repetitions, the stress tests, and the
 /// parts of a record.
 struct FollowUpStudy {
-  /// The replications of each finalist, with the first run.
-  static let replications = 4
-
   private let study: CompareStudy
   private let scheduler: RunScheduler
   private var known: [String: Configuration]
@@ -106,7 +103,7 @@ struct FollowUpStudy {
             $0.cdn.chosenSampleRate = rate ?? $0.cdn.chosenSampleRate
           })
       }
-      try simulate(redrawn, study.replications..<Self.replications, for: "other catalogs")
+      try simulate(redrawn, study.replications..<Decision.finalistReplications, for: "other catalogs")
     }
   }
 

@@ -61,3 +61,16 @@ enum AgainstSection {
     return (ReportPage.Section("Measured and simulated", items), charts)
   }
 }
+
+extension MeasuredComparison {
+  /// Writes both tables into the folder of the run, and the measured curves over the simulated ones on its page.
+  package func write(redrawingPage hasPage: Bool, in currency: Currency) throws {
+    let directory = try OutputDirectory(run.path)
+    try directory.addToDescribedResult(in: currency) { folder in
+      try folder.write(table, to: Self.tableName)
+      try folder.write(series, to: Self.seriesName)
+    }
+    // The page reads both tables from their final place.
+    if hasPage { try directory.replacePage(in: currency) { try RunReport(run).write(to: $0) } }
+  }
+}

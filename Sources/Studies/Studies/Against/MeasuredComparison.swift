@@ -36,7 +36,7 @@ package struct MeasuredComparison: Sendable {
 
   /// The figures that both have, in the order of the measured ones.
   package let rows: [Row]
-  private let run: ResultFolder
+  let run: ResultFolder
   private let measured: ResultFolder
   private let runs: [Int]
   /// Names of the sites as the run has them, by their own names.
@@ -111,17 +111,6 @@ package struct MeasuredComparison: Sendable {
       }
     }
     return table
-  }
-
-  /// Writes both tables into the folder of the run, and the measured curves over the simulated ones on its page.
-  package func write(redrawingPage hasPage: Bool, in currency: Currency) throws {
-    let directory = try OutputDirectory(run.path)
-    try directory.addToDescribedResult(in: currency) { folder in
-      try folder.write(table, to: Self.tableName)
-      try folder.write(series, to: Self.seriesName)
-    }
-    // The page reads both tables from their final place.
-    if hasPage { try directory.replacePage(in: currency) { try RunReport(run).write(to: $0) } }
   }
 
   // MARK: - Conditions

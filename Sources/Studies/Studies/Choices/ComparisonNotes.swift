@@ -24,10 +24,6 @@ extension ComparisonResults {
       + configurations.flatMap(\.warnings)
   }
 
-  static func list(_ names: [String]) -> String {
-    names.count > 3 ? "\(names.count) configurations" : names.joined(separator: " and ")
-  }
-
   private var wasLinkFull: Bool {
     configurations[baseline].replications.lazy.flatMap(\.summary).contains { row in
       row.metric.hasSuffix("_full_s") && row.metric != "forecast_full_s" && row.value > 0
@@ -110,9 +106,9 @@ extension RankedChoices {
     }
     if !finalists.isEmpty {
       if subject(finalists) == "all designs" {
-        return "Each design ran with \(FollowUpStudy.replications) catalogs. Significance is at 95 %."
+        return "Each design ran with \(Decision.finalistReplications) catalogs. Significance is at 95 %."
       }
-      return "Each design ran once, and \(subject(finalists)) ran with \(FollowUpStudy.replications) catalogs. The "
+      return "Each design ran once, and \(subject(finalists)) ran with \(Decision.finalistReplications) catalogs. The "
         + "figures of the other designs are scaled, so that they keep their distance from these. Significance is at 95 %."
     }
     if results.replications > 1 {
@@ -120,5 +116,13 @@ extension RankedChoices {
     }
     return results.usesSubsamples
       ? "One replication, with paired 95 % intervals from its subsamples." : "One replication: no confidence intervals."
+  }
+}
+
+extension ResultFolder {
+  /// The warnings in run.json; for the results of earlier releases, those that the metrics show.
+  package var warnings: [RunWarning] {
+    RunWarning.list(manifest?["warnings"]) ?? (try? ComparisonResults.stored(in: self))?.results.warnings
+      ?? configurations.flatMap { MetricSummary(folder: self, runs: runs(of: $0)).warnings(of: $0) }
   }
 }

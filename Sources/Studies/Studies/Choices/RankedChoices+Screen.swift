@@ -92,7 +92,7 @@ extension RankedChoices {
   /// The designs that a warning concerns, by their rows.
   func subject(_ names: [String]) -> String {
     let concerned = rows.filter { names.contains(designs[$0.design].name) }
-    return concerned.isEmpty ? ComparisonResults.list(names) : subject(of: concerned)
+    return concerned.isEmpty ? RunWarning.list(names) : subject(of: concerned)
   }
 
   private func subject(of concerned: [Row]) -> String {

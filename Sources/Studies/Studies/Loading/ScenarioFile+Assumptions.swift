@@ -30,3 +30,8 @@ extension ScenarioFile {
     return all
   }
 }
+
+extension Scenario {
+  /// Whether `catalog.popularity.exponent` decides what viewers watch.
+  var hasZipfPopularity: Bool { has(.drawnTitles) && catalog.popularity.curve.isEmpty }
+}

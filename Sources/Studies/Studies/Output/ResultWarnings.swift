@@ -48,15 +48,12 @@ extension Replication {
   package var warnings: [RunWarning] { MetricSummary([self]).warnings(of: ResultFiles.baseName) }
 }
 
-extension ResultFolder {
-  /// The warnings in run.json; for the results of earlier releases, those that the metrics show.
-  package var warnings: [RunWarning] {
-    RunWarning.list(manifest?["warnings"]) ?? (try? ComparisonResults.stored(in: self))?.results.warnings
-      ?? configurations.flatMap { MetricSummary(folder: self, runs: runs(of: $0)).warnings(of: $0) }
-  }
-}
-
 extension RunWarning {
+  /// Names some configurations.
+  static func list(_ names: [String]) -> String {
+    names.count > 3 ? "\(names.count) configurations" : names.joined(separator: " and ")
+  }
+
   package static let coldCache = "cold-cache"
   package static let failedPlugin = "plugin-failed"
 }
@@ -73,7 +70,7 @@ extension [RunWarning] {
     let keys = map { [$0.code, ofMetrics.contains($0.code) ? "" : $0.text] }
     let groups = Dictionary(grouping: indices) { keys[$0] }
     return keys.withoutRepeats.compactMap { groups[$0]?.map { self[$0] } }.map { warnings in
-      let name = naming ?? ComparisonResults.list
+      let name = naming ?? RunWarning.list
       let names = warnings.compactMap(\.configuration).filter { $0 != ResultFiles.baseName }
       guard let first = names.first else { return "warning: \(warnings[0].text)" }
       let isAlike = warnings.allSatisfy { $0.text == warnings[0].text }

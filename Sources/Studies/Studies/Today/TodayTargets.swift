@@ -122,8 +122,3 @@ struct TodayTargets {
     return refusal(kind, "\(text(kind)) cannot be reached: \(cause) \(reached)", suggestion: "check \(keys)")
   }
 }
-
-extension Scenario {
-  /// Whether `catalog.popularity.exponent` decides what viewers watch.
-  var hasZipfPopularity: Bool { has(.drawnTitles) && catalog.popularity.curve.isEmpty }
-}
