@@ -116,14 +116,17 @@ let package = Package(
     // What library users import.
     module("Platform/Platform", ["PlatformCore", "Scenarios", "Findings", "PlayerModel", "SimEngine"], isCold: true),
 
-    // Studies run the platform; Reporting writes what they find.
+    // Studies load, run, decide and report. Each of these modules may also import what the ones before it depend on.
     module("Studies/Reporting", ["SimEngine", "TextFormats", "CSQLite"]),
     module(
-      "Studies/Studies",
+      "Studies/ScenarioFiles",
       [
         "Findings", "Platform", "Scenarios", "CDNModel", "NetModel", "PlayerModel", "Reporting", "SimEngine",
         "TextFormats", "ViewingData", "ViewingExports",
       ], isCold: true),
+    module("Studies/Runs", ["ScenarioFiles"], isCold: true),
+    module("Studies/Advice", ["Runs"], isCold: true),
+    module("Studies/Studies", ["Advice"], isCold: true),
 
     // Turns access logs and exports into a scenario.
     module(

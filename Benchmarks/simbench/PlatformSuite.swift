@@ -4,6 +4,7 @@
 //   --compare  the guide's comparison of three policies and three disks on scenarios/national.json instead
 //   --unlike   250 sites of different sizes, none of which can copy the history of another
 import Reporting
+import ScenarioFiles
 import Studies
 import TextFormats
 

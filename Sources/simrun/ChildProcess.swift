@@ -1,7 +1,6 @@
 import Glibc
 import Reporting
 import SelfChecks
-import Studies
 import TextFormats
 
 /// This executable run again as a fresh process.

@@ -1,6 +1,6 @@
 @preconcurrency import Glibc
 import Reporting
-import Studies
+import Runs
 import TextFormats
 
 /// The tool: a table of verbs, and the way from arguments to an exit status.

@@ -1,5 +1,5 @@
 import Foundation
-import Studies
+import ScenarioFiles
 import Testing
 import TextFormats
 

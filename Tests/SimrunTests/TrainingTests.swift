@@ -7,7 +7,7 @@ import Testing
 import TextFormats
 @testable import Findings
 
-@testable import Studies
+@testable import ScenarioFiles
 @testable import simrun
 
 /// Takes the sum of the last 24 hours for the next hour.

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Studies
+@testable import Advice
 
 @Suite("What counts as worse for viewers")
 struct ViewerHarmTests {

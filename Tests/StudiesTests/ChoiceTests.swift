@@ -3,9 +3,10 @@ import Reporting
 import Scenarios
 import SimEngine
 import Testing
+@testable import Advice
 @testable import Findings
 
-@testable import Studies
+@testable import Runs
 
 @Suite("Ranked choices")
 struct ChoiceTests {

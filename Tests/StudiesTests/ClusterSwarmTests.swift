@@ -6,8 +6,8 @@ import Testing
 import TextFormats
 @testable import Findings
 
+@testable import ScenarioFiles
 @testable import SelfChecks
-@testable import Studies
 
 @Suite("Cluster swarm")
 struct ClusterSwarmTests {

@@ -4,8 +4,8 @@ import SimEngine
 import Testing
 import TextFormats
 
+@testable import Advice
 @testable import SelfChecks
-@testable import Studies
 
 @Suite("Thresholds")
 struct ThresholdTests {

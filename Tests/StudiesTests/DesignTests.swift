@@ -2,6 +2,8 @@ import SimEngine
 import TextFormats
 import Testing
 
+@testable import Advice
+@testable import ScenarioFiles
 @testable import Studies
 
 @Suite("Ranges and designs") struct DesignTests {

@@ -1,3 +1,4 @@
+import ScenarioFiles
 import Studies
 import Testing
 import TextFormats

@@ -5,6 +5,8 @@ import Scenarios
 import SimEngine
 import Testing
 
+@testable import Runs
+@testable import ScenarioFiles
 @testable import Studies
 
 @Suite("Effects of failures, and their noise")

@@ -8,8 +8,8 @@ import Testing
 import TextFormats
 
 @testable import Findings
+@testable import ScenarioFiles
 @testable import SelfChecks
-@testable import Studies
 
 /// Every scenario key changes a result, as Tests/Fixtures/key-effects/table.txt says.
 @Suite("Every key has an effect")

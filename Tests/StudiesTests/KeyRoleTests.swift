@@ -3,7 +3,7 @@ import Scenarios
 import Testing
 import TextFormats
 
-@testable import Studies
+@testable import Advice
 
 @Suite("Choices, assumptions and money")
 struct KeyRoleTests {

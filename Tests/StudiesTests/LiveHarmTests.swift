@@ -6,6 +6,9 @@ import SimEngine
 import Testing
 import TextFormats
 
+@testable import Advice
+@testable import Runs
+@testable import ScenarioFiles
 @testable import Studies
 
 @Suite("What outages and overflow do to a live audience, and what the summary says")

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Studies
+@testable import Runs
 
 @Suite("Memory that runs share")
 struct MemoryBudgetTests {

@@ -1,9 +1,12 @@
 import Findings
+@testable import Advice
 @testable import Reporting
 import SimEngine
 import Testing
 import TextFormats
 
+@testable import Runs
+@testable import ScenarioFiles
 @testable import Studies
 
 @Suite("One set of figures, one verdict")

@@ -6,6 +6,8 @@ import Testing
 import TextFormats
 
 @testable import Findings
+@testable import Runs
+@testable import ScenarioFiles
 @testable import Studies
 
 @Suite("Overrides and omitted keys")
@@ -179,17 +181,16 @@ struct OverrideTests {
       Self.short(), [("fidelity", "caches"), ("duration", "2h"), ("viewers.memberships", "200")])
     let configurations = try CompareStudy.configurations(
       of: file, varying: [("cdn.edge.policy", ["fifo", "lru"]), ("cdn.edge.disk", ["300MB", "600MB"])])
+    var request = PairedRuns(configurations, numbers: 0..<1, addsBounds: true, engine: EngineOptions()).request
+    var scheduler = RunScheduler(jobs: 1)
     func summaries(gigabytes: Double) throws -> [[String]] {
-      try CacheRunBatches(number: 0, addsBounds: true, jobs: 1, budget: MemoryBudget(gigabytes: gigabytes))
-        .run(configurations, reusing: { _, _ in nil }, savingIn: FinishedReplications()) { _ in }
-        .map { $0.summary.map { "\($0.metric) \($0.value)" } }
+      scheduler.memory = MemoryBudget(gigabytes: gigabytes)
+      return try scheduler.run(request, title: "").map { $0[0].summary.map { "\($0.metric) \($0.value)" } }
     }
     #expect(try summaries(gigabytes: 0.001) == summaries(gigabytes: 100))
-    let machine = MemoryBudget(gigabytes: 0.1)
-    try CompareStudy(configurations: configurations, replications: 1, jobs: 1).checkMemory(needs: [0.05], of: machine)
-    #expect(throws: InputError.self) {
-      try CompareStudy(configurations: configurations, replications: 1_000, jobs: 1).checkMemory(
-        needs: [0.05], of: machine)
-    }
+    scheduler.memory = MemoryBudget(gigabytes: 0.1)
+    try scheduler.checkMemory(of: request, largestRun: 0.05)
+    request.numbers = 0..<1_000
+    #expect(throws: InputError.self) { try scheduler.checkMemory(of: request, largestRun: 0.05) }
   }
 }

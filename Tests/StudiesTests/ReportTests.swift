@@ -5,6 +5,8 @@ import SimEngine
 import Testing
 import TextFormats
 
+@testable import Advice
+@testable import Runs
 @testable import Studies
 
 @Suite("Report pages")

@@ -1,7 +1,14 @@
+import Findings
 import Foundation
-import Studies
+import Platform
+import Runs
+import ScenarioFiles
 
 extension ScenarioFile {
+  func run(_ identity: RunIdentity, jobs: Int) throws -> PlatformResults {
+    try RunScheduler(jobs: jobs).results(of: self, identity)
+  }
+
   /// smoke.json with links that its premiere fills, and with values for `--set`.
   static func smoke(_ settings: [String]) throws -> ScenarioFile {
     try ScenarioFile(

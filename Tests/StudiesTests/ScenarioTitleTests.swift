@@ -1,8 +1,8 @@
 import CDNModel
 import ReferenceData
+import ScenarioFiles
 import Scenarios
 import SimEngine
-import Studies
 import Testing
 import TextFormats
 

@@ -3,7 +3,10 @@ import Platform
 import Scenarios
 import SimEngine
 import Testing
+import TextFormats
 
+@testable import Runs
+@testable import ScenarioFiles
 @testable import Studies
 
 @Suite("Histories that the configurations of a comparison share")
@@ -26,13 +29,13 @@ struct SharedHistoryTests {
     ]
     let files = try files(changes, common: jobs == 1 ? [] : ["cdn.hot_titles.share=0.5"])
     let study = CompareStudy(
-      configurations: zip(changes, files).map { .init([("", $0)], file: $1) }, replications: 1, jobs: jobs)
-    for (configuration, file) in zip(try study.run().configurations, files) {
+      configurations: zip(changes, files).map { .init([("", $0)], file: $1) }, replications: 1)
+    for (shared, (change, file)) in zip(try study.firstReplications(on: RunScheduler(jobs: jobs)), zip(changes, files))
+    {
       let alone = Replication(try file.run(RunIdentity(seed: UInt64(file.scenario.seed)), jobs: 1))
-      let shared = configuration.replications[0]
-      #expect(shared.digest == alone.digest, "\(configuration.name)")
+      #expect(shared.digest == alone.digest, "\(change)")
       let changed = zip(shared.summary, alone.summary).filter { $0.value.bitPattern != $1.value.bitPattern }
-      #expect(changed.isEmpty, "\(configuration.name)")
+      #expect(changed.isEmpty, "\(change)")
     }
   }
 
@@ -43,29 +46,34 @@ struct SharedHistoryTests {
       common: ["cdn.edge.policy=hot-title-placement", "cdn.edge.fill_rate=5Mbit/s"])
     #expect(files[0].scenario.withDefaultCaches == files[1].scenario.withDefaultCaches)
     let study = CompareStudy(
-      configurations: files.enumerated().map { .init([("", "\($0)")], file: $1) }, replications: 1, jobs: 1)
+      configurations: files.enumerated().map { .init([("", "\($0)")], file: $1) }, replications: 1)
     let bill = Metrics.monthlyCost.total
     let alone = try files.map { Replication(try $0.run(RunIdentity(seed: 1), jobs: 1)).value(bill) }
-    #expect(try study.run().configurations.map { $0.replications[0].value(bill) } == alone && alone[0] != alone[1])
+    #expect(
+      try study.firstReplications(on: RunScheduler(jobs: 1)).map { $0.value(bill) } == alone && alone[0] != alone[1])
   }
 
   @Test("a batch has the unfinished runs with the same visits, as many as fit into memory")
   func batches() throws {
     let files = try files(["cdn.edge.policy=lru", "catalog.titles=100", "cdn.edge.policy=arc", "cdn.edge.disk=30GB"])
     let need = try #require(try files.map { try $0.memory() }.max())
-    func histories(room: Double, finished: Int? = nil) throws -> SharedHistories {
-      try SharedHistories(files, replications: 0..<2, jobs: 1, budget: MemoryBudget(gigabytes: room * need)) {
-        $0 == finished && $1 == 0
-      }
+    var request = RunRequest(files.map { RunSource(name: "", file: $0) }, numbers: 0..<2)
+    request.isComparison = true
+    func tasks(room: Double) throws -> [RunRequest.Task] {
+      try request.tasks(jobs: 1, budget: MemoryBudget(gigabytes: room * need))
     }
-    let all = try histories(room: 100)
-    #expect(all.order == [0, 2, 3, 1, 4, 6, 7, 5])
-    #expect(all.members.keys.sorted() == [0, 2, 3, 4, 6, 7])
-    #expect(all.members[0]?.batch === all.members[3]?.batch)
-    #expect(all.members[0]?.batch !== all.members[4]?.batch)
-    #expect(try histories(room: 100, finished: 2).members.keys.sorted() == [0, 3, 4, 6, 7])
-    #expect(try histories(room: 3).members.keys.sorted() == [0, 2, 4, 6])
-    #expect(try histories(room: 2).members.isEmpty)
+    func sharing(room: Double) throws -> [Int] {
+      try tasks(room: room).filter { $0.history != nil }.map { 4 * $0.number + $0.sources[0] }
+    }
+    let all = try tasks(room: 100)
+    #expect(all.flatMap(\.sources) == [0, 2, 3, 1, 0, 2, 3, 1])
+    #expect(try sharing(room: 100) == [0, 2, 3, 4, 6, 7])
+    #expect(all[0].history?.batch === all[2].history?.batch)
+    #expect(all[0].history?.batch !== all[4].history?.batch)
+    #expect(try sharing(room: 3) == [0, 2, 4, 6])
+    #expect(try sharing(room: 2).isEmpty)
+    request.add(Replication(number: "0", summary: [], deviations: Table(["deviation"])), of: 2)
+    #expect(try sharing(room: 100) == [0, 3, 4, 6, 7])
   }
 
   @Test("a stopped history leaves every run of the batch incomplete")

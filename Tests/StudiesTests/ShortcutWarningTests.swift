@@ -5,6 +5,8 @@ import SimEngine
 import Testing
 import TextFormats
 
+@testable import Runs
+@testable import ScenarioFiles
 @testable import SelfChecks
 @testable import Studies
 
@@ -126,9 +128,9 @@ struct ShortcutWarningTests {
     let designs = try [("base", common), ("ttl", common + ["cdn.edge.ttl=1min"])].map { name, settings in
       Configuration([("", name)], file: try file(settings))
     }
-    var study = CompareStudy(configurations: designs, replications: 1, jobs: 1)
+    var study = CompareStudy(configurations: designs, replications: 1)
     try study.useShadows()
-    let runs = try study.firstReplications()
+    let runs = try study.firstReplications(on: RunScheduler(jobs: 1))
     let warns = runs.map { MetricSummary([$0]).warnings(of: "").contains { $0.code == "shadow-origin-outage" } }
     #expect(warns[1] == (length == "1min"))
   }

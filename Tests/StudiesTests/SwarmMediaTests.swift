@@ -1,7 +1,7 @@
 import Testing
 
+@testable import ScenarioFiles
 @testable import SelfChecks
-@testable import Studies
 
 @Suite("Media of the swarms")
 struct SwarmMediaTests {

@@ -2,8 +2,9 @@ import Findings
 import Testing
 import TextFormats
 
+@testable import Advice
+@testable import Runs
 @testable import SelfChecks
-@testable import Studies
 
 @Suite("Kinds of warnings")
 struct WarningKindTests {

@@ -1,6 +1,6 @@
 import AccessLogs
+import Advice
 import Reporting
-import Studies
 import ViewingExports
 
 /// The hours, bytes and peak of the fitted period, counted from the rows without regard to titles, segments or channels.

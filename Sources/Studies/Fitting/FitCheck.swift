@@ -1,6 +1,8 @@
+import Advice
 import Platform
 import Reporting
-import Studies
+import Runs
+import ScenarioFiles
 import TextFormats
 
 /// Compares a cache run of a fitted scenario with the totals of its source.

@@ -1,6 +1,6 @@
 import AccessLogs
+import Advice
 import Reporting
-import Studies
 import TextFormats
 import ViewingData
 import ViewingExports

@@ -1,7 +1,7 @@
 package import AccessLogs
 import Reporting
+package import Runs
 import Scenarios
-package import Studies
 import TextFormats
 package import ViewingExports
 

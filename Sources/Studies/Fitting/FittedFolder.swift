@@ -1,4 +1,5 @@
 import Reporting
+import ScenarioFiles
 import Studies
 import TextFormats
 

@@ -1,9 +1,9 @@
 import AccessLogs
 import Findings
 import Reporting
+import Runs
 import Scenarios
 import SimEngine
-import Studies
 import TextFormats
 
 /// What logs say themselves, under the names that a run has for it: by site and for all, in sum and by five minutes.

@@ -1,4 +1,5 @@
 import Findings
+import Runs
 package import Studies
 
 // The tables that `fit` writes beside a scenario.

@@ -1,4 +1,5 @@
 import Reporting
+import Runs
 import Studies
 import TextFormats
 

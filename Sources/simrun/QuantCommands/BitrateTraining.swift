@@ -3,7 +3,6 @@ import QuantEval
 import Reporting
 import SimEngine
 import Glibc
-import Studies
 import TextFormats
 
 /// How a bitrate rule is learned: by policy iteration on sessions that it plays itself.

@@ -2,9 +2,9 @@ import CDNModel
 import Platform
 import QuantEval
 import Reporting
+import ScenarioFiles
 import Scenarios
 import SimEngine
-import Studies
 import TextFormats
 
 /// What forecasters of popularity are worth for placement: byte hit ratios on draws of the demand that no training met.

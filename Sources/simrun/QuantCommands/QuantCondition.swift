@@ -1,5 +1,5 @@
+import Advice
 import Reporting
-import Studies
 import TextFormats
 
 /// A condition of `--fail-if` on the table of `quant compare` or `quant eval`, such as `sqnr_db < 20`.

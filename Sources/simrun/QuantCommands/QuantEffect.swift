@@ -1,10 +1,10 @@
 import CDNModel
+import ScenarioFiles
 import Scenarios
 import PlayerModel
 import QuantEval
 import Reporting
 import SimEngine
-import Studies
 import TextFormats
 
 /// `simrun quant eval MODEL --task abr|popularity --scenario S`: what a precision does to the service, session by session

@@ -2,8 +2,8 @@ import CDNModel
 import Platform
 import PlayerModel
 import QuantEval
+import ScenarioFiles
 import Scenarios
-import Studies
 import TextFormats
 
 /// A network that chooses qualities.

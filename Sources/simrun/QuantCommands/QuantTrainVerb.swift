@@ -1,8 +1,8 @@
+import ScenarioFiles
 import Scenarios
 import PlayerModel
 import QuantEval
 import Reporting
-import Studies
 import TextFormats
 
 /// `simrun quant train`: the simulator's own networks from its own logs.

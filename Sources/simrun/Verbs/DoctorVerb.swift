@@ -1,7 +1,8 @@
 import Glibc
 import Reporting
+import Runs
+import ScenarioFiles
 import SimEngine
-import Studies
 import TextFormats
 
 /// `simrun doctor`: what this machine has, what it lacks, and how to get it.

@@ -1,3 +1,4 @@
+import Runs
 import Studies
 
 /// `simrun export SCENARIO`: the requests of chosen sites as cache traces.

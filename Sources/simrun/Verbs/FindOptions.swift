@@ -1,5 +1,7 @@
+import Advice
 import Findings
 import Reporting
+import ScenarioFiles
 import Scenarios
 import Studies
 import TextFormats

@@ -1,6 +1,7 @@
 import AccessLogs
 import Fitting
 import Reporting
+import Runs
 import Studies
 import TextFormats
 import ViewingExports

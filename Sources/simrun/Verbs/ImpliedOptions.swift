@@ -1,4 +1,5 @@
 import Reporting
+import ScenarioFiles
 import Scenarios
 import SimEngine
 import Studies

@@ -1,4 +1,4 @@
-import Studies
+import ScenarioFiles
 import TextFormats
 
 /// `simrun init [NAME]`: start from an example scenario.

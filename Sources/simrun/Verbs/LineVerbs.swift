@@ -3,9 +3,9 @@ import Glibc
 import Platform
 import PlatformCore
 import Reporting
+import ScenarioFiles
 import Scenarios
 import SimEngine
-import Studies
 import TextFormats
 
 /// `simrun network fit-line` and `draw-line`: the Markov model of access lines.

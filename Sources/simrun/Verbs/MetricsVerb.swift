@@ -1,6 +1,5 @@
 import Findings
 import Reporting
-import Studies
 import TextFormats
 
 /// `simrun metrics [WORD]`: what runs measure.

@@ -1,5 +1,7 @@
+import Advice
 import Findings
 import Reporting
+import Runs
 import Studies
 import TextFormats
 

@@ -1,7 +1,7 @@
+import ScenarioFiles
 import Scenarios
 import Reporting
 import SimEngine
-import Studies
 import TextFormats
 
 /// The options that every verb with a scenario takes, and the scenario that they lead to.

@@ -1,9 +1,9 @@
 import Glibc
+import ScenarioFiles
 import Scenarios
 import Reporting
 import SelfChecks
 import SimEngine
-import Studies
 import Synchronization
 import TextFormats
 

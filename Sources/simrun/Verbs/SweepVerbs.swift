@@ -1,3 +1,6 @@
+import Advice
+import Runs
+import ScenarioFiles
 import Scenarios
 import Reporting
 import Studies

@@ -1,4 +1,5 @@
 import Fitting
+import ScenarioFiles
 import Scenarios
 import Studies
 import TextFormats

@@ -2,7 +2,6 @@ import Platform
 import Reporting
 import SelfChecks
 import SimEngine
-import Studies
 import TextFormats
 
 /// `simrun verify SCENARIO`: prove that a scenario's results depend on nothing but scenario and seed.

@@ -1,6 +1,6 @@
 import Reporting
+package import ScenarioFiles
 import SimEngine
-package import Studies
 import TextFormats
 
 /// `simrun swarm --agree`: checks one shortcut against its reference on a random platform.

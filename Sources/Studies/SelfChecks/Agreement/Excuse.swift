@@ -1,5 +1,6 @@
 import Findings
-import Studies
+import Runs
+import ScenarioFiles
 import TextFormats
 
 /// A difference between a shortcut and its reference that a warning or a stated omission explains.

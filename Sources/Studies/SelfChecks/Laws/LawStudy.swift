@@ -1,7 +1,6 @@
 import Glibc
 import Reporting
 import SimEngine
-import Studies
 import TextFormats
 
 /// A relation between the answers of several commands that must hold, whatever the right answers are.

@@ -1,6 +1,5 @@
 import Reporting
 import SimEngine
-import Studies
 import TextFormats
 
 /// Runs the commands that the laws need for one platform and one seed, each only once, and collects the violations.

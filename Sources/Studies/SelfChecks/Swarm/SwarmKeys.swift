@@ -1,6 +1,7 @@
+import Runs
+import ScenarioFiles
 import Scenarios
 import SimEngine
-import Studies
 import TextFormats
 
 /// Draws values for any key of the schema, so that random scenarios reach the keys that nobody has thought of.

@@ -1,7 +1,7 @@
 import Reporting
+import ScenarioFiles
 import Scenarios
 import SimEngine
-import Studies
 import TextFormats
 
 /// Draws `catalog.manifest` for both swarms, from the media beside a scenario's own manifest.

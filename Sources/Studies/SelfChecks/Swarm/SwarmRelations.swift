@@ -1,9 +1,10 @@
 import Findings
 import Platform
 import PlatformCore
+import Runs
+import ScenarioFiles
 import Scenarios
 import SimEngine
-import Studies
 import TextFormats
 
 /// What must hold between a run and one whose scenario differs only in what is observed, or in parts that are not used.

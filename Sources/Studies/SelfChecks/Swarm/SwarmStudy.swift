@@ -1,8 +1,9 @@
 import Findings
 import Platform
+import Runs
+package import ScenarioFiles
 package import Scenarios
 import SimEngine
-package import Studies
 import TextFormats
 
 /// `simrun swarm`: random valid scenarios, invariants checked after events of every kind and every simulated second.

@@ -1,9 +1,10 @@
 import Findings
 package import Platform
 package import Reporting
+import Runs
+package import ScenarioFiles
 import Scenarios
 package import SimEngine
-package import Studies
 package import TextFormats
 
 /// What one way of running a scenario came to: digests of every partition with their checkpoints, and the tables.

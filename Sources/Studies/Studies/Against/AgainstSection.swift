@@ -1,5 +1,7 @@
+import Advice
 import Findings
-import Reporting
+package import Reporting
+import Runs
 import TextFormats
 
 /// The part of a run's report that lays measured curves over the simulated ones.

@@ -1,5 +1,8 @@
+package import Advice
 import Findings
 import Reporting
+package import Runs
+import ScenarioFiles
 import Scenarios
 import SimEngine
 package import TextFormats

@@ -1,3 +1,5 @@
+import Runs
+import ScenarioFiles
 import Scenarios
 import SimEngine
 import TextFormats

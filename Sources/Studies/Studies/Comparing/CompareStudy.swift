@@ -1,6 +1,9 @@
+package import Advice
 package import Findings
 import Platform
 package import Reporting
+package import Runs
+package import ScenarioFiles
 import Scenarios
 import SimEngine
 import TextFormats

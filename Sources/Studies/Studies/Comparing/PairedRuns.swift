@@ -1,6 +1,8 @@
 import CDNModel
 import Findings
 import Platform
+import Runs
+import ScenarioFiles
 import Scenarios
 import TextFormats
 
@@ -63,7 +65,7 @@ struct PairedRuns {
     everyone.sources = request.sources.map(\.withEveryonePlayed)
     for (source, replications) in runs.enumerated() {
       for run in replications where !isSampled(run) {
-        everyone.known[.init(source: source, number: Int(run.number))] = run
+        everyone.add(run, of: source)
       }
     }
     return try scheduler.runUntilInterrupted(everyone, title: title).finished

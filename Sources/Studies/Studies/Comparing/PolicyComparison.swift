@@ -1,4 +1,5 @@
 import Platform
+package import ScenarioFiles
 import Scenarios
 import SimEngine
 import TextFormats

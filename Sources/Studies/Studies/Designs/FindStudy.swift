@@ -1,4 +1,7 @@
+package import Advice
 import Findings
+package import Runs
+package import ScenarioFiles
 import Scenarios
 import Reporting
 package import SimEngine
@@ -105,10 +108,12 @@ extension FindStudy {
         found[index].timeseries = []
         found[index].tables = []
       }
-      let calendar = source.file.scenario.calendar
-      runs[value] = (
-        source, .init(name: source.name, replications: found, settings: [(path, value)], calendar: calendar)
-      )
+      var results = ResultFiles.Configuration(
+        source.file, settings: [(path, value)], name: source.name, replications: found)
+      // A search compares neither equipment nor assumptions.
+      results.equipment = []
+      results.defaults = []
+      runs[value] = (source, results)
       return Estimate(known: found.map { $0.value(promise.metric) ?? .nan })
     }
     let tried = answer.trials.compactMap { runs[$0.value] }

@@ -1,3 +1,4 @@
+import Advice
 import SimEngine
 
 /// Finds the values that satisfy a condition, with few trials.

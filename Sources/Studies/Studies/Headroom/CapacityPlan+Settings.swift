@@ -1,5 +1,6 @@
 import Findings
 import Platform
+import ScenarioFiles
 import Scenarios
 import TextFormats
 

@@ -1,6 +1,9 @@
+import Advice
 import Findings
 import Platform
 import Reporting
+import Runs
+import ScenarioFiles
 import Scenarios
 import TextFormats
 

@@ -1,6 +1,8 @@
 import Findings
 import Platform
 import Reporting
+import Runs
+import ScenarioFiles
 import Scenarios
 import SimEngine
 import TextFormats

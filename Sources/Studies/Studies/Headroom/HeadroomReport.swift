@@ -1,6 +1,9 @@
+import Advice
 import Findings
 import Platform
 package import Reporting
+import Runs
+import ScenarioFiles
 import Scenarios
 import SimEngine
 import TextFormats
@@ -142,8 +145,8 @@ package struct HeadroomReport {
       case .disk: [.purchase, .diskCost]
       }
     }
-    return Assumptions(
-      designs: [.init(figures: study.figures, defaults: study.defaults)],
+    return .ofPlan(
+      study.figures, defaults: study.defaults,
       topics: Set(costs + [.peak, .week, .serverLoad, .originLink]), hasBill: study.growth != nil)
   }
 

@@ -1,6 +1,9 @@
+import Advice
 import Findings
 package import Platform
 import Reporting
+package import Runs
+package import ScenarioFiles
 package import Scenarios
 import SimEngine
 package import TextFormats

@@ -1,5 +1,6 @@
 import Findings
 import Reporting
+import Runs
 import TextFormats
 
 /// The failures of a run: the worst one in detail, and the others in short.

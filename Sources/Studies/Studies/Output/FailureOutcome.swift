@@ -1,5 +1,6 @@
 import Findings
 import Reporting
+import Runs
 import TextFormats
 
 /// What one failure did, from its rows of effects.csv: the effects that exceed their noise in most replications.

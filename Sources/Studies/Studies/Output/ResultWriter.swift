@@ -1,4 +1,6 @@
 package import Reporting
+package import Runs
+import ScenarioFiles
 package import Scenarios
 import SimEngine
 import TextFormats

@@ -1,6 +1,7 @@
 // From the files of a results folder into SQLite: the tables that people query are the tables that people open.
 
 import Reporting
+import Runs
 import TextFormats
 
 /// Appends a run to a database of results.

@@ -1,5 +1,8 @@
+import Advice
 import Findings
 import Reporting
+import Runs
+import ScenarioFiles
 
 /// The figures of a run by topic, for the terminal and the page.
 struct RunSummary {

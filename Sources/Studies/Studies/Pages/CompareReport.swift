@@ -1,7 +1,10 @@
 // report.html of a comparison: which configuration to choose, and what speaks for it; all the rest folded below.
 
+package import Advice
 package import Findings
 package import Reporting
+import Runs
+import ScenarioFiles
 import SimEngine
 package import TextFormats
 

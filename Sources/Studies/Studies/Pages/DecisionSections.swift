@@ -1,5 +1,8 @@
+import Advice
 import Findings
 import Reporting
+import Runs
+import ScenarioFiles
 import SimEngine
 import TextFormats
 

@@ -1,3 +1,4 @@
+import Advice
 import Platform
 import Reporting
 import TextFormats

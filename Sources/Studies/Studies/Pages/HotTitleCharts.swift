@@ -1,5 +1,7 @@
+import Advice
 import Findings
 import Reporting
+import Runs
 import SimEngine
 
 /// Monthly cost against start-up time, rebuffering and the origin's link, where a comparison varies `cdn.hot_titles`.

@@ -1,5 +1,6 @@
 import Findings
 import Reporting
+import Runs
 import TextFormats
 
 /// The drawing of the platform on a run's page, from the files of its folder.

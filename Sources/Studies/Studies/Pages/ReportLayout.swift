@@ -3,6 +3,7 @@
 
 import Findings
 import Reporting
+import Runs
 
 /// A metric in a figure, and its name in the legend.
 struct ChartedMetric: Sendable {

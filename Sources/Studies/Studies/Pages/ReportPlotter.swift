@@ -3,6 +3,7 @@
 
 import Findings
 import Reporting
+import Runs
 import SimEngine
 import TextFormats
 

@@ -1,5 +1,7 @@
+import Advice
 import Findings
 import Reporting
+import Runs
 import TextFormats
 
 /// The first sections of a run's page: the answer, its timeline, and what happened.

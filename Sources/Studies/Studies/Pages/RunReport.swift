@@ -1,7 +1,9 @@
 // report.html of a run: made from the files of its folder alone, so `simrun report` can make it again.
 
+import Advice
 import Findings
 package import Reporting
+import Runs
 import SimEngine
 import TextFormats
 

@@ -1,5 +1,7 @@
+import Advice
 import Findings
 import Reporting
+import Runs
 
 /// The top of a run's page: one sentence, and the figures that a reader compares between reports.
 struct RunVerdict {

@@ -1,5 +1,7 @@
 import Findings
 import Reporting
+import Runs
+import ScenarioFiles
 import SimEngine
 import TextFormats
 

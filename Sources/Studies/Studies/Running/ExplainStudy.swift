@@ -1,6 +1,9 @@
+import Advice
 package import Findings
 import Platform
 package import Reporting
+import Runs
+package import ScenarioFiles
 import Scenarios
 import SimEngine
 package import TextFormats

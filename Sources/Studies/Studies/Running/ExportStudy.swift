@@ -1,6 +1,8 @@
 import CDNModel
 import Platform
 import Reporting
+package import Runs
+package import ScenarioFiles
 import SimEngine
 import TextFormats
 

@@ -1,5 +1,7 @@
 import Platform
 import Reporting
+import Runs
+package import ScenarioFiles
 import Scenarios
 import SimEngine
 

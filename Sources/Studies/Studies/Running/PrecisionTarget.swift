@@ -1,5 +1,6 @@
 package import Findings
 import Reporting
+import Runs
 package import SimEngine
 import TextFormats
 

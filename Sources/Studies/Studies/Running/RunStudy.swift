@@ -1,5 +1,8 @@
+import Advice
 package import Platform
 import Reporting
+package import Runs
+package import ScenarioFiles
 import Scenarios
 import SimEngine
 package import TextFormats

@@ -1,8 +1,11 @@
 // What the finished lines of a sweep came to, as the tables of one comparison.
 
+package import Advice
 package import Findings
 import Glibc
 import Reporting
+import Runs
+import ScenarioFiles
 package import TextFormats
 
 /// Collects the finished runs of a sweep.

@@ -2,6 +2,8 @@
 // as often as it likes.
 
 import Reporting
+import Runs
+package import ScenarioFiles
 package import TextFormats
 
 /// The runs of a sweep.

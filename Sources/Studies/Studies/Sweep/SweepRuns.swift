@@ -1,4 +1,6 @@
 import Reporting
+import Runs
+import ScenarioFiles
 import SimEngine
 import TextFormats
 

@@ -1,5 +1,7 @@
+import Advice
 import Platform
 import Reporting
+import ScenarioFiles
 import Scenarios
 import SimEngine
 

@@ -1,5 +1,6 @@
 import CDNModel
 import Glibc
+import ScenarioFiles
 import Scenarios
 import TextFormats
 

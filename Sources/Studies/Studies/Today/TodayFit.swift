@@ -1,7 +1,10 @@
+import Advice
 import Findings
 import Glibc
 import Platform
 package import Reporting
+package import Runs
+import ScenarioFiles
 import Scenarios
 import SimEngine
 import TextFormats

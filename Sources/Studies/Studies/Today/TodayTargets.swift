@@ -1,5 +1,8 @@
+import Advice
 import Platform
 import Reporting
+import Runs
+import ScenarioFiles
 import Scenarios
 import SimEngine
 import TextFormats

@@ -1,10 +1,11 @@
 // Sessions on random networks, for learned bitrate rules: where their training rows come from, and where they are tried.
 
+import Advice
 import Platform
+import ScenarioFiles
 import Scenarios
 import PlayerModel
 import SimEngine
-import Studies
 
 /// Sessions of a scenario's ladder over drawn networks, chunk by chunk.
 ///

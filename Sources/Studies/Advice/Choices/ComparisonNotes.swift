@@ -1,0 +1,130 @@
+import Platform
+package import Reporting
+import Runs
+import ScenarioFiles
+import Scenarios
+package import TextFormats
+
+extension ResultFiles.Configuration {
+  /// Whether it places files by the true demand.
+  var isOracle: Bool { replications.contains { $0.value(Metrics.engine.oracle) ?? 0 > 0 } }
+}
+
+extension ComparisonResults {
+  /// Whether only the baseline was played, with `--shadow`.
+  package var hasShadows: Bool { contains(Metrics.engine.shadow) }
+
+  func isOracle(_ configuration: Int) -> Bool { configurations[configuration].isOracle }
+
+  /// The warnings that follow from the results.
+  package var warnings: [RunWarning] {
+    let fullLink = RunWarning(
+      "shadow-link-full",
+      "a link was full, so viewers would request less than in the cache runs that rank the designs. Compare without "
+        + "--shadow")
+    return failures + (hasShadows && wasLinkFull ? [fullLink] : []) + (backTest?.warnings ?? [])
+      + configurations.flatMap(\.warnings)
+  }
+
+  private var wasLinkFull: Bool {
+    configurations[baseline].replications.lazy.flatMap(\.summary).contains { row in
+      row.metric.hasSuffix("_full_s") && row.metric != "forecast_full_s" && row.value > 0
+        || row.component == "engine" && ["turns_from_s", "full_link_found_s"].contains(row.metric) && !row.value.isNaN
+    }
+  }
+}
+
+extension RankedChoices {
+  private var baselineFigures: MetricSummary { MetricSummary(results.configurations[results.baseline].replications) }
+
+  /// What could make the answer wrong, a short sentence each.
+  package var doubts: [String] {
+    let figures = baselineFigures
+    let all = recommendations
+    let doubts: [String?] = [
+      figures.line(.demand).map { "Demand: \($0)." }, BillText.doubts(figures),
+      results.hasShadows ? "The effect on viewers was not simulated (--shadow)." : nil,
+      figures.line(.notModelled).map { "Not modelled: \($0)." }, capacityDoubt,
+      all.contains { !$0.decision.isAgainstScenario } ? "The unchanged scenario was not run, and may be better." : nil,
+    ]
+    return (doubts + all.map(\.oracle)).compactMap(\.self).withoutRepeats
+  }
+
+  /// The line `Today`, and `Assumed` if any default matters to this comparison.
+  package func assumed(isBrief: Bool = false) -> [Fact] {
+    let keys = settings.paths
+    func varies(_ prefixes: String...) -> Bool { keys.contains { key in prefixes.contains(where: key.hasPrefix) } }
+    let cacheKeys = ["policy", "disk", "disk_factor", "admission", "forecaster", "regional", "shield", "hot_titles"]
+    let shown = rows.map { designs[$0.design] }
+    let owners = shown.filter { $0.replications.first?.value(Metrics.edgeLinks.use)?.isFinite == true }
+    let all: [(AnswerTopic, Bool)] = [
+      (.bitRate, varies("player", "catalog.rungs", "catalog.codecs", "catalog.manifest")),
+      (.cacheChoice, keys.contains { $0.split(separator: ".").contains { cacheKeys.contains(String($0)) } }),
+      (.codecChoice, varies("catalog.codecs")), (.ladderChoice, varies("catalog.rungs")),
+      (.ownOrVendor, !owners.isEmpty && owners.count < shown.count),
+    ]
+    let today = self.today
+    return (today?.facts(subject: "the unchanged scenario") ?? [])
+      + Assumptions(
+        designs: shown.map { .init(name: $0.name, figures: MetricSummary($0.replications), defaults: $0.defaults) },
+        topics: Set(all.filter(\.1).map(\.0)), subject: subject, today: today
+      ).facts(isBrief: isBrief)
+  }
+
+  /// The peaks of a part of the viewers are higher by chance, and so is the capacity that they seem to need.
+  private var capacityDoubt: String? {
+    let share = baselineFigures.mean(Metrics.monthlyCost.simulatedShare) ?? 1
+    let shown = rows.filter { $0.objection?.cure != nil || $0.number == 1 }
+    guard share < 0.9999, shown.contains(where: { Purchase(for: designs[$0.design].replications) != nil }) else {
+      return nil
+    }
+    return "The capacity to add is scaled up from the peaks of \(DisplayNumber.percent(share)) of the viewers."
+  }
+
+  /// How the comparison was simulated, a sentence or two each.
+  package var notes: [String] {
+    let figures = baselineFigures
+    let oracles = designs.filter(\.isOracle).map(\.name)
+    let notes: [String?] = [
+      method, results.boundNote, BillText.basis(figures).map { "The monthly cost is for the whole platform, \($0)." },
+      results.hasShadows
+        ? "All designs are ranked by a cache run, and only \(settings.label(results.baseline)) was played." : nil,
+      figures.line(.played).map { "Played: \($0)." },
+      oracles.isEmpty ? nil : "Placement is an oracle in \(subject(oracles)): \(EngineMetrics.oracleNote).",
+      results.values(of: Metrics.engine.loadsEstimated).joined().contains { $0 > 0 }
+        ? "Fast mode applies load_factor to estimated server loads." : nil,
+    ]
+    return notes.compactMap(\.self)
+  }
+
+  private var method: String {
+    // A cluster without a platform has no viewers.
+    let common = results.rankedMetrics.allSatisfy { $0.component == "cluster" } ? "load" : "viewers"
+    let finalists = decisions.filter(\.isRepeated).flatMap { decision in
+      decision.runs.indices.filter { decision.runs[$0].count > results.replications }.map(decision.name)
+    }
+    if decisions.contains(where: { $0.shapes != nil }) {
+      return "The finalists also ran with a sharp and a flat head of popularity, which both give today's hit ratio."
+    }
+    if !finalists.isEmpty {
+      if subject(finalists) == "all designs" {
+        return "Each design ran with \(Decision.finalistReplications) catalogs. Significance is at 95 %."
+      }
+      return "Each design ran once, and \(subject(finalists)) ran with \(Decision.finalistReplications) catalogs. The "
+        + "figures of the other designs are scaled, so that they keep their distance from these. Significance is at 95 %."
+    }
+    if results.replications > 1 {
+      return "\(results.replications) replications with the same \(common). Significance is at 95 %."
+    }
+    return results.usesSubsamples
+      ? "One replication, with paired 95 % intervals from its subsamples." : "One replication: no confidence intervals."
+  }
+}
+
+extension ResultFolder {
+  /// The warnings in run.json; for the results of earlier releases, those that the metrics show.
+  package var warnings: [RunWarning] {
+    RunWarning.list(manifest?["warnings"]) ?? (try? ComparisonResults.stored(in: self))?.results.warnings
+      ?? configurations.flatMap { MetricSummary(folder: self, runs: runs(of: $0)).warnings(of: $0) }
+  }
+}

@@ -1,0 +1,138 @@
+package import Findings
+package import Reporting
+import Runs
+import SimEngine
+import TextFormats
+
+// The ranking as a table for people.
+
+extension RankedChoices {
+  /// How much the table says about why a design cannot be recommended.
+  package enum ObjectionDetail {
+    case figures, kinds, markOnly
+  }
+
+  /// A row for each design: its settings, its figures, and its change against the reference.
+  package func table(objections detail: ObjectionDetail = .figures) -> MarkedTable {
+    let bounds = results.boundRows
+    var headings = [Table.Column("")] + settings.keys.map { Table.Column($0.isEmpty ? "scenario" : $0, .text) }
+    var fields = rows.map { row in
+      ([row.number.map { "\($0)" } ?? ""] + settings.values[row.design]).map { MarkedTable.Cell($0) }
+    }
+    fields += bounds.map { ["", .init($0.name)] + settings.keys.dropFirst().map { _ in "" } }
+    func add(_ heading: Table.Column, _ cells: [MarkedTable.Cell], bounds ofBounds: [String]? = nil) {
+      headings.append(heading)
+      let all = cells + (ofBounds ?? bounds.map { _ in "" }).map { MarkedTable.Cell($0) }
+      for (index, cell) in all.enumerated() { fields[index].append(cell) }
+    }
+    var optional: [(rank: Int, column: Int)] = []
+    var shown: [[String]] = []
+    for (index, metric) in columns.enumerated() {
+      let values = rows.map { $0.figures[index] }
+      let text = format(metric, values)
+      let texts = values.map(text)
+      let hasBounds = metric == Metrics.edge.byteHitRatio && !bounds.isEmpty
+      // A column is left out if it is the same for all designs, or repeats another one.
+      // A latency says little without the errors, even if there are none.
+      let isKept = index == 0 || hasOwnColumns || hasBounds || metric == Metrics.gatewayCalls.failedShare
+      guard isKept || Set(texts).count > 1 && !shown.contains(texts) else { continue }
+      shown.append(texts)
+      if index > 0, !hasBounds { optional.append((importance(of: metric), headings.count)) }
+      add(
+        Table.Column(heading(metric)),
+        zip(texts, rows).map { .init($0, isMarked: index == 0 && hasMarks && $1.isContender) },
+        bounds: hasBounds ? bounds.map { text($0.byteHitRatio) } : nil)
+      if index == 0 { add(Table.Column("against \(referenceName)"), rows.map { .init(change($0, text)) }) }
+    }
+    let numbers = bounds.map { bound in
+      bound.configurations.count < order.count ? "for \(Self.list(bound.configurations.map(number)))" : ""
+    }
+    add(Table.Column("", .text), rows.map { .init(remark($0, detail)) }, bounds: numbers)
+    var table = MarkedTable(headings)
+    for cells in fields { table.append(cells) }
+    table.optionalColumns = optional.sorted { ($0.rank, $1.column) < ($1.rank, $0.column) }.map(\.column)
+    return table
+  }
+
+  /// Whether the table marks the designs that may be the best.
+  var hasMarks: Bool { recommendations.contains { $0.winner != nil && $0.decision.hasIntervals } }
+
+  /// What the marks mean; `nil` without any.
+  package func legend(_ mark: String) -> String? {
+    hasMarks ? "\(mark) marks the best, and what is not significantly worse." : nil
+  }
+
+  private var referenceName: String { isAgainstToday ? "today" : "baseline" }
+
+  /// A narrow table drops the columns with the lowest value first.
+  private func importance(of metric: Metric) -> Int {
+    if let importance = clusterImportance(of: metric) { return importance }
+    if !hasOwnColumns, JudgedPart.heading(metric) != nil { return 4 }
+    if hasOwnColumns || [Metrics.monthlyCost.total, Metrics.playback.pictureQuality].contains(metric) { return 3 }
+    if [Metrics.regional.byteHitRatio, Metrics.upstream.bytes].contains(metric) { return 0 }
+    return metric.shown.contains(.ranked(.origin)) ? 1 : 2
+  }
+
+  /// Writes the values of a column with three digits and their unit.
+  private func format(_ metric: Metric, _ values: [Double]) -> (Double) -> String {
+    if metric.unit == "$" { return { $0.isFinite ? results.currency.text($0) : "" } }
+    if JudgedPart.heading(metric) != nil {
+      let text = MetricText(metric.name, unit: metric.unit)
+      let unit = DisplayUnit(for: (values.filter(\.isFinite).min() ?? 0) * text.factor, in: text.unit)
+      return { $0.isFinite ? unit.number($0 * text.factor) + (unit.name.isEmpty ? "" : " \(unit.name)") : "" }
+    }
+    let unit = results.currency.unit(metric.unit)
+    let scale = MetricColumn(metric.name, unit: unit, values, digits: metric.unit == "bytes" ? 3 : 4)
+    let isShare = scale.unit == "%" && values.contains { $0 >= 0.1 }
+    return { value in
+      guard value.isFinite else { return "" }
+      let number = isShare ? DisplayNumber.fixed(100 * value, decimals: 1) : scale.text(value)
+      return scale.unit.isEmpty ? number : "\(number) \(scale.unit)"
+    }
+  }
+
+  /// What stands above a metric's values: `cost a month` or `cost of 4 h`, because money is for a time.
+  package func heading(_ metric: Metric) -> String {
+    let names = [
+      Metrics.monthlyCost.total: "cost a month", Metrics.edge.byteHitRatio: "byte hits",
+      Metrics.regional.byteHitRatio: "regional hits", Metrics.bounds.closedShare: "gap closed",
+      Metrics.origin.bytes: "origin", Metrics.upstream.bytes: "upstream", Metrics.playback.opinion: "MOS",
+      Metrics.playback.rebufferRatio: "rebuffering", Metrics.playback.pictureQuality: "quality",
+    ]
+    let measured = results.values(of: Metrics.cost.hours).joined().first(where: \.isFinite).map {
+      DisplayNumber.duration($0 * 3_600)
+    }
+    if let name = names[metric] { return name + (measured.flatMap { metric.unit == "bytes" ? ", \($0)" : nil } ?? "") }
+    guard !metric.name.hasPrefix(Metrics.monthlyCost.total.name), metric.component == Metrics.cost.total.component,
+      metric.unit == "$", metric != Metrics.cost.perViewerHour, let measured
+    else { return metric.columnName }
+    return "\(metric.columnName) of \(measured)"
+  }
+
+  private func change(_ row: Row, _ text: (Double) -> String) -> String {
+    guard !row.isReference else { return referenceName }
+    let difference = row.figures[0] - row.reference
+    guard difference.isFinite else { return "" }
+    guard abs(difference) > 1e-9 * abs(row.reference) else { return "same" }
+    let sign = difference > 0 ? "+" : "-"
+    if MetricText(columns[0].name, unit: columns[0].unit).unit == "%" {
+      return "\(sign)\(DisplayNumber.significant(100 * abs(difference), digits: 2)) points"
+    }
+    guard text(row.reference) != text(0) else { return sign + text(abs(difference)) }
+    let share = abs(difference / row.reference)
+    guard 100 * share >= 0.1 else { return sign + DisplayNumber.percent(share, digits: 1) }
+    return sign + DisplayNumber.percent(share, decimals: share < 1 ? 1 : 0)
+  }
+
+  private func remark(_ row: Row, _ detail: ObjectionDetail) -> String {
+    let objection: String? = row.objection.map {
+      switch detail {
+      case .figures: $0.text
+      case .kinds: $0.brief
+      case .markOnly: $0.limit == nil && $0.harm == nil ? "oracle" : "ruled out"
+      }
+    }
+    let isOracle = row.objection?.isOracle != true && designs[row.design].isOracle
+    return [isOracle ? "oracle" : nil, objection].compactMap(\.self).joined(separator: "; ")
+  }
+}

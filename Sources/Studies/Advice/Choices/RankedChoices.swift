@@ -1,0 +1,196 @@
+package import Findings
+import Reporting
+import Runs
+import ScenarioFiles
+import SimEngine
+import TextFormats
+
+/// The designs of a comparison, the best first, with the figures and verdicts of its decisions.
+///
+/// The terminal, the page and ranking.csv all show these rows.
+package struct RankedChoices {
+  package struct Row {
+    /// The place among `designs`.
+    package let design: Int
+    /// Counted from 1; `nil` for an unchanged scenario that was run only as the reference.
+    package var number: Int?
+    /// A value for each column.
+    package let figures: [Double]
+    /// The first figure of the reference.
+    package let reference: Double
+    let isReference: Bool
+    /// Whether it is the best of its decision, or not significantly worse.
+    let isContender: Bool
+    package let objection: Objection?
+  }
+
+  package let results: ComparisonResults
+  /// The compared configurations, and then the references that are not among them.
+  let designs: [ResultFiles.Configuration]
+  package let settings: VariedSettings
+  /// The first decides on the order.
+  package let columns: [Metric]
+  /// Whether the user has asked for these columns, so that none is left out.
+  let hasOwnColumns: Bool
+  /// One for each combination of the varied assumptions.
+  package let decisions: [Decision]
+  package let rows: [Row]
+  /// For the screen: how to get the designs, and lines on how the comparison was set up.
+  package var deployment = Deployment()
+  package var remarks: [String] = []
+
+  /// Columns that explain the others.
+  static let hitRatios = [Metrics.edge.byteHitRatio, Metrics.regional.byteHitRatio]
+
+  /// Ranks the configurations.
+  ///
+  /// - Parameters:
+  ///   - metrics: the columns; by default those that are declared for it.
+  ///   - asked: the metric that decides on the order; by default the first column of which more or less is better.
+  package init(_ results: ComparisonResults, metrics: [Metric] = [], rankedBy asked: Metric? = nil) {
+    let columns = Self.columns(of: results, metrics: metrics, rankedBy: asked)
+    // Viewers who get fewer bytes cost less, which must not pass for a saving.
+    let isByCost = columns.first?.component == Metrics.cost.total.component && columns.first?.unit == "$"
+    let guardsViewers = asked == nil && (isByCost || JudgedPart.all.contains { $0.time == columns.first })
+    let decisions =
+      columns.first.map { Decision.all(of: results, by: .init(metric: $0, guardsViewers: guardsViewers)) } ?? []
+    var designs = results.configurations
+    var rows: [Row] = []
+    if decisions.contains(where: { $0.runs.count > 1 }) {
+      for decision in decisions {
+        let places = decision.members + [designs.count]
+        designs += decision.candidates.configurations.dropFirst(decision.members.count)
+        // An order that was asked for keeps oracles in their place, although they are not recommended.
+        rows += Self.rows(of: decision, at: places, columns: columns) {
+          asked == nil || $0.limit != nil || $0.harm != nil
+        }
+      }
+    } else {
+      rows = Self.rowsWithoutChoice(results, decisions: decisions, columns: columns)
+    }
+    for (number, index) in rows.indices.filter({ rows[$0].design < results.configurations.count }).enumerated() {
+      rows[index].number = number + 1
+    }
+    (self.results, self.designs, self.columns, self.decisions, self.rows) = (results, designs, columns, decisions, rows)
+    settings = VariedSettings(designs.map(\.settings))
+    hasOwnColumns = !metrics.isEmpty
+  }
+
+  private static func columns(of results: ComparisonResults, metrics: [Metric], rankedBy asked: Metric?) -> [Metric] {
+    var columns = metrics.isEmpty ? results.defaultColumns : metrics
+    if metrics.isEmpty {
+      if results.hasShadows { columns.removeAll { !results.isKnownForAll($0) } }
+      let qualities = results.values(of: Metrics.playback.pictureQuality).map { Estimate(known: $0).mean }
+      if ViewerHarm.differ(qualities) { columns.append(Metrics.playback.pictureQuality) }
+      if results.contains(Metrics.cacheRuns.cachesOnly) { columns.append(Metrics.upstream.bytes) }
+      columns += [Metrics.earlyPlays.lost, Metrics.earlyPlays.highlights].filter { metric in
+        results.values(of: metric).joined().contains { $0 > 0 }
+      }
+      columns += hitRatios.filter(results.contains)
+    }
+    if results.hasBounds {
+      let ratio = Metrics.edge.byteHitRatio
+      if !columns.contains(ratio) { columns.append(ratio) }
+      columns.removeAll { $0 == Metrics.bounds.closedShare }
+      columns.insert(Metrics.bounds.closedShare, at: (columns.firstIndex(of: ratio) ?? 0) + 1)
+    }
+    let first = asked.map(results.metric(standingFor:))
+    guard let first = first ?? columns.first(where: { $0.better != nil }) else { return columns }
+    return [first] + columns.filter { $0 != first }
+  }
+
+  /// The candidates of a decision: the eligible ones by their first figure, with the winner ahead of its equals.
+  private static func rows(of decision: Decision, at places: [Int], columns: [Metric], demotes: (Objection) -> Bool)
+    -> [Row]
+  {
+    let figures = columns.map(decision.figures(of:))
+    let order = order(
+      decision.runs.indices, by: columns[0], isLast: { decision.objections[$0].map(demotes) == true },
+      winner: decision.winner
+    ) { figures[0][decision.twins.contains($0) ? decision.winner ?? $0 : $0] }
+    return order.map { candidate in
+      Row(
+        design: places[candidate], figures: figures.map { $0[candidate] }, reference: figures[0][decision.reference],
+        isReference: candidate == decision.reference,
+        isContender: candidate == decision.winner || decision.rivals.contains(candidate),
+        objection: decision.objections[candidate])
+    }
+  }
+
+  /// Configurations that differ in assumptions only, against the scenario's own or else the baseline.
+  private static func rowsWithoutChoice(_ results: ComparisonResults, decisions: [Decision], columns: [Metric]) -> [Row]
+  {
+    let rankings = columns.map { Ranking($0, of: results) }
+    let objections = Dictionary(uniqueKeysWithValues: decisions.map { ($0.members[0], $0.objections[0]) })
+    let (all, reference) = (results.configurations.indices, results.own ?? results.baseline)
+    let order = rankings.first.map { first in Self.order(all, by: first.metric) { first.means[$0] } } ?? Array(all)
+    return order.map { index in
+      Row(
+        design: index, figures: rankings.map { $0.means[index] }, reference: rankings.first?.means[reference] ?? .nan,
+        isReference: index == reference, isContender: rankings.first?.subset?.contenders.contains(index) == true,
+        objection: objections[index] ?? nil)
+    }
+  }
+
+  private static func order(
+    _ indices: Range<Int>, by metric: Metric, isLast: (Int) -> Bool = { _ in false }, winner: Int? = nil,
+    figure: (Int) -> Double
+  ) -> [Int] {
+    let sign = metric.better.map { $0 == .less ? 1.0 : -1 } ?? 0
+    let keys = indices.map { index -> (Int, Double, Int, Int) in
+      let value = figure(index)
+      return value.isFinite ? (isLast(index) ? 1 : 0, sign * value, index == winner ? 0 : 1, index) : (2, 0, 1, index)
+    }
+    return keys.sorted(by: <).map(\.3)
+  }
+
+  /// The compared configurations in the order of the table.
+  package var order: [Int] { rows.filter { $0.number != nil }.map(\.design) }
+
+  /// A configuration's number in the table.
+  package func number(_ configuration: Int) -> Int { rows.first { $0.design == configuration }?.number ?? 0 }
+
+  /// The figure that the table shows for each compared configuration, also of a metric that it has no column for.
+  package func figures(of metric: Metric) -> [Double] {
+    var figures = results.configurations.map { _ in Double.nan }
+    for decision in decisions {
+      for (member, figure) in zip(decision.members, decision.figures(of: metric)) { figures[member] = figure }
+    }
+    return figures
+  }
+
+  /// The decisions that have a choice to make.
+  package var recommendations: [Recommendation] { decisions.filter { $0.runs.count > 1 }.map(Recommendation.init) }
+
+  /// Whether the reference is what the user has today, and not merely the baseline.
+  var isAgainstToday: Bool { recommendations.first?.decision.isAgainstScenario ?? (results.own != nil) }
+
+  /// What the table shows: `9 designs ranked by cost, best first`.
+  package var title: String {
+    let count = results.configurations.count
+    guard let first = columns.first, first.better != nil else { return "\(count) designs" }
+    return "\(count) designs ranked by \(first.columnName), best first"
+      + (recommendations.count > 1 ? " under each assumption" : "")
+  }
+
+  /// The period and the part of the platform that measured values cover; `nil` without a platform.
+  package var extent: String? {
+    func distinct(_ metric: Metric) -> [Double] {
+      results.values(of: metric).joined().filter(\.isFinite).withoutRepeats
+    }
+    let periods = distinct(Metrics.cost.hours).map { DisplayNumber.duration($0 * 3_600) }
+    let parts = distinct(Metrics.monthlyCost.simulatedShare).map {
+      $0 > 0.9999 ? "the whole platform" : "\(DisplayNumber.percent($0)) of the platform"
+    }
+    return parts.isEmpty
+      ? nil : [periods, parts].map { $0.withoutRepeats.joined(separator: " or ") }.joined(separator: " on ")
+  }
+
+  /// Rising numbers as `1-4, 7`.
+  static func list(_ numbers: [Int]) -> String {
+    let runs = numbers.sorted().reduce(into: [[Int]]()) { runs, number in
+      if runs.last?.last == number - 1 { runs[runs.count - 1].append(number) } else { runs.append([number]) }
+    }
+    return runs.map { $0.count == 1 ? "\($0[0])" : "\($0[0])-\($0[$0.count - 1])" }.joined(separator: ", ")
+  }
+}

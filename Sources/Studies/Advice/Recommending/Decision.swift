@@ -1,0 +1,253 @@
+package import Findings
+package import Runs
+import ScenarioFiles
+import Scenarios
+package import SimEngine
+
+/// The choice among the configurations that share their assumptions.
+package struct Decision {
+  /// What decides.
+  struct Criterion {
+    let metric: Metric
+    /// Whether a configuration that is worse for viewers is excluded.
+    let guardsViewers: Bool
+  }
+
+  /// The varied assumptions; empty if there are none.
+  let assumptions: [ExperimentDesign.Setting]
+  /// The first runs of the candidates; their baseline is the reference, which comes last unless it was among those compared.
+  package let candidates: ComparisonResults
+  /// The place of each compared candidate in the whole comparison.
+  package let members: [Int]
+  package let settings: VariedSettings
+  let criterion: Criterion
+  /// The first runs of each candidate, and then its repetitions with other catalogs.
+  package let runs: [[Replication]]
+  /// Why a candidate is not eligible.
+  let objections: [Int: Objection]
+  /// Whether the repetitions decide, among the candidates that have them.
+  package let isRepeated: Bool
+  /// The eligible candidates by their first runs.
+  package let firstRanking: Ranking
+  /// `nil` if no candidate is eligible.
+  package private(set) var winner: Int?
+  /// The candidates that are not significantly worse than the winner.
+  private(set) var rivals: [Int] = []
+  /// The rivals with exactly the winner's result, which no further run would tell apart.
+  private(set) var twins: [Int] = []
+
+  /// The winner's saving, where the demand is recorded.
+  package private(set) var recordedSaving: RecordedSaving?
+  /// The same where popularity is matched to today's hit ratio.
+  package private(set) var shapes: ShapeOutcomes?
+
+  package var assumption: String { ExperimentDesign.name(assumptions) }
+  var hasIntervals: Bool { firstRanking.hasIntervals || (isRepeated || shapes != nil) && !candidates.hasUnlikeSites }
+  package var reference: Int { candidates.baseline }
+  /// Whether the reference is the unchanged scenario, and not merely the baseline.
+  package var isAgainstScenario: Bool { candidates.own != nil }
+  package var isByCost: Bool { criterion.metric == Metrics.monthlyCost.total }
+  var eligible: [Int] { firstRanking.subset?.ranked.map(\.alternative) ?? [] }
+
+  package func name(_ candidate: Int) -> String { candidates.configurations[candidate].name }
+
+  package func keys(thatDiffer one: Int, _ other: Int) -> [Int] {
+    settings.paths.indices.filter { settings.values[one][$0] != settings.values[other][$0] }
+  }
+
+  /// One decision for each combination of the varied assumptions.
+  static func all(of results: ComparisonResults, by criterion: Criterion) -> [Decision] {
+    let all = results.configurations
+    let roles = KeyRoles(all.map(\.settings))
+    let assumptions = all.map { roles.name(.assumption, of: $0.settings) }
+    let groups = Dictionary(grouping: all.indices) { assumptions[$0] }
+    let unchanged = Dictionary(grouping: results.unchanged) { roles.name(.assumption, of: $0.settings) }
+    let baseline = roles.name(.choice, of: all[results.baseline].settings)
+    return assumptions.withoutRepeats.map { assumption in
+      let members = groups[assumption] ?? []
+      var configurations = members.map { all[$0] }
+      var own = members.firstIndex { $0 == results.own }
+      if own == nil, var today = unchanged[assumption]?.first {
+        today.replications = Array(results.extra.replications(of: today.name).prefix(results.replications))
+        if !configurations.contains(where: { $0.name == today.name }), today.replications.count == results.replications
+        {
+          configurations.append(today)
+        }
+        own = configurations.firstIndex { $0.name == today.name }
+      }
+      var candidates = ComparisonResults(
+        configurations: configurations,
+        baseline: own ?? configurations.firstIndex { roles.name(.choice, of: $0.settings) == baseline } ?? 0)
+      candidates.own = own
+      candidates.extra = results.extra
+      candidates.redrawsTitles = results.redrawsTitles
+      candidates.hasUnlikeSites = results.hasUnlikeSites
+      let assumed = roles.part(.assumption, of: configurations[0].settings)
+      return Decision(candidates, members: members, assumptions: assumed, by: criterion)
+    }
+  }
+
+  /// - Parameter checksLimits: whether a candidate that exceeds a limit is excluded.
+  init(
+    _ candidates: ComparisonResults, members: [Int], assumptions: [ExperimentDesign.Setting], by criterion: Criterion,
+    checksLimits: Bool = true
+  ) {
+    self.candidates = candidates
+    self.members = members
+    self.assumptions = assumptions
+    self.criterion = criterion
+    settings = VariedSettings(candidates.configurations.map(\.settings))
+    let runs = candidates.configurations.map { configuration in
+      configuration.replications
+        + candidates.extra.replications(of: configuration.name).filter { $0.number >= candidates.replications }
+    }
+    let harm = candidates.unservedViewers.merging(criterion.guardsViewers ? candidates.harmToViewers : [:]) {
+      $1 + ", " + $0
+    }
+    // Where every candidate has an oracle, it is not what is being chosen.
+    let choosesOracle = !runs.indices.allSatisfy(candidates.isOracle)
+    // Nor is it the overload in a failure, where no candidate stays within all limits.
+    let toleratesFailures = runs.allSatisfy { Objection.exceededLimit(in: $0) != nil }
+    func objection(to index: Int, harm: String?) -> Objection? {
+      Objection(
+        runs: checksLimits ? runs[index] : [], harm: harm, isOracle: choosesOracle && candidates.isOracle(index),
+        toleratesFailures: toleratesFailures)
+    }
+    var objections: [Int: Objection] = [:]
+    for index in runs.indices { objections[index] = objection(to: index, harm: harm[index]) }
+    // The least throttling counts only among those that are left, so that this never rules out the last one.
+    let throttled = candidates.throttledViewers(comparedWith: runs.indices.filter { objections[$0] == nil })
+    for index in runs.indices where harm[index] == nil && throttled[index] != nil {
+      objections[index] = objection(to: index, harm: throttled[index])
+    }
+    let repeated = runs.indices.filter { runs[$0].count > candidates.replications }
+    self.runs = runs
+    self.objections = objections
+    isRepeated = repeated.contains(candidates.baseline) && repeated.contains { objections[$0] == nil }
+    firstRanking = Ranking(criterion.metric, of: candidates, excluding: Set(objections.keys))
+    pickWinner()
+  }
+
+  private mutating func pickWinner() {
+    let values = values(of: criterion.metric).enumerated().map { objections[$0] == nil ? $1 : [] }
+    let subset = BestSubset(values, wantsLess: criterion.metric.better == .less)
+    guard criterion.metric.better != nil, let first = subset.ranked.first?.alternative else { return }
+    // A change that gains nothing is not worth making.
+    let equals = subset.ranked.filter { $0.deficit?.mean ?? 0 <= 1e-9 * abs(values[first][0]) }.map(\.alternative)
+    let best = equals.min { keys(thatDiffer: reference, $0).count < keys(thatDiffer: reference, $1).count } ?? first
+    // A candidate that was not repeated is taken to be as uncertain as the runner-up.
+    let margin = subset.ranked.dropFirst().first?.deficit?.halfWidth ?? 0
+    let unrepeated = (firstRanking.subset?.ranked ?? []).filter { $0.isContender || $0.deficit?.mean ?? 0 < margin }
+      .map(\.alternative).filter { values[$0].isEmpty }
+    winner = best
+    twins = equals.filter { $0 != best }
+    // The interval of the saving decides about the reference, so that the two never disagree.
+    var beatsReference = change(criterion.metric, to: best)?.difference.interval?.contains(0) == false
+    var contenders = subset.contenders + unrepeated
+    recordedSaving = RecordedSaving(self)
+    shapes = ShapeOutcomes(self)
+    if let shapes {
+      // Without intervals every candidate is a contender, so the shapes alone decide then.
+      contenders = (firstRanking.hasIntervals ? contenders : twins) + shapes.winners.map(\.candidate)
+      beatsReference = beatsReference && !shapes.winners.contains { $0.candidate == reference }
+    }
+    if isByCost, let range = savingRange, objections[reference] == nil {
+      beatsReference = range.lowerBound > 0
+      contenders.append(reference)
+    }
+    rivals = contenders.withoutRepeats.filter { $0 != best && !($0 == reference && beatsReference) }
+  }
+
+  /// The eligible candidates with fewer changes than the winner, the best first.
+  private var lesser: [Int] {
+    guard let winner else { return [] }
+    let (changes, figures) = (keys(thatDiffer: reference, winner).count, figures(of: criterion.metric))
+    let sign = criterion.metric.better == .less ? 1.0 : -1
+    return eligible.filter { keys(thatDiffer: reference, $0).count < changes }
+      .sorted { (sign * figures[$0], $0) < (sign * figures[$1], $1) }
+  }
+
+  /// The simplest candidate that is not significantly worse than the winner; else the best one with fewer changes.
+  var simpler: Int? {
+    let lesser = lesser
+    let asGood = hasIntervals ? lesser.filter(rivals.contains) : []
+    return asGood.min { keys(thatDiffer: reference, $0).count < keys(thatDiffer: reference, $1).count }
+      ?? lesser.first { $0 != reference }
+  }
+
+  /// The one figure of each candidate that is shown everywhere; NaN where a run lacks the metric.
+  ///
+  /// The criterion and the monthly cost are means over the repetitions, and on recorded demand the cost is that of the whole
+  /// record. A candidate without these runs keeps its place between those that have them.
+  package func figures(of metric: Metric) -> [Double] {
+    func mean(_ runs: [Replication]) -> Double {
+      let values = runs.map { $0.value(metric) ?? .nan }
+      return values.allSatisfy(\.isFinite) ? Estimate(known: values).mean : .nan
+    }
+    let isCost = metric == Metrics.monthlyCost.total
+    var figures = candidates.configurations.map { mean($0.replications) }
+    if isRepeated, isCost || metric == criterion.metric {
+      figures = Self.placed(figures, among: runs.map { $0.count == runs[reference].count ? mean($0) : .nan })
+    }
+    guard isCost, let (new, old) = recordedSaving?.bills else { return figures }
+    return Self.placed(
+      figures, among: runs.indices.map { $0 == winner ? new.total : $0 == reference ? old.total : .nan })
+  }
+
+  /// The better figures, with those that are NaN interpolated from the order and distances of the first ones.
+  private static func placed(_ first: [Double], among repeated: [Double]) -> [Double] {
+    let anchors = zip(first, repeated).filter { $0.isFinite && $1.isFinite }.sorted(by: <)
+    return zip(first, repeated).map { value, mean in
+      let (below, above) = (anchors.last { $0.0 <= value }, anchors.first { $0.0 > value })
+      guard !mean.isFinite, let nearest = below ?? above else { return mean }
+      guard let below, let above else { return nearest.0 == 0 ? value : value * nearest.1 / nearest.0 }
+      return below.1 + (above.1 - below.1) * (value - below.0) / (above.0 - below.0)
+    }
+  }
+
+  /// The values that intervals rest on; none for a candidate that was not repeated, if others were.
+  package func values(of metric: Metric) -> [[Double]] {
+    guard isRepeated else { return candidates.values(of: metric) }
+    return runs.map { $0.count == runs[reference].count ? $0.map { $0.value(metric) ?? .nan } : [] }
+  }
+
+  /// The paired difference between a candidate and the reference.
+  package func change(_ metric: Metric, to candidate: Int) -> PairedComparison? {
+    let values = values(of: metric)
+    return PairedComparison(known: values[reference], alternative: values[candidate])
+  }
+
+  /// Dollars a year that a candidate costs less than the reference.
+  package func saving(of candidate: Int) -> Estimate? {
+    if candidate == winner, let recorded = recordedSaving {
+      return Estimate(count: candidates.replications, mean: recorded.perYear, halfWidth: nil)
+    }
+    return change(Metrics.monthlyCost.total, to: candidate).map(\.difference).map { monthly in
+      // If only fixed costs differ, the replications differ by rounding errors alone.
+      let halfWidth = monthly.halfWidth.map { $0 > 1e-9 * abs(monthly.mean) ? 12 * $0 : 0 }
+      return Estimate(count: monthly.count, mean: 0 - 12 * monthly.mean, halfWidth: shapes == nil ? halfWidth : nil)
+    }
+  }
+
+  /// The bills of two candidates, over the replications that both have.
+  package func bills(_ one: Int, _ other: Int) -> (PricedBill, PricedBill) {
+    if one == winner, other == reference, let recorded = recordedSaving { return recorded.bills }
+    let count = min(runs[one].count, runs[other].count)
+    return (PricedBill(runs[one].prefix(count)), PricedBill(runs[other].prefix(count)))
+  }
+
+  /// The candidates that are worth further runs: the reference, the best two, the best with fewer changes, those
+  /// that win beyond the nearest break-even prices, and further rivals.
+  package var finalists: [Int] {
+    guard let winner else { return [] }
+    let successors = BreakEven.nearest(in: BreakEven.all(of: self), within: .infinity).map(\.limit.winner)
+    let wanted: [[Int]] = [
+      [reference, winner], Array(eligible.prefix(2)), Array(lesser.prefix(1)), successors, rivals,
+    ]
+    return wanted.joined().withoutRepeats.prefix(Self.mostFinalists).sorted()
+  }
+
+  package static let mostFinalists = 5
+  /// The replications of each finalist, with the first run.
+  package static let finalistReplications = 4
+}

@@ -1,0 +1,59 @@
+package import Findings
+import Runs
+import SimEngine
+
+/// A price of a scenario; the same key with another value, in another scenario, is another price.
+package struct Price: Hashable {
+  /// The entity of the metric `price`: the key, and after a space the name of a provider or link.
+  package let name: String
+  package let value: Double
+  package let isAssumed: Bool
+
+  package static func == (one: Price, other: Price) -> Bool { one.name == other.name && one.value == other.value }
+  package func hash(into hasher: inout Hasher) { hasher.combine(name) }
+
+  package var key: String { PriceName(entity: name).key }
+  /// What is paid for, and by what unit.
+  package var words: (subject: String, unit: String) { PriceName(entity: name).words }
+}
+
+/// The mean monthly bill of some replications, by price.
+package struct PricedBill {
+  /// In the order of their names.
+  package let prices: [Price]
+  private var monthlyByPrice: [Price: Double] = [:]
+  private var purchases: [String: Double] = [:]
+  private let runs: ArraySlice<Replication>
+
+  init(_ runs: ArraySlice<Replication>) {
+    self.runs = runs
+    func byEntity(_ metric: Metric) -> [String: [Double]] {
+      let rows = runs.lazy.flatMap(\.summary).filter { $0.metric == metric.name && $0.value.isFinite }
+      return Dictionary(grouping: rows, by: \.entity).mapValues { $0.map(\.value) }
+    }
+    let assumed = byEntity(Metrics.prices.isAssumed)
+    let monthly = byEntity(Metrics.prices.monthly)
+    prices = byEntity(Metrics.prices.price).map { Price(name: $0, value: $1[0], isAssumed: assumed[$0] != nil) }
+      .sorted { $0.name < $1.name }
+    for price in prices { monthlyByPrice[price] = Estimate(known: monthly[price.name] ?? [0]).mean }
+    purchases = byEntity(Metrics.prices.purchase).mapValues { $0[0] }
+  }
+
+  /// NaN where the runs lack the metric.
+  package func mean(_ metric: Metric) -> Double { Estimate(known: runs.compactMap { $0.value(metric) }).mean }
+  package var total: Double { mean(Metrics.monthlyCost.total) }
+  package func monthly(_ price: Price) -> Double { monthlyByPrice[price] ?? 0 }
+
+  /// What has to be bought to get here from another platform; equipment that is no longer needed is not sold.
+  package func investment(from other: PricedBill) -> Double {
+    prices.reduce(0) { $0 + max(0, purchases[$1.name, default: 0] - other.purchases[$1.name, default: 0]) }
+  }
+
+  /// The months until lower running costs have repaid that investment; `nil` if there is none, or if they never do.
+  package func paybackMonths(from other: PricedBill) -> Double? {
+    let writeOff = Metrics.investment.writeOff
+    let saved = (other.total - other.mean(writeOff)) - (total - mean(writeOff))
+    let dollars = investment(from: other)
+    return saved > 0 && dollars > 0 ? dollars / saved : nil
+  }
+}

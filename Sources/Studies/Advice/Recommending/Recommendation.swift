@@ -1,0 +1,218 @@
+import Findings
+package import Reporting
+import Runs
+import Scenarios
+import SimEngine
+import TextFormats
+
+/// A decision in words: the winner, what it saves, what it does to viewers, and how sure that is.
+///
+/// The terminal and the page both show these texts.
+package struct Recommendation {
+  package let decision: Decision
+  package var currency: Currency { decision.candidates.currency }
+
+  /// With fewer replications, Student's intervals are too wide to say that a difference is small.
+  private static let fewReplications = 5
+
+  private var results: ComparisonResults { decision.candidates }
+  private var ranking: Ranking { decision.firstRanking }
+  private var reference: Int { decision.reference }
+
+  /// `nil` where nothing is recommended.
+  package var winner: Int? { ranking.isSame ? nil : decision.winner }
+  package var assumptionWords: String { SettingWords.list(decision.assumptions) }
+
+  /// Whether the winner is in doubt, and more replications are the obvious remedy.
+  package var lacksReplications: Bool {
+    winner != nil && !decision.isRepeated && decision.shapes == nil && !results.usesSubsamples
+      && !results.hasUnlikeSites
+      && results.replications < Self.fewReplications
+      && (!ranking.hasIntervals || decision.rivals.count > decision.twins.count)
+  }
+
+  /// Whether the runs do not show that the winner is better than the reference.
+  var isTentative: Bool { lacksReplications || results.hasUnlikeSites || decision.rivals.contains(reference) }
+
+  package var headline: String {
+    guard let winner else {
+      if decision.objections.count == decision.runs.count {
+        return "No recommendation: every design is \(Objection.kinds(of: decision.objections.values))"
+      }
+      return "No recommendation: \(ranking.name) "
+        + (ranking.isSame ? "is the same in all designs" : "was not measured")
+    }
+    // The change that saves most comes first.
+    let steps = decision.contributions.map(\.words)
+    var action = steps.isEmpty ? decision.steps(from: reference, to: winner) : steps.joined(separator: ", ")
+    if winner == reference { action = "keep \(decision.words(winner))" }
+    return (isTentative ? "Best so far: " : "Recommended: ") + action
+      + (decision.isByCost ? "" : ", by \(ranking.name)")
+  }
+
+  /// What the winner saves or costs, and its investment.
+  var money: [Fact] {
+    guard let winner, let saving = decision.saving(of: winner) else { return [] }
+    let (new, old) = decision.bills(winner, reference)
+    guard winner != reference else { return [Fact("Costs", "\(currency.text(new.total)) a month")] }
+    guard abs(saving.mean) > 1e-8 * old.total else { return [Fact("Costs", "the same")] }
+    var size = currency.text(abs(saving.mean)) + (saving.mean > 0 ? " a year" : " a year more")
+    if let half = saving.halfWidth, half >= 0.01 {
+      size += " +- \(currency.text(half, digits: 2))" + (decision.runs[winner].count == 1 ? " (sampling only)" : "")
+    }
+    size += decision.shapes?.text(isCost: saving.mean < 0) ?? ""
+    if old.total > 0 { size += ", or \(DisplayNumber.percent(abs(saving.mean) / 12 / old.total)) of the bill" }
+    let investment = new.investment(from: old)
+    let payback = new.paybackMonths(from: old).map { "paid back in \(Self.months($0))" } ?? "never paid back"
+    return [Fact(saving.mean > 0 ? "Saves" : "Costs", size)]
+      + (investment > 0 ? [Fact("Investment", "\(currency.text(investment)), \(payback)")] : [])
+  }
+
+  /// What else could change the decision.
+  package var facts: [Fact] {
+    guard let winner else {
+      let limit = decision.objections[reference]?.limit.map { Fact("Limits", "\(decision.words(reference)) has \($0)") }
+      let cheapest = cured.first.map {
+        Fact("Cheapest", "\(decision.words($0.index)), with \($0.cure.text)")
+      }
+      return decision.winner == nil ? [limit, cheapest].compactMap(\.self) : []
+    }
+    let facts: [(String, String?)] = [
+      ("Popularity", popularity), ("Quality", quality(winner)), ("Simpler", simpler),
+      ("Viewers", effectOnViewers(winner)),
+      ("Trade-off", timeoutCosts(winner)), ("Certainty", certainty),
+      (decision.isAgainstScenario ? "Today" : "Baseline", decision.objections[reference]?.text),
+      ("Capacity", capacity(winner)), ("Holds while", priceRanges), ("Range", endOfRange(winner)),
+    ]
+    return (decision.recordedSaving?.facts ?? []) + facts.compactMap { label, text in text.map { Fact(label, $0) } }
+      + stress
+  }
+
+  /// What the winner lacks to stay within the target, and the design over a limit that would beat it once cured.
+  private func capacity(_ best: Int) -> String? {
+    let costs = decision.figures(of: Metrics.monthlyCost.total)
+    let own = Purchase(for: decision.runs[best])
+    let isFull = decision.runs[best].contains { run in
+      [Metrics.edgeLinks.fullTime, Metrics.providers.fullTime].contains { run.value($0) ?? 0 > 0 }
+    }
+    let rival = cured.first.flatMap { decision.isByCost && $0.total < costs[best] ? $0 : nil }
+    let clauses = [
+      own.map { "to stay within \(DisplayNumber.percent($0.target)), add \(isFull ? "at least " : "")\($0.text)" },
+      rival.map {
+        "\(decision.words($0.index)) would cost \(currency.text(costs[best] - $0.total)) a month less, even with \($0.cure.text)"
+      },
+    ].compactMap(\.self)
+    return clauses.isEmpty ? nil : clauses.joined(separator: "; ")
+  }
+
+  /// The designs against which only a limit speaks, by their monthly cost with its cure.
+  private var cured: [(index: Int, cure: Purchase, total: Double)] {
+    let costs = decision.figures(of: Metrics.monthlyCost.total)
+    return costs.indices.compactMap { index in
+      guard let objection = decision.objections[index], objection.harm == nil, !objection.isOracle,
+        let cure = objection.cure, cure.monthly > 0
+      else { return nil }
+      return (index, cure, costs[index] + cure.monthly)
+    }.sorted { ($0.total, $0.index) < ($1.total, $1.index) }
+  }
+
+  /// The design with fewer changes, and whether it is as good.
+  private var simpler: String? {
+    guard let other = decision.simpler else { return nil }
+    let verdict = !decision.hasIntervals ? nil : decision.rivals.contains(other) ? "not significantly" : "significantly"
+    guard other != reference else {
+      return verdict.map { "\(decision.words(other)) is \(decision.twins.contains(other) ? "no" : $0) worse" }
+    }
+    let words = decision.words(other, against: reference) + " alone"
+    let costs = decision.figures(of: Metrics.monthlyCost.total)
+    guard decision.isByCost, costs[other] < costs[reference] else { return verdict.map { "\(words) is \($0) worse" } }
+    return "\(words) saves \(currency.text(12 * (costs[reference] - costs[other])))"
+      + (verdict.map { ", which is \($0) less" } ?? "")
+  }
+
+  /// The winner's video quality, or what a cheaper design that is ruled out for it would save and lose.
+  private func quality(_ best: Int) -> String? {
+    let (points, costs) = (
+      decision.figures(of: Metrics.playback.pictureQuality), decision.figures(of: Metrics.monthlyCost.total)
+    )
+    func change(_ index: Int) -> String {
+      let (new, old) = (points[index], points[reference])
+      return "\(DisplayNumber.fixed(abs(new - old), decimals: 1)) points \(new < old ? "lower" : "higher") "
+        + "(\(DisplayNumber.fixed(new, decimals: 1)) of 100)"
+    }
+    let tolerated = results.toleratedQualityLoss
+    let cheaper = costs.indices.filter {
+      decision.isByCost && costs[$0] < costs[best] && points[$0] < points[reference] - tolerated
+        && decision.objections[$0]?.harm != nil
+    }
+    let clauses = [
+      ViewerHarm.differ([points[best], points[reference]]) ? "video quality is \(change(best))" : nil,
+      cheaper.min { costs[$0] < costs[$1] }.map {
+        "\(decision.words($0)) would save \(currency.text(12 * (costs[best] - costs[$0]))) a year more, but is \(change($0)), "
+          + "and viewers.tolerated_quality_loss is \(DisplayNumber.significant(tolerated))"
+      },
+    ].compactMap(\.self)
+    return clauses.isEmpty ? nil : clauses.joined(separator: "; ")
+  }
+
+  private func effectOnViewers(_ best: Int) -> String? {
+    guard best != reference, results.contains(Metrics.edge.byteHitRatio) || results.contains(Metrics.providers.bytes)
+    else { return nil }
+    let metrics = [Metrics.playback.rebufferRatio, Metrics.startupDelays.mean]
+    let changes = metrics.compactMap { metric in decision.change(metric, to: best).map { (metric, $0) } }
+    // Without intervals, a change of under a per cent counts as none.
+    let notable = changes.compactMap { metric, change -> String? in
+      guard let share = change.relativeDifference, abs(share) >= (change.difference.halfWidth == nil ? 0.01 : 0.001),
+        abs(change.difference.mean) > change.difference.halfWidth ?? 0
+      else { return nil }
+      return "\(metric.phrase) \(share < 0 ? "falls" : "rises") by \(DisplayNumber.percent(abs(share), digits: 2))"
+    }
+    if !notable.isEmpty { return notable.joined(separator: ", ") }
+    // The doubts of the comparison say where viewers were not simulated.
+    guard !changes.isEmpty else { return nil }
+    let points = decision.figures(of: Metrics.playback.pictureQuality)
+    return "no significant change in rebuffering"
+      + (ViewerHarm.differ([points[best], points[reference]])
+        ? " or start-up time" : ", start-up time or video quality")
+  }
+
+  /// `nil` where the marks of the table say it all.
+  private var certainty: String? {
+    if results.hasUnlikeSites { return "the simulated sites are unlike the others, so another design may win" }
+    if lacksReplications {
+      let count = results.replications
+      let needed = max(10, (ranking.hasIntervals ? ranking.replicationsToSettle : nil) ?? 0)
+      return "\(count == 1 ? "one replication is" : "\(count) replications are") too few to tell the designs apart; "
+        + "use --replications \(needed)"
+    }
+    guard decision.hasIntervals else { return "\(ranking.name) has no confidence intervals in this comparison" }
+    guard !decision.objections.isEmpty, decision.objections.count + decision.twins.count == decision.runs.count - 1
+    else { return nil }
+    return "every other design is \(Objection.kinds(of: decision.objections.values))"
+      + (decision.twins.isEmpty ? "" : ", or gives the same result")
+  }
+
+  /// Numbers and quantities of which the winner has the lowest or the highest value that was tried.
+  private func endOfRange(_ best: Int) -> String? {
+    let settings = decision.settings
+    let ends = settings.paths.indices.compactMap { key -> String? in
+      let texts = settings.values.map { $0[key] }.enumerated()
+        .filter { $0 < decision.members.count || $1.first?.isNumber == true }.map(\.element)
+      let isWholeShare =
+        settings.values[best][key] == "1" && ["share", "titles"].contains(where: settings.paths[key].hasSuffix)
+      let readers: [(String) -> Double?] =
+        [{ Double($0) }]
+        + [QuantityKind.byteSize, .bitRate, .duration].map { kind in
+          { (try? Quantity.baseUnits($0, kind)).map(Double.init) }
+        }
+      guard best < texts.count, !isWholeShare,
+        let numbers = readers.lazy.map({ texts.compactMap($0) }).first(where: { $0.count == texts.count }),
+        numbers.min() != numbers.max(), numbers[best] == numbers.max() || numbers[best] == numbers.min(),
+        numbers[best] != 0
+      else { return nil }
+      return "\(SettingWords.value(texts[best])) is the \(numbers[best] == numbers.max() ? "largest" : "smallest") "
+        + ScenarioKey(decision.namedPath(key)).words
+    }
+    return ends.isEmpty ? nil : "\(ends.joined(separator: " and ")) tested, so the optimum may lie beyond it"
+  }
+}

@@ -1,0 +1,85 @@
+import Findings
+import Runs
+import ScenarioFiles
+import Scenarios
+import SimEngine
+
+/// Settings in words, for readers who do not know the scenario keys.
+enum SettingWords {
+  private static let values = [
+    "lru": "LRU", "s3fifo": "S3-FIFO", "hot-title-placement": "hot-title placement", "null": "none", "true": "on",
+    "false": "off",
+  ]
+
+  static func value(_ text: String) -> String {
+    if let known = values[text] { return known }
+    if let quantity = text.wholeMatch(of: #/([0-9.]+)([A-Za-z/]+)/#) { return "\(quantity.1) \(quantity.2)" }
+    guard text.hasPrefix("{") || text.hasPrefix("[") else { return text }
+    let items = text.filter { !"{}[]".contains($0) }.replacing("\":", with: " ").replacing("\"", with: "")
+      .split(separator: ",").map { $0.split(separator: " ").joined(separator: " ") }
+    return items.isEmpty ? (text.hasPrefix("[") ? "none" : "with defaults") : "[\(items.joined(separator: ", "))]"
+  }
+
+  /// `edge disk 16 TB`, `no origin shield`, `share of titles in codec 2 at 0.1`.
+  static func setting(_ path: String, _ text: String) -> String {
+    guard !path.isEmpty else { return text }
+    let key = ScenarioKey(path).words
+    if text == "null" { return "no \(key)" }
+    let endsInItem = key.last?.isNumber == true || key.contains(" of provider ")
+    return key + (endsInItem && text.first?.isNumber == true ? " at " : " ") + value(text)
+  }
+
+  static func list(_ settings: [ExperimentDesign.Setting]) -> String {
+    settings.map { setting($0.path, $0.value) }.joined(separator: ", ")
+  }
+}
+
+extension Decision {
+  /// The path of a varied key, with a provider's name in place of its index.
+  func namedPath(_ key: Int) -> String {
+    let path = settings.paths[key]
+    let names = candidates.configurations[reference].providerNames
+    guard let match = path.wholeMatch(of: #/cdn\.providers\.([0-9]+)(\..+)/#), let index = Int(match.1),
+      index < names.count, case let name = names[index], !name.contains("."), Int(name) == nil
+    else { return path }
+    return "cdn.providers.\(name)\(match.2)"
+  }
+
+  /// A candidate, by what sets it apart from another one: from the winner by default.
+  package func words(_ candidate: Int, against other: Int? = nil) -> String {
+    if candidate == reference, isAgainstScenario, !settings.paths.contains("") { return "today's design" }
+    let keys = keys(thatDiffer: candidate, other ?? (candidate == winner ? reference : winner ?? reference))
+    let shown = keys.isEmpty ? Array(settings.paths.indices) : keys
+    return SettingWords.list(shown.map { (namedPath($0), settings.values[candidate][$0]) })
+  }
+
+  /// What changes from one candidate to another: `edge disk 32 TB (now 8 TB)`.
+  package func steps(from start: Int, to end: Int) -> String {
+    keys(thatDiffer: start, end).map { key in
+      let (path, old, new) = (namedPath(key), settings.values[start][key], settings.values[end][key])
+      let words = SettingWords.setting(path, new)
+      guard old != UnchangedScenario.placeholder, new != "null" else { return words }
+      return "\(words) (\(isAgainstScenario ? "now" : "instead of") \(path.isEmpty ? old : SettingWords.value(old)))"
+    }.joined(separator: ", ")
+  }
+
+  /// The share of the saving that each change adds to those before it; the most valuable comes first.
+  ///
+  /// Changes are taken together where no candidate lies between them.
+  package var contributions: [(words: String, share: Double)] {
+    let costs = figures(of: Metrics.monthlyCost.total)
+    guard let winner, costs[reference] > costs[winner] else { return [] }
+    var parts: [(words: String, share: Double)] = []
+    var current = reference
+    while current != winner {
+      let left = keys(thatDiffer: current, winner).count
+      let between = costs.indices.map { (index: $0, changes: keys(thatDiffer: current, $0).count) }
+        .filter { $0.changes > 0 && $0.changes + keys(thatDiffer: $0.index, winner).count == left }
+      let next = between.min { ($0.changes, costs[$0.index]) < ($1.changes, costs[$1.index]) }?.index ?? winner
+      parts.append(
+        (steps(from: current, to: next), (costs[current] - costs[next]) / (costs[reference] - costs[winner])))
+      current = next
+    }
+    return parts
+  }
+}

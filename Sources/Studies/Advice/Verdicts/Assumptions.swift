@@ -1,0 +1,193 @@
+import Findings
+package import Reporting
+package import Runs
+import ScenarioFiles
+package import Scenarios
+import SimEngine
+
+/// The line `Assumed`: the defaults on which an answer rests, each with its key.
+package struct Assumptions {
+  struct Design {
+    var name = ""
+    let figures: MetricSummary
+    let defaults: [AssumedDefault]
+  }
+
+  let designs: [Design]
+  /// What the question adds to the topics that the figures show.
+  package let topics: Set<AnswerTopic>
+  var hasBill = true
+  /// What the designs with some names are called.
+  package var subject: ([String]) -> String = { _ in "" }
+
+  /// That of the unchanged scenario, if it is not the first design.
+  package var today: TodayCheck?
+
+  /// A part of the bill above this share is worth naming.
+  private static let notableShare = 0.05
+
+  /// Those of a run, whose summary shows peaks and a bit rate.
+  package static func ofRun(_ figures: MetricSummary, defaults: [AssumedDefault]) -> Assumptions {
+    let isPlayed = figures.mean(Metrics.startupDelays.median) != nil
+    return Assumptions(
+      designs: [Design(figures: figures, defaults: defaults)], topics: isPlayed ? [.peak, .bitRate] : [.peak])
+  }
+
+  /// Those of a capacity plan.
+  package static func ofPlan(
+    _ figures: MetricSummary, defaults: [AssumedDefault], topics: Set<AnswerTopic>, hasBill: Bool
+  ) -> Assumptions {
+    Assumptions(designs: [Design(figures: figures, defaults: defaults)], topics: topics, hasBill: hasBill)
+  }
+
+  /// Empty if no default matters.
+  ///
+  /// - Parameter isBrief: whether it describes only two defaults, and lists the keys of the rest.
+  package func facts(isBrief: Bool = false) -> [Fact] {
+    let settled = settledKeys
+    let all = designs.flatMap { design in found(in: design).map { (design: design.name, assumed: $0) } }
+      .filter { !settled.contains($0.assumed.key) }
+    let byKey = Dictionary(grouping: all, by: \.assumed.key)
+    let items = all.map(\.assumed.key).withoutRepeats.map { key in
+      let own = byKey[key] ?? []
+      let names = own.map(\.design).withoutRepeats
+      let words = own.map(\.assumed.words).withoutRepeats.prefix(3).joined(separator: " and ")
+      // A default that all designs have is not named with those in which it matters.
+      let isCommon = designs.allSatisfy { $0.defaults.contains { $0.key == key } } || names.count == designs.count
+      let scope = isCommon ? "" : " in \(subject(names))"
+      return (words: words + scope, key: key, scope: scope)
+    }
+    let groups = items.map(\.words).withoutRepeats.map { words in
+      let same = items.filter { $0.words == words }
+      return (words: words, keys: same.map(\.key), scope: same[0].scope)
+    }
+    let texts = groups.map { "\($0.words) (\(Self.list($0.keys)))" }
+    if isBrief, groups.count > 3 {
+      // What costs nothing can decide a comparison by itself, so it keeps its words first.
+      let order =
+        (groups.indices.filter { groups[$0].words.hasPrefix("free ") || groups[$0].words.hasPrefix(Self.unconverted) }
+        + groups.indices).withoutRepeats
+      let rest = order.dropFirst(2).sorted().flatMap { groups[$0].keys }
+      let brief = order.prefix(2).map { texts[$0] } + ["more defaults (\(Self.list(rest)))"]
+      return [Fact("Assumed", brief.joined(separator: ", "))]
+    }
+    // Designs that have three or more defaults of their own are named once, before all of these.
+    let shared = groups.map(\.scope).withoutRepeats.filter { scope in
+      !scope.isEmpty && groups.count { $0.scope == scope } >= 3
+    }
+    let others = groups.indices.filter { !shared.contains(groups[$0].scope) }.map { texts[$0] }
+    let lists = shared.map { scope -> String in
+      let own = groups.filter { $0.scope == scope }.map { "\($0.words.dropLast(scope.count)) (\(Self.list($0.keys)))" }
+      return "\(scope.dropFirst()): \(own.joined(separator: ", "))"
+    }
+    let parts = (others.isEmpty ? [] : [others.joined(separator: ", ")]) + lists
+    return parts.isEmpty ? [] : [Fact("Assumed", parts.joined(separator: "; "))]
+  }
+
+  /// The keys that are no longer guesses, because the scenario meets the figure that they decide.
+  private var settledKeys: [String] {
+    guard let today = today ?? designs.first.map({ TodayCheck($0.figures) }) else { return [] }
+    return [today.meets(.byteHitRatio) ? AssumedDefault.exponentKey : AssumedDefault.shapeKey]
+      + (today.meets(.hours) ? ["viewers.sessions_per_day", "viewers.complete_share"] : [])
+      + (today.meets(.traffic) && !topics.contains(.bitRate) ? [AssumedDefault.playerKey] : [])
+  }
+
+  /// Keys, without the group that one shares with the key before it.
+  private static func list(_ keys: [String]) -> String {
+    func group(_ key: String) -> String { String(key.reversed().drop { $0 != "." }.reversed()) }
+    return zip([""] + keys, keys).map { group($0) == group($1) ? String($1.dropFirst(group($1).count)) : $1 }
+      .joined(separator: ", ")
+  }
+
+  private func found(in design: Design) -> [AssumedDefault] {
+    let bill = PriceShares(design.figures)
+    let topics = topics.union([.any]).union(hasBill ? Self.topics(of: design.figures, bill) : [])
+    let keys = design.defaults.filter { !topics.isDisjoint(with: $0.topics) }
+    let isMarked = bill.prices.contains { $0.isAssumed && !$0.isDefault }
+    let marked = [AssumedDefault(key: "cdn.prices.assumed", words: "all prices")]
+    guard hasBill else { return keys + (isMarked && !topics.isDisjoint(with: Self.purchases) ? marked : []) }
+    // In a choice between caches, even a small price can decide.
+    let least = topics.contains(.cacheChoice) ? 0.001 : Self.notableShare
+    let namesDisks = keys.contains { $0.topics.contains(.diskCost) }
+    let isUnconverted = design.figures.mean(Metrics.monthlyCost.unconvertedShare) ?? 0 > 0
+    let words = isUnconverted ? Self.unconverted : "a cloud's list prices"
+    let listed = bill.prices.filter {
+      guard !isUnconverted else { return $0.isDefault && $0.share > 0 }
+      return $0.isDefault && $0.share > least && !(namesDisks && $0.has("storage_per_gb_month", "disk_write_per_gb"))
+    }
+    return keys + design.figures.parts(Metrics.unpriced.bytes).map { Self.free($0.entity) }
+      + listed.map { AssumedDefault(key: $0.key, words: words) } + (isMarked ? marked : [])
+  }
+
+  private static let unconverted = "default prices in dollars, not converted"
+  private static let purchases: Set<AnswerTopic> = [.serverCost, .portCost, .diskCost, .reservationCost]
+
+  /// What a bill and the limits of its design depend on.
+  private static func topics(of figures: MetricSummary, _ bill: PriceShares) -> Set<AnswerTopic> {
+    let uses = [Metrics.edgeLinks.peakUse, Metrics.providers.peakUse, Metrics.hardware.serverUse]
+    let busiest = uses.compactMap { figures.mean($0) }.max() ?? 0
+    let hasPercentile = bill.share(of: "per_mbps") > notableShare
+    let isOwned = bill.share(of: "edge_server", "regional_server", "server_month", "port_per_gbps", "peering") > 0
+    let paysForMisses = bill.share(of: "midgress_per_gb", "backbone", "transit") > 2 * notableShare
+    let target = figures.mean(Metrics.capacity.target) ?? 1
+    let portPrice = bill.prices.first { $0.has("port_per_gbps") }?.price ?? 0
+    let originPorts = (figures.mean(Metrics.origin.peakTraffic) ?? 0) / target * portPrice
+    // The busiest hour of an ordinary day has over twice the mean traffic, and its busiest weekday a third more.
+    let all: [(AnswerTopic, Bool)] = [
+      (.peak, hasPercentile || busiest > target / 3),
+      (.week, hasPercentile || busiest > target / 1.4 && figures.mean(Metrics.cacheRuns.cachesOnly) != nil),
+      (.misses, paysForMisses), (.vendorMisses, paysForMisses && bill.share(of: "providers") > 2 * notableShare),
+      (
+        .steering,
+        [Metrics.startupDelays.median, Metrics.monthlyCost.playedProviderPeak].contains { figures.mean($0) != nil }
+      ),
+      (.serverCost, isOwned), (.portCost, isOwned), (.diskCost, isOwned),
+      (.writeOff, figures.mean(Metrics.investment.writeOff) ?? 0 > 4 * notableShare * bill.total),
+      (.originLink, originPorts > notableShare * bill.total || figures.mean(Metrics.originLink.peakUse) ?? 0 > target),
+    ]
+    return Set(all.filter(\.1).map(\.0))
+  }
+
+  /// Traffic without a price, by its name in summary.csv.
+  private static func free(_ traffic: String) -> AssumedDefault {
+    let keys = [
+      ("delivery by provider ", "cdn.providers[].contracts[].per_gb"),
+      ("delivery by the origin", "cdn.origin.contract"),
+      ("delivery by ", "cdn.prices.owned.peering.per_mbps"),
+      ("traffic from the origin", "cdn.prices.owned.transit.per_mbps"),
+    ]
+    let key = keys.first { traffic.hasPrefix($0.0) }?.1 ?? "cdn.prices.owned.backbone.per_mbps"
+    return AssumedDefault(key: key, words: "free \(traffic)")
+  }
+}
+
+/// The prices of a bill, each with its share of the monthly cost.
+private struct PriceShares {
+  struct Item {
+    let key: String
+    let price: Double
+    let share: Double
+    let isAssumed: Bool
+    let isDefault: Bool
+
+    func has(_ names: String...) -> Bool { has(names) }
+    func has(_ names: [String]) -> Bool { key.split(separator: ".").contains { names.contains(String($0)) } }
+  }
+
+  let total: Double
+  let prices: [Item]
+
+  init(_ figures: MetricSummary) {
+    let (metrics, total) = (Metrics.prices, figures.mean(Metrics.monthlyCost.total) ?? 0)
+    self.total = total
+    prices = figures.parts(metrics.monthly).map { entity, dollars in
+      Item(
+        key: PriceName(entity: entity).key, price: figures.mean(metrics.price, entity: entity) ?? 0,
+        share: total > 0 ? dollars / total : 0, isAssumed: figures.mean(metrics.isAssumed, entity: entity) != nil,
+        isDefault: figures.mean(metrics.isDefault, entity: entity) != nil)
+    }
+  }
+
+  /// The share of the prices whose keys contain any of some names.
+  func share(of names: String...) -> Double { prices.reduce(0) { $0 + ($1.has(names) ? $1.share : 0) } }
+}

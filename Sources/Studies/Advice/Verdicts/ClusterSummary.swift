@@ -1,0 +1,75 @@
+import Findings
+import Reporting
+package import Runs
+
+/// What a run says about the session cluster: the reshard, the redirections, the time unavailable and the lost writes.
+package struct ClusterSummary {
+  let figures: MetricSummary
+
+  package init(figures: MetricSummary) { self.figures = figures }
+
+  private var metrics: MetricList<ClusterMetrics> { Metrics.cluster }
+
+  /// Whether the cluster is all that was simulated.
+  var isAlone: Bool { figures.mean(metrics.lostWrites) != nil && figures.mean(Metrics.arrivals.sessions) == nil }
+
+  /// One line beside a platform, and one for each topic without; none if the run has no cluster.
+  package var topics: [(String, String?)] {
+    guard let lost = phrase("{} acknowledged write{s} lost", metrics.lostWrites) else { return [] }
+    let failovers = positive("{} failover{s}", metrics.elections).map { text in
+      text + (positive(" ({} false)", metrics.falseFailovers) ?? "")
+    }
+    guard isAlone else {
+      let slots = reshard.map { "the reshard \($0)" } ?? positive("{} slots migrated", metrics.movedSlots)
+      let unavailable = positive("unavailable slots for {}", metrics.unavailable)
+      return [("Cluster", list(slots, failovers, unavailable, redirections, lost))]
+    }
+    let commands = figures.mean(metrics.commands).map(DisplayNumber.count) ?? ""
+    let gossip = phrase("gossip of {} per node", metrics.gossipPerNode)
+    return [
+      ("Reshard", reshard),
+      (
+        "Clients", list(availability, phrase("{} of \(commands) commands failed", metrics.failedCommands), redirections)
+      ),
+      ("Writes", list(lost, phrase("p99 latency {}", metrics.writeLatest))),
+      ("Cluster", list(phrase("{} nodes", metrics.nodes), failovers ?? "no failover", gossip)),
+    ]
+  }
+
+  /// The answer for the top of a page; `nil` beside a platform.
+  package var clause: String? { isAlone ? list(reshard.map { "the reshard \($0)" }, availability) : nil }
+
+  private var availability: String {
+    positive("slots were unavailable for {}", metrics.unavailable) ?? "no slot was unavailable"
+  }
+
+  private var reshard: String? {
+    guard let unfinished = figures.mean(metrics.unfinishedReshards) else { return nil }
+    let slots = phrase("{} slots migrated", metrics.movedSlots)
+    guard unfinished > 0 else { return list(phrase("took {}", metrics.reshardTime), slots) }
+    guard let others = phrase("took {} in the others", metrics.reshardTime) else {
+      return "did not finish" + (slots.map { " (\($0) by the end of the run)" } ?? "")
+    }
+    return "did not finish in some replications, and \(others)"
+  }
+
+  /// The results of earlier releases have only rates.
+  private var redirections: String? {
+    list(
+      positive("{} MOVED", metrics.movedReplies) ?? positive("{} MOVED/s", metrics.moved),
+      positive("{} ASK", metrics.askReplies) ?? positive("{} ASK/s", metrics.asked))
+  }
+
+  private func phrase(_ words: String, _ metric: Metric) -> String? {
+    figures.phrase(words, metric, hasSamplingError: false)
+  }
+
+  private func positive(_ words: String, _ metric: Metric) -> String? {
+    figures.mean(metric) ?? 0 > 0 ? phrase(words, metric) : nil
+  }
+
+  private func list(_ parts: String?...) -> String? {
+    let known = parts.compactMap(\.self)
+    return known.isEmpty ? nil : known.joined(separator: ", ")
+  }
+}

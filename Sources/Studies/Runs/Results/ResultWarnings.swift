@@ -1,0 +1,91 @@
+package import Findings
+package import Reporting
+import ScenarioFiles
+package import TextFormats
+
+extension MetricSummary {
+  /// The warnings that follow from metrics, by code; their texts are the metrics' lines of the summary.
+  package static let warningKinds: [(code: String, metrics: [Metric])] = [
+    ("overloaded-link", [Metrics.cacheRuns.overloadedLinks, Metrics.cacheRuns.overload]),
+    ("shield-bypassed", [Metrics.providers.bypassedBytes]),
+    ("few-players", [Metrics.viewerSample.fewPlayers]),
+    ("viewers-would-leave", [Metrics.visitLimits.lostViewers]),
+    ("instant-overflow", [Metrics.visitLimits.overflowSwing, Metrics.visitLimits.channelSurge]),
+    ("server-spill", [Metrics.visitLimits.spilled]),
+    ("shadow-origin-outage", [Metrics.visitLimits.shadowOutage]),
+    ("unscalable-policy", [Metrics.engine.unscalablePolicy]),
+    ("mispredicted", [Metrics.engine.hastyEvictions, Metrics.engine.misjudgedShare]),
+    ("assumed-popularity", [Metrics.record.assumedChanges]),
+    ("nothing-placed-yet", [Metrics.record.unplaced]),
+    ("nginx-inactive", [Metrics.nginx.inactive]), ("nginx-keys-zone", [Metrics.nginx.zone]),
+    ("unknown-logged-cache", [Metrics.loggedCache.mismatch]),
+    (RunWarning.coldCache, Metrics.coldCaches.all),
+  ]
+
+  /// The consequence and the cure, for the kinds whose metrics give only figures.
+  private static let advice = [
+    "overloaded-link": "viewers get lower bit rates than the bill assumes (simrun headroom sizes the links)",
+    RunWarning.coldCache: "hit ratios may be too low (lengthen --days or cdn.history)",
+  ]
+
+  package func warnings(of configuration: String) -> [RunWarning] {
+    Self.warningKinds.compactMap { code, metrics in
+      let affected = ofRuns(showing: metrics)
+      var advice = Self.advice[code].map { "; \($0)" } ?? ""
+      if mean(Metrics.monthlyCost.playedProviderPeak) != nil { advice.replace(" than the bill assumes", with: "") }
+      return (affected.line(.warning, of: metrics) ?? affected.line(.coldCache, of: metrics)).map {
+        RunWarning(code, configuration: configuration, $0 + advice)
+      }
+    }
+  }
+}
+
+extension ResultFiles.Configuration {
+  package var warnings: [RunWarning] { MetricSummary(replications).warnings(of: name) }
+}
+
+extension Replication {
+  /// The warnings that the metrics of this run show.
+  package var warnings: [RunWarning] { MetricSummary([self]).warnings(of: ResultFiles.baseName) }
+}
+
+extension RunWarning {
+  /// Names some configurations.
+  package static func list(_ names: [String]) -> String {
+    names.count > 3 ? "\(names.count) configurations" : names.joined(separator: " and ")
+  }
+
+  package static let coldCache = "cold-cache"
+  package static let failedPlugin = "plugin-failed"
+}
+
+extension [RunWarning] {
+  /// One line for each kind of warning, with the configurations that it concerns.
+  ///
+  /// Warnings from metrics differ only in their figures, so the first one's text stands for its kind.
+  /// - Parameters:
+  ///   - isComplete: whether each different text gets a line.
+  ///   - naming: what the line calls some configurations.
+  package func lines(isComplete: Bool = false, naming: (([String]) -> String)? = nil) -> [String] {
+    let ofMetrics = isComplete ? [] : MetricSummary.warningKinds.map(\.code)
+    let keys = map { [$0.code, ofMetrics.contains($0.code) ? "" : $0.text] }
+    let groups = Dictionary(grouping: indices) { keys[$0] }
+    return keys.withoutRepeats.compactMap { groups[$0]?.map { self[$0] } }.map { warnings in
+      let name = naming ?? RunWarning.list
+      let names = warnings.compactMap(\.configuration).filter { $0 != ResultFiles.baseName }
+      guard let first = names.first else { return "warning: \(warnings[0].text)" }
+      let isAlike = warnings.allSatisfy { $0.text == warnings[0].text }
+      return "warning for \(name(names))\(isAlike ? "" : ", such as \(name([first]))"): \(warnings[0].text)"
+    }
+  }
+
+  /// The lines, and the whole list where they abbreviate it.
+  package func pageItems(naming: (([String]) -> String)? = nil) -> [ReportPage.Item] {
+    let lines = lines(naming: naming)
+    let paragraphs = lines.map { ReportPage.Item.warning($0.capitalisedFirst + ".") }
+    guard count > lines.count else { return paragraphs }
+    let columns = ["code", "configuration", "text"]
+    let table = Table(columns, texts: map { [$0.code, $0.configuration ?? "all", $0.text] }, named: columns)
+    return paragraphs + [.foldedTable("All \(count) warnings", table)]
+  }
+}

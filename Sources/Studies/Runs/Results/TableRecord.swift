@@ -1,0 +1,52 @@
+import Reporting
+import TextFormats
+
+/// A row of a results table, whose fields are found by the names of their columns.
+package struct TableRecord {
+  fileprivate let columns: [String: Int]
+  fileprivate let fields: [String]
+
+  /// Empty where the table lacks the column.
+  package subscript(column: String) -> String { columns[column].flatMap { $0 < fields.count ? fields[$0] : nil } ?? "" }
+
+  package func number(_ column: String) -> Double? { Double(self[column]).flatMap { $0.isFinite ? $0 : nil } }
+}
+
+extension ResultFolder {
+  /// The rows of a table; none where there is no such file.
+  package func records(_ file: String) throws -> [TableRecord] {
+    guard let table = try table(file) else { return [] }
+    let columns = Dictionary(table.columns.enumerated().map { ($1, $0) }, uniquingKeysWith: min)
+    return table.rows.map { TableRecord(columns: columns, fields: $0) }
+  }
+}
+
+extension Table {
+  package var records: [TableRecord] {
+    // determinism: `columns` is the table's array here
+    let places = Dictionary(columns.enumerated().map { ($1.name, $0) }, uniquingKeysWith: Swift.min)
+    return rows.map { TableRecord(columns: places, fields: $0.map(\.plainText)) }
+  }
+}
+
+extension [TableRecord] {
+  /// The rows that agree in some columns, in the order of their first row.
+  package func grouped(by names: String...) -> [[TableRecord]] {
+    var (groups, places) = ([[TableRecord]](), [[String]: Int]())
+    for row in self {
+      let key = names.map { row[$0] }
+      if places[key] == nil {
+        places[key] = groups.count
+        groups.append([])
+      }
+      groups[places[key] ?? 0].append(row)
+    }
+    return groups
+  }
+
+  /// The mean of a column; NaN where it is empty.
+  package func mean(_ column: String) -> Double {
+    let values = compactMap { $0.number(column) }
+    return values.reduce(0, +) / Double(values.count)
+  }
+}

@@ -1,0 +1,107 @@
+import Reporting
+package import ScenarioFiles
+package import Scenarios
+package import TextFormats
+
+/// A scenario with one combination of the varied values.
+package struct Configuration: Sendable {
+  /// The varied keys with their values; the name of the scenario file, if that is varied, has no key.
+  package let settings: [ExperimentDesign.Setting]
+  /// For example `cdn.edge.policy=lru`.
+  package let name: String
+  /// The scenario with these values.
+  package var file: ScenarioFile
+
+  package init(_ settings: [ExperimentDesign.Setting], file: ScenarioFile) {
+    self.settings = settings
+    name = ExperimentDesign.name(settings)
+    self.file = file
+  }
+
+  package func with(_ file: ScenarioFile) -> Configuration { Configuration(settings, file: file) }
+
+  /// Its entry in the results.
+  package func results(_ replications: [Replication] = []) -> ResultFiles.Configuration {
+    var results = ResultFiles.Configuration(file, settings: settings, name: name, replications: replications)
+    results.seed = UInt64(file.scenario.seed)
+    return results
+  }
+}
+
+// A configuration's settings, equipment and defaults, as run.json stores them under `configurations`.
+
+extension ResultFiles.Configuration {
+  /// A configuration of a scenario; without settings it is called `base`, unless a name is given.
+  package init(
+    _ file: ScenarioFile, settings: [ExperimentDesign.Setting] = [], name: String? = nil,
+    replications: [Replication] = []
+  ) {
+    self.init(
+      name: name ?? (settings.isEmpty ? ResultFiles.baseName : ExperimentDesign.name(settings)),
+      replications: replications, settings: settings, equipment: Equipment.list(file.scenario),
+      defaults: file.assumedDefaults, providerNames: file.scenario.cdn.providers.map(\.name),
+      calendar: file.scenario.calendar)
+  }
+
+  package var json: JSONValue {
+    func object(_ pairs: [(String, String)]) -> JSONValue { .object(pairs.map { .init($0, .text($1)) }) }
+    return [
+      "name": .text(name), "settings": object(settings.map { ($0.path, $0.value) }),
+      "equipment": object(equipment.map { ($0.label, $0.text) }),
+      "defaults": .array(
+        defaults.map {
+          ["key": .text($0.key), "text": .text($0.words), "topics": .array($0.topics.map { .text($0.rawValue) })]
+        }),
+    ]
+  }
+
+  /// What a run.json says about a configuration, without its replications.
+  package init(named name: String, in manifest: JSONValue?) {
+    func pairs(_ value: JSONValue?) -> [(path: String, value: String)] {
+      guard case .object(let members)? = value else { return [] }
+      return members.map { ($0.key, $0.value.plainText) }
+    }
+    func items(_ value: JSONValue?) -> [JSONValue] { if case .array(let items)? = value { items } else { [] } }
+    let entry = items(manifest?["configurations"]).first { $0["name"] == .text(name) }
+    let defaults = items(entry?["defaults"]).map {
+      AssumedDefault(
+        key: $0["key"]?.plainText ?? "", words: $0["text"]?.plainText ?? "",
+        topics: items($0["topics"]).compactMap { AnswerTopic(rawValue: $0.plainText) })
+    }
+    self.init(
+      name: name, replications: [], settings: entry.map { pairs($0["settings"]) } ?? Self.legacySettings(name),
+      equipment: pairs(entry?["equipment"]).map { Fact($0.path, $0.value) }, defaults: defaults)
+  }
+
+  /// Releases up to 0.5.0 stored only the name; a piece that begins with no key belongs to the value before it.
+  static func legacySettings(_ name: String) -> [ExperimentDesign.Setting] {
+    var settings: [ExperimentDesign.Setting] = []
+    for piece in name.split(separator: " ", omittingEmptySubsequences: false) {
+      if let match = piece.prefixMatch(of: /([a-z][\w.\-\[\]]*)=(?!=)/) {
+        settings.append((String(match.1), String(piece[match.range.upperBound...])))
+      } else if settings.isEmpty {
+        settings.append(("", String(piece)))
+      } else {
+        settings[settings.count - 1].value += " \(piece)"
+      }
+    }
+    return settings
+  }
+}
+
+/// Separates the choices among some settings from the assumptions.
+package struct KeyRoles {
+  private let assumptions: Set<String>
+
+  package init(_ settings: [[ExperimentDesign.Setting]]) {
+    assumptions = Set(settings.joined().map(\.path)).filter { ScenarioKey($0).role == .assumption }
+  }
+
+  package func part(_ role: KeyRole, of settings: [ExperimentDesign.Setting]) -> [ExperimentDesign.Setting] {
+    settings.filter { assumptions.contains($0.path) == (role == .assumption) }
+  }
+
+  package func name(_ role: KeyRole, of settings: [ExperimentDesign.Setting]) -> String {
+    ExperimentDesign.name(part(role, of: settings))
+  }
+}

@@ -1,0 +1,158 @@
+import Reporting
+import Scenarios
+import TextFormats
+
+/// A value of a scenario replaced from outside.
+package struct ScenarioOverride: Sendable, Equatable {
+  /// What has asked for it, where that changes how it is applied.
+  package enum Cause: Sendable {
+    case days, shadow, vary
+    /// A long comparison has widened the output interval.
+    case interval
+    case other
+  }
+
+  /// Where, for example `cdn.edge.policy`.
+  package var path: String
+  /// The new value, as JSON or bare text.
+  package var value: String
+  /// Where it was asked for, for messages: `--set cdn.edge.policy=lru`.
+  package var origin: String
+  /// Whether the user has not asked for this very value, so that the key may still be varied.
+  package var isDefault = false
+  package var cause = Cause.other
+
+  package init(path: String, value: String, origin: String, cause: Cause = .other) {
+    self.cause = cause
+    self.path = path
+    self.value = value
+    self.origin = origin
+  }
+}
+
+extension ScenarioOverride {
+  /// Whether a value for a path would replace this one: it is the same key, or a group or list around it.
+  package func isReplaced(by other: String) -> Bool {
+    path.split(whereSeparator: ".[]".contains).starts(with: other.split(whereSeparator: ".[]".contains))
+  }
+}
+
+extension JSONText {
+  private static let scenarioGuide = SettingsGuide(Scenario.self)
+  private static let sitesPath = "cdn.edge.sites"
+
+  /// Replaces values of a scenario.
+  ///
+  /// The file's mix of players hides `player.abr`, so setting that alone removes the mix.
+  package mutating func apply(_ overrides: [ScenarioOverride], scenarioAt file: String, inputs: InputCache) throws {
+    var sites: ItemNumbers?
+    let ladder = root["today"]?.value ?? .null == .null ? [] : rungRates
+    for override in overrides {
+      var path = override.path
+      if path.hasPrefix(Self.sitesPath + ".") || path.hasPrefix(Self.sitesPath + "[") {
+        let place = InputPlace(source: override.origin, path: path)
+        let known = try sites ?? listSites(scenarioAt: file, askedForBy: place, inputs: inputs)
+        path = try Self.sitesPath + known.numbered(path.dropFirst(Self.sitesPath.count), at: place)
+        let key = path.split(whereSeparator: ".[]".contains).dropFirst(4).first
+        sites = key == nil || key == "name" ? nil : known
+      } else if Self.sitesPath.hasPrefix(path) {
+        sites = nil
+      }
+      path = try numberingItem(in: path, origin: override.origin)
+      try set(path: path, to: override.value, origin: override.origin, guide: Self.scenarioGuide)
+    }
+    try keepHeights(ofRungs: ladder)
+    guard let abr = overrides.first(where: { $0.path == "player.abr" }), root["player"]?["mix"] != nil,
+      override(within: "player.mix") == nil
+    else { return }
+    try set(path: "player.mix", to: "[]", origin: abr.origin)
+  }
+
+  private var rungRates: [Double] {
+    guard case .array(let rungs)? = root["catalog"]?["rungs"]?.value else { return [] }
+    return rungs.compactMap { try? Double(Quantity.baseUnits(($0["rate"] ?? $0).plainText, .bitRate)) }
+  }
+
+  /// Gives a ladder with another number of rungs the heights of the nearest earlier ones.
+  ///
+  /// It would otherwise have none, and the devices that match today's bit rate would no longer stop at a lower rung.
+  private mutating func keepHeights(ofRungs old: [Double]) throws {
+    guard !old.isEmpty, case let new = rungRates, !new.isEmpty, new.count != old.count,
+      case .array(let heights)? = root["catalog"]?["heights"]?.value, heights.count == old.count,
+      override(within: "catalog.heights") == nil, override(within: "catalog.manifest") == nil
+    else { return }
+    let nearest = new.compactMap { rate in
+      zip(old, heights).min { max($0.0 / rate, rate / $0.0) < max($1.0 / rate, rate / $1.0) }?.1
+    }
+    try set(path: "catalog.heights", to: JSONValue.array(nearest).text(), origin: source)
+  }
+
+  /// Replaces the name of a vendor or a channel by its number.
+  private func numberingItem(in path: String, origin: String) throws -> String {
+    let lists = [
+      ("cdn.providers", root["cdn"]?["providers"], "vendor", "share", ProviderSettings().name),
+      ("live", root["live"], "channel", "audience.viewers", LiveChannelSettings().name),
+    ]
+    for (list, node, noun, key, unnamed) in lists where path.hasPrefix(list + ".") {
+      guard case .array(let items)? = node?.content else { continue }
+      let rest = path.dropFirst(list.count)
+      // A position keeps its meaning where another item has that number as its name.
+      if Int(rest.dropFirst().prefix { $0 != "." }).map(items.indices.contains) == true { return path }
+      let numbers = ItemNumbers(items.map { $0["name"]?.value.plainText ?? unnamed }, noun: noun, example: (list, key))
+      return try list + numbers.numbered(rest, at: InputPlace(source: origin, path: path))
+    }
+    return path
+  }
+
+  /// The sites by name.
+  ///
+  /// A table of sites becomes a list first, so that the resolved scenario shows the change.
+  private mutating func listSites(
+    scenarioAt file: String, askedForBy place: InputPlace, inputs: InputCache
+  ) throws -> ItemNumbers {
+    if let node = root["cdn"]?["edge"]?["sites"], case .text(let name) = node.content {
+      let source = ScenarioFile.path(of: name, beside: file)
+      let bytes = try ScenarioFile.reading(askedForBy: node.place) {
+        try inputs.value(of: [source]) { try InputFile.text(source) }
+      }
+      root.replace(["cdn", "edge", "sites"], with: try SiteSettings.settings.list(fromTable: bytes, source: source))
+    }
+    guard case .array(let sites)? = root["cdn"]?["edge"]?["sites"]?.content else {
+      throw InputError(
+        place, "the sites are all equal, so none can be changed by itself",
+        suggestion: "list them in cdn.edge.sites, or set the key for all, such as network.edge_link")
+    }
+    return ItemNumbers(
+      sites.enumerated().map { number, site in
+        let name = site["name"]?.value.plainText ?? ""
+        return name.isEmpty ? "edge-\(number)" : name
+      }, noun: "site", example: (Self.sitesPath, "link"))
+  }
+}
+
+/// Finds the site, vendor or channel that the path of an override names.
+private struct ItemNumbers {
+  private let names: [String]
+  private let numbers: [String: Int]
+  private let noun: String
+  private let example: (list: String, key: String)
+
+  init(_ names: [String], noun: String, example: (list: String, key: String)) {
+    (self.names, self.noun, self.example) = (names, noun, example)
+    numbers = Dictionary(zip(names, 0...), uniquingKeysWith: min)
+  }
+
+  /// Turns `.paris.link` into `.0.link`; a name may contain dots.
+  func numbered(_ path: Substring, at place: InputPlace) throws(InputError) -> String {
+    let rest = path.dropFirst()
+    for dot in rest.indices.reversed() where rest[dot] == "." {
+      if let site = numbers[String(rest[..<dot])] { return ".\(site)\(rest[dot...])" }
+    }
+    let name = String(rest.prefix { $0 != "." && $0 != "]" })
+    guard Int(name) == nil, !name.isEmpty else { return String(path) }
+    guard numbers[name] == nil else {
+      throw InputError(place, "a key of the \(noun) is missing", suggestion: "\(example.list).\(name).\(example.key)")
+    }
+    throw InputError(place, "there is no \(noun) '\(name)'", suggestion: NameSuggestion.phrase(for: name, in: names))
+  }
+}

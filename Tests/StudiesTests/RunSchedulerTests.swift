@@ -1,0 +1,32 @@
+import Testing
+
+@testable import Runs
+@testable import ScenarioFiles
+@testable import Studies
+
+@Suite("The scheduler")
+struct RunSchedulerTests {
+  @Test(
+    "the last tasks divide the threads that would be idle",
+    arguments: [(8, [4, 4]), (8, [3, 3, 2]), (2, [1, 1, 2]), (2, [1, 1, 1, 1]), (1, [1, 1])])
+  func threads(jobs: Int, expected: [Int]) {
+    let scheduler = RunScheduler(jobs: jobs)
+    #expect(expected.indices.map { scheduler.threads(ofTask: $0, among: expected.count) } == expected)
+  }
+
+  @Test(
+    "cache runs share their visits unless a varied key changes the requests",
+    arguments: [
+      ("cdn.edge.policy", "lru,hot-title-placement"), ("cdn.edge.disk", "10GB,1TB"), ("cdn.edge.disk_factor", "1,4"),
+      ("cdn.edge.servers", "1,3"), ("cdn.edge.fill_start", "02:00,05:00"), ("cdn.prices.egress_per_gb", "0.01,0.02"),
+      ("cdn.capacity.target", "0.5,0.7"),
+    ])
+  func groups(key: String, values: String) throws {
+    let variations = [("viewers.memberships", ["300", "400"]), (key, CompareStudy.values(values))]
+    let configurations = try CompareStudy.configurations(
+      of: ScenarioFile.smoke(["fidelity=caches"]), varying: variations)
+    let request = CompareStudy(configurations: configurations, replications: 1).runs.request
+    let audiences = request.groups.map { $0.map { configurations[$0].settings[0].value } }
+    #expect(audiences == [["300", "300"], ["400", "400"]])
+  }
+}
