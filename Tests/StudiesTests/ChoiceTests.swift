@@ -7,6 +7,7 @@ import Testing
 @testable import Findings
 
 @testable import Runs
+@testable import Studies
 
 @Suite("Ranked choices")
 struct ChoiceTests {

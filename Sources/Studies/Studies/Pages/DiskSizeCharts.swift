@@ -1,6 +1,7 @@
 import Advice
 import Platform
 import Reporting
+import Runs
 import TextFormats
 
 /// Monthly cost, byte hit ratio and origin traffic against disk size, a line for each policy, where a comparison varies both.
