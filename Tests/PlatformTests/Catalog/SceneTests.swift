@@ -84,6 +84,13 @@ struct SceneTests {
     }
   }
 
+  @Test("a title begins with the largest of the eight segments no more often than with any other")
+  func firstSegments() throws {
+    let catalog = try catalog(.reordered, "catalog.titles=2000", "catalog.complexity_cv=0")
+    let largest = (0..<2_000).count { catalog.bytes(title: $0, representation: 4, segment: 0) > 3_500_000 }
+    #expect((180...320).contains(largest))
+  }
+
   @Test("each segment gets an equal share of the positions")
   func equalShares() {
     let sequence = SceneModel(count: 1_000, segment: .seconds(4), encode: 0).sequence(ofSizes: [3, 1, 9, 3])

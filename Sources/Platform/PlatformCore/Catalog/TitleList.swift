@@ -131,27 +131,23 @@ struct TitleList {
     }
   }
 
-  /// Returns a random position from which `count` segments of the top rung have its mean rate, to within one segment.
+  /// Draws a position from which `count` segments of the top rung have its mean rate, to within one segment and 5 %.
   ///
-  /// It bisects between a position below the mean and one above. Of the last two, it draws one so that the expected error is 0.
+  /// Rejection sampling makes all such positions equally likely. A search for the best one would favour titles that begin
+  /// with a large segment, and so start slowly.
   private static func startAtMeanRate(in encode: Encode, count: Int, _ stream: inout RandomStream) -> Int {
     let table = encode.table
     let top = encode.renditionCount - 1
-    let target = table.mean(ofColumn: top) * Double(count)
-    func excess(_ position: Int) -> Double { table.sum(ofColumn: top, position: position, count: count) - target }
-    var below = stream.below(table.rows)
-    var above = below
-    // A title of whole rounds of the table has the mean rate at every position, so the search is bounded.
-    for _ in 0..<table.rows {
-      if excess(below) <= 0, excess(above) > 0 { break }
-      let position = stream.below(table.rows)
-      if excess(position) > 0 { above = position } else { below = position }
+    let mean = table.mean(ofColumn: top)
+    let tolerance = mean * min(1, 0.05 * Double(count))
+    // A title of very few segments may have no such position. It keeps the last draw, which is right on average.
+    var position = 0
+    for _ in 0..<1_000 {
+      position = stream.below(table.rows)
+      let bits = table.sum(ofColumn: top, position: position, count: count)
+      if abs(bits - mean * Double(count)) <= tolerance { break }
     }
-    while abs(above - below) > 1 {
-      let middle = (above + below) / 2
-      if excess(middle) > 0 { above = middle } else { below = middle }
-    }
-    return stream.uniform() * (excess(above) - excess(below)) < excess(above) ? below : above
+    return position
   }
 
   private mutating func add(_ encode: Int, lengthNs: Double, complexity: Double) {
