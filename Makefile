@@ -50,6 +50,7 @@ PARALLEL ?= $(if $(filter $(TOOLCHAIN),$(TESTED_TOOLCHAINS)),1,0)
 
 # A newer compiler may warn where ours does not, so warnings are errors only on request.
 WERROR ?= 0
+WARNING_FLAGS = $(if $(filter 1,$(WERROR)),-Xswiftc -warnings-as-errors)
 $(foreach name,PARALLEL WERROR,$(if $(filter 0 1,$($(name))),,$(error $(name) is 0 or 1, not '$($(name))')))
 
 # Debug information takes a quarter of the compiler's time. For a debugger or a profiler: make build DEBUG_INFO=dwarf
@@ -57,7 +58,7 @@ DEBUG_INFO ?= none
 JOBS ?= $(shell scripts/build/build-jobs)
 # One build serves the executable, the tests and the packages: -enable-testing changes neither results nor speed.
 BUILD_FLAGS = $(strip -c release -debug-info-format $(DEBUG_INFO) -Xswiftc -enable-testing \
-  $(if $(filter 1,$(PARALLEL)),$(PARALLEL_FLAGS)) $(if $(filter 1,$(WERROR)),-Xswiftc -warnings-as-errors))
+  $(if $(filter 1,$(PARALLEL)),$(PARALLEL_FLAGS)) $(WARNING_FLAGS))
 # The compiler needs about a tenth less time with mimalloc. Without that library the build is the same, only slower.
 ALLOCATOR = $(filter /%,$(shell { cc -print-file-name=libmimalloc.so || clang -print-file-name=libmimalloc.so; } 2> /dev/null))
 BUILD = $(if $(ALLOCATOR),LD_PRELOAD=$(abspath $(ALLOCATOR)) MIMALLOC_LARGE_OS_PAGES=1) \
@@ -75,7 +76,7 @@ endif
 PREFIX ?= /usr/local
 
 .PHONY: run build test test-slow test-release test-build api-check lint format bench clean dependencies static install deb wheel image example
-.PHONY: reference pictures release-check
+.PHONY: test-debug reference pictures release-check
 
 run: build
 	.build/release/simrun scenarios/peak.json
@@ -99,6 +100,11 @@ test-build: dependencies
 # A filter selects from all tiers.
 test: test-build
 	@scripts/check/run-tests $(SWIFT) test $(BUILD_FLAGS) --skip-build $(if $(FILTER),--filter '$(FILTER)',--skip '$(SLOW_TESTS)|$(RELEASE_TESTS)')
+
+# A debug build compiles only the files that an edit affects. Its own folder keeps it apart from the optimised build.
+test-debug: BUILD_FLAGS = $(strip -c debug --scratch-path .build/test-debug --disable-index-store \
+  -debug-info-format $(DEBUG_INFO) $(WARNING_FLAGS))
+test-debug: test
 
 test-slow: test-build
 	@scripts/check/run-tests $(SWIFT) test $(BUILD_FLAGS) --skip-build --filter '$(SLOW_TESTS)'
