@@ -4,6 +4,8 @@
 # make test-release   the sweeps over many seeds, keys or policies, whose names begin with `releaseTier`
 # make test ONLY=PlatformTests   some of the tests (ONLY=A,B), and only what they need is built
 # make test ONLY=PlatformTests FILTER=LiveTests   of these, the suites or tests whose names match
+# make test-debug ONLY=PlatformTests FILTER=MonthLengthTests   the same in an incremental debug build: about 12 CPU s
+#             plus the tests' own time after an edit inside a function of PlatformCore
 # make install   the executable, its manual page, completions and scenarios under PREFIX (/usr/local)
 # make deb    a Debian package in .build
 # make wheel  the Python package with the executable inside, in .build/python
@@ -102,8 +104,7 @@ test: test-build
 	@scripts/check/run-tests $(SWIFT) test $(BUILD_FLAGS) --skip-build $(if $(FILTER),--filter '$(FILTER)',--skip '$(SLOW_TESTS)|$(RELEASE_TESTS)')
 
 # A debug build compiles only the files that an edit affects. Its own folder keeps it apart from the optimised build.
-test-debug: BUILD_FLAGS = $(strip -c debug --scratch-path .build/test-debug --disable-index-store \
-  -debug-info-format $(DEBUG_INFO) $(WARNING_FLAGS))
+test-debug: BUILD_FLAGS = $(strip -c debug --scratch-path .build/test-debug -debug-info-format $(DEBUG_INFO) $(WARNING_FLAGS))
 test-debug: test
 
 test-slow: test-build
