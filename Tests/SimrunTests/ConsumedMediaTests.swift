@@ -48,8 +48,10 @@ struct ConsumedMediaTests {
     _ = try scratch.shell(
       "cp -R \(Tool.path("scenarios/clip")) . && sed -E 's/,AVERAGE-BANDWIDTH=[0-9]+//' clip/master.m3u8 > clip/peaks.m3u8"
     )
-    // The line carries the average of the top rung, and only the peak of the rung below.
-    let viewers = #"--set player.abr=hls.js@1.6 --set 'viewers.access=[{"share": 1, "rate": "1400kbit/s"}]'"#
+    // The line carries the average of the top rung, and only the peak of the rung below. A short buffer makes
+    // the players download at the rate of their rung.
+    let viewers =
+      #"--set player.abr=hls.js@1.6 --set player.buffer=30s --set 'viewers.access=[{"share": 1, "rate": "1400kbit/s"}]'"#
     let traffic = try ["master", "peaks"].map { name in
       let media = "--set catalog.complexity_cv=0 --set catalog.manifest=\(scratch.path)/clip/\(name).m3u8"
       let result = try scratch.shell("\(Self.run) \(Self.ownRates) \(viewers) \(media) --set fidelity=\(mode)")
