@@ -112,6 +112,15 @@ extension PlatformResults {
 }
 
 extension WorldPlan {
+  /// The world of a scenario with the test media, and seed 1.
+  convenience init(testing scenario: Scenario) {
+    let identity = RunIdentity(seed: 1)
+    let catalog = Catalog.shared(scenario: scenario, pattern: TestPlatform.pattern, identity: identity)
+    self.init(
+      scenario: scenario, scale: PlatformScale(scenario: scenario), catalog: catalog, pattern: TestPlatform.pattern,
+      identity: identity)
+  }
+
   /// The caches of the world's own scenario.
   func cachePlan() throws -> CachePlan { try CachePlan(scenario, in: self) }
 }

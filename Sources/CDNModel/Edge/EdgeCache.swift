@@ -192,11 +192,7 @@ public struct EdgeCache: ~Copyable, Sendable {
   @inlinable @inline(__always)
   func cause(ofMissing key: SegmentKey, bytes: Int64) -> EdgeOutcome {
     if bytes > reactiveCapacityBytes { return .oversizeMiss }
-    switch tracksMissCauses ? seen.state(of: key) : .seen {
-    case .unknown: return .compulsoryMiss
-    case .seen: return .capacityMiss
-    case .refused: return .refusedMiss
-    }
+    return tracksMissCauses ? seen.state(of: key).cause : .capacityMiss
   }
 
   /// What a request for `key` would find if the reactive share held it just when it holds `standIn`; changes nothing.
@@ -278,7 +274,10 @@ public struct EdgeCache: ~Copyable, Sendable {
   ///
   /// The tables are compact and local for neighbouring keys.
   @inlinable @inline(__always)
-  func dense(_ key: SegmentKey) -> SegmentKey {
+  func dense(_ key: SegmentKey) -> SegmentKey { Self.dense(key, sampleRate: sampleRate) }
+
+  @inlinable @inline(__always)
+  static func dense(_ key: SegmentKey, sampleRate: Int64) -> SegmentKey {
     guard sampleRate > 1 else { return key }
     let number = key.isWhole ? 0 : UInt32(truncatingIfNeeded: key.segment) / UInt32(truncatingIfNeeded: sampleRate) &+ 1
     return SegmentKey(rawValue: key.rawValue & ~0xFF_FFFF | UInt64(number))

@@ -68,7 +68,7 @@ public struct LRUCache: ~Copyable, Sendable {
   public func contains(_ key: SegmentKey) -> Bool { slab.find(key) >= 0 }
 
   /// Whether the object is resident; if so it becomes the most recently used one.
-  @inlinable
+  @inlinable @inline(__always)
   public mutating func lookup(_ key: SegmentKey) -> Bool {
     let slot = slab.find(key)
     if slot < 0 { return false }
@@ -90,6 +90,12 @@ public struct LRUCache: ~Copyable, Sendable {
   public mutating func admit(_ key: SegmentKey, bytes: Int64) -> Bool {
     precondition(bytes > 0 && bytes <= LRUCache.largestObjectBytes, "an object has between 1 byte and 256 GiB")
     if lookup(key) { return true }
+    return insert(key, bytes: bytes)
+  }
+
+  /// `admit` for an object that is not resident.
+  @inlinable @inline(__always)
+  mutating func insert(_ key: SegmentKey, bytes: Int64) -> Bool {
     if bytes > capacityBytes { return false }
     while residentBytes + bytes > capacityBytes { evictOldest() }
     linkNewest(slab.insert(LRURecord(key: key, bytes: bytes)))

@@ -47,10 +47,12 @@ struct NumberRecord: KeyedRecord {
 ///
 /// Sendable by being owned by one site at a time.
 final class PolicyStore<Policy: EvictionPolicy & ~Copyable>: ReactiveStore, PrefetchingStore, CopyableStore, VideoStore,
-  @unchecked Sendable
+  LogStore, @unchecked Sendable
 {
   typealias Copy = @Sendable (inout Policy, borrowing Policy) -> Void
   typealias Demand = @Sendable (borrowing Policy) -> VideoDemand
+  /// Calls `serveEach`. The compiler specialises such a closure for the policy, but not the methods of a protocol.
+  typealias Loop = @Sendable (PolicyStore, StoreLog, EdgeAdmission?) -> Void
 
   @exclusivity(unchecked) private var policy: Policy
   @exclusivity(unchecked) private var numbers = KeyedSlab<NumberRecord>()
@@ -67,8 +69,10 @@ final class PolicyStore<Policy: EvictionPolicy & ~Copyable>: ReactiveStore, Pref
   let capacity: Int64
   private let copy: Copy?
   private let demand: Demand?
+  private let loop: Loop
 
-  init(_ setup: PolicySetup, copy: Copy? = nil, demand: Demand? = nil) throws(PolicyFailure) {
+  init(_ setup: PolicySetup, copy: Copy?, demand: Demand?, loop: @escaping Loop) throws(PolicyFailure) {
+    self.loop = loop
     self.copy = copy
     self.demand = demand
     policy = try Policy(setup)
@@ -77,10 +81,18 @@ final class PolicyStore<Policy: EvictionPolicy & ~Copyable>: ReactiveStore, Pref
   }
 
   private func request(_ number: Int32, _ key: SegmentKey, _ bytes: Int64, _ now: Int64) -> CacheRequest {
+    request(number, key, bytes, now, video: VideoSegment(key, in: setup.titles))
+  }
+
+  @inline(always)
+  private func request(
+    _ number: Int32, _ key: SegmentKey, _ bytes: Int64, _ now: Int64, video: @autoclosure () -> VideoSegment
+  ) -> CacheRequest {
     var request = CacheRequest(id: number, bytes: bytes, index: clock, key: key.rawValue)
     request.time = time.advance(to: now / 1000)
     if Policy.readsVideo {
-      (request.video, request.isProbe) = (VideoSegment(key, in: setup.titles), key.isWhole && bytes == 1)
+      request.video = video()
+      request.isProbe = key.isWhole && bytes == 1
     }
     return request
   }
@@ -100,18 +112,25 @@ final class PolicyStore<Policy: EvictionPolicy & ~Copyable>: ReactiveStore, Pref
 
   func admit(_ key: SegmentKey, bytes: Int64, now: Int64) -> Bool {
     precondition(bytes > 0, "an object has at least one byte")
-    var number = numbers.find(key)
+    let number = numbers.find(key)
     if number >= 0 && policy.contains(number) { return true }
-    if number < 0 {
-      if numbers.count >= sweepAt { sweep() }
-      number = numbers.insert(NumberRecord(keyWord: key.rawValue, chain: -1))
-      policy.reserve(objects: Int(number) + 1)
-    }
-    let request = request(number, key, bytes, now)
+    return offer(request(number < 0 ? newNumber(for: key) : number, key, bytes, now))
+  }
+
+  @inline(always)
+  private func newNumber(for key: SegmentKey) -> Int32 {
+    if numbers.count >= sweepAt { sweep() }
+    let number = numbers.insert(NumberRecord(keyWord: key.rawValue, chain: -1))
+    policy.reserve(objects: Int(number) + 1)
+    return number
+  }
+
+  @inline(always)
+  private func offer(_ request: CacheRequest) -> Bool {
     let stored = policy.admit(request)
     admissions.last = request.time
     // A policy that evicts late also rounds sizes up to blocks.
-    if policy.residentBytes <= capacity + 2 * bytes + 65_536 { admissions.lastWithRoom = request.time }
+    if policy.residentBytes <= capacity + 2 * request.bytes + 65_536 { admissions.lastWithRoom = request.time }
     if stored { admitted += 1 }
     return stored
   }
@@ -165,6 +184,67 @@ final class PolicyStore<Policy: EvictionPolicy & ~Copyable>: ReactiveStore, Pref
   func validate() throws(InvariantViolation) {
     try numbers.validate()
     try policy.validate()
+  }
+}
+
+// MARK: - Whole logs
+
+extension PolicyStore where Policy: ~Copyable {
+  func serve(_ log: StoreLog, admission: EdgeAdmission?) { loop(self, log, admission) }
+
+  func serveEach(_ log: StoreLog, admission: EdgeAdmission?) {
+    let demand = demand?(policy)
+    var nextStart = 0
+    for index in 0...log.requests.count {
+      while Policy.readsVideo, nextStart < log.starts.count, log.starts[nextStart].nextRequest <= log.firstIndex + index
+      {
+        let last = log.starts.count - 1
+        demand?.prefetch(slotOfTitle: log.starts[min(last, nextStart + 2 * StoreLog.lead)].key.title)
+        demand?.prefetch(countsOfTitle: log.starts[min(last, nextStart + StoreLog.lead)].key.title)
+        let start = log.starts[nextStart]
+        // A `VideoDemand` counts sessions without the lengths of their titles, which would be loaded from memory.
+        let video = demand == nil ? VideoSegment(start.key, in: setup.titles) : VideoSegment(start.key, in: nil)
+        policy.sessionStarts(request(-1, start.key, 0, start.now, video: video))
+        nextStart += 1
+      }
+      guard index < log.requests.count else { break }
+      prefetch(after: index, in: log)
+      if Policy.readsVideo { demand?.prefetch(countsOfTitle: log.request(after: index, stages: 1).key.title) }
+      if log.results[index] != .pinned { log.results[index] = serve(log.requests[index], admission: admission) }
+    }
+  }
+
+  /// As `EdgeCache.name`.
+  @inline(always)
+  private func name(of entry: NumberedRequest) -> SegmentKey { Policy.readsVideo ? entry.key : entry.denseKey }
+
+  @inline(always)
+  private func prefetch(after index: Int, in log: StoreLog) {
+    numbers.prefetch(bucketOf: name(of: log.request(after: index, stages: 3)))
+    guard numbers.count > 0 else { return }
+    let far = max(0, numbers.firstSlot(inChainOf: name(of: log.request(after: index, stages: 2))))
+    numbers.prefetch(slot: far)
+    policy.prefetch(far)
+    let near = max(0, numbers.firstSlot(inChainOf: name(of: log.request(after: index, stages: 1))))
+    numbers.prefetch(slot: numbers[near].chain)
+    policy.prefetchNeighbours(of: near)
+  }
+
+  @inline(always)
+  private func serve(_ entry: NumberedRequest, admission: EdgeAdmission?) -> StoreLog.Result {
+    clock += 1
+    let name = name(of: entry)
+    var video = VideoSegment(name, in: nil)
+    video.segments = entry.segments
+    video.segmentSeconds = entry.segmentSeconds
+    var number = numbers.find(name)
+    let isHit = number >= 0 && policy.lookup(request(number, name, entry.bytes, entry.now, video: video))
+    admission?.observe(entry.denseKey, bytes: entry.bytes, hit: isHit)
+    if isHit { return .hit }
+    if number >= 0, policy.contains(number) { return .missed }
+    if admission?.admits(entry.denseKey, bytes: entry.bytes) == false { return .refused }
+    if number < 0 { number = newNumber(for: name) }
+    return offer(request(number, name, entry.bytes, entry.now, video: video)) ? .stored : .refused
   }
 }
 

@@ -16,9 +16,20 @@ package struct SampleNumbers: Sendable {
   }
 
   /// Numbers nothing.
-  init() { (starts, files) = ([0], 0) }
+  package init() { (starts, files) = ([0], 0) }
 
   var count: Int { Int(starts[starts.count - 1]) * files }
+
+  /// Gives requests their numbers.
+  package func assign(to requests: inout [NumberedRequest], sampleRate: Int) {
+    requests.withUnsafeMutableBufferPointer { requests in
+      for index in requests.indices {
+        let dense = EdgeCache.dense(requests[index].key, sampleRate: Int64(sampleRate))
+        requests[index].numberInFile = UInt32(dense.segment)
+        requests[index].number = number(of: dense).map { UInt32($0) } ?? NumberedRequest.unnumbered
+      }
+    }
+  }
 
   /// The number of a key as `EdgeCache.dense` returns it; `nil` if it lies outside the catalog.
   @inline(__always)

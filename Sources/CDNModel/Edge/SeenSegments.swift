@@ -32,6 +32,15 @@ struct SeenSegments: ~Copyable, Sendable {
     case unknown
     case seen
     case refused
+
+    /// The cause of a miss of such an object.
+    @inlinable @inline(__always) var cause: EdgeOutcome {
+      switch self {
+      case .unknown: .compulsoryMiss
+      case .seen: .capacityMiss
+      case .refused: .refusedMiss
+      }
+    }
   }
 
   @usableFromInline var runs = KeyedSlab<Run>()
@@ -70,10 +79,7 @@ struct SeenSegments: ~Copyable, Sendable {
   /// What is known of an object.
   @usableFromInline
   func state(of key: SegmentKey) -> Before {
-    if let number = numbers.number(of: key) {
-      let bits = bitmap[number >> 2] &>> UInt8(2 * (number & 3)) & 3
-      return bits == 0 ? .unknown : bits == 1 ? .seen : .refused
-    }
+    if let number = numbers.number(of: key) { return state(ofNumber: number) }
     let slot = runs.find(SeenSegments.run(of: key))
     let bit = SeenSegments.bit(of: key)
     if slot < 0 || runs[slot].seen & bit == 0 { return .unknown }
@@ -83,16 +89,43 @@ struct SeenSegments: ~Copyable, Sendable {
   /// Notes that the object was offered, and whether it was refused.
   @usableFromInline
   mutating func note(_ key: SegmentKey, refused: Bool) {
-    if let number = numbers.number(of: key) {
-      let (shift, bits) = (UInt8(2 * (number & 3)), UInt8(refused ? 3 : 1))
-      bitmap[number >> 2] = bitmap[number >> 2] & ~(3 &<< shift) | bits &<< shift
-      return
-    }
+    if let number = numbers.number(of: key) { return note(number: number, refused: refused) }
     let run = SeenSegments.run(of: key)
     let bit = SeenSegments.bit(of: key)
     var slot = runs.find(run)
     if slot < 0 { slot = runs.insert(Run(keyWord: run.rawValue)) }
     runs[slot].seen |= bit
     if refused { runs[slot].refused |= bit } else { runs[slot].refused &= ~bit }
+  }
+
+  /// `state`, and then `note`, for a request that has its number already.
+  @inline(always)
+  mutating func exchange(_ request: NumberedRequest, refused: Bool) -> Before {
+    guard !bitmap.isEmpty, request.number != NumberedRequest.unnumbered else {
+      defer { note(request.denseKey, refused: refused) }
+      return state(of: request.denseKey)
+    }
+    defer { note(number: Int(request.number), refused: refused) }
+    return state(ofNumber: Int(request.number))
+  }
+
+  /// Starts to load what `exchange` will read first.
+  @inline(always)
+  func prefetch(_ request: NumberedRequest) {
+    guard !bitmap.isEmpty else { return runs.prefetch(bucketOf: Self.run(of: request.denseKey)) }
+    bitmap.withUnsafeBufferPointer { prefetch_line($0.baseAddress?.advanced(by: Int(request.number >> 2))) }
+  }
+
+  @inline(always)
+  private func state(ofNumber number: Int) -> Before {
+    let bits = bitmap[number >> 2] &>> UInt8(2 * (number & 3)) & 3
+    return bits == 0 ? .unknown : bits == 1 ? .seen : .refused
+  }
+
+  @inline(always)
+  private mutating func note(number: Int, refused: Bool) {
+    let shift = UInt8(2 * (number & 3))
+    let bits: UInt8 = refused ? 3 : 1
+    bitmap[number >> 2] = bitmap[number >> 2] & ~(3 &<< shift) | bits &<< shift
   }
 }

@@ -75,7 +75,7 @@ public struct KeyedSlab<Record: KeyedRecord>: ~Copyable, @unchecked Sendable {
   func bucket(of key: UInt64) -> Int {
     let file = key >> 24
     let home = (file &* 0x9E37_79B9_7F4A_7C15) &>> UInt64(truncatingIfNeeded: 64 &- bucketBits)
-    return Int(truncatingIfNeeded: (home &+ key & 0xFF_FFFF) & ((1 << UInt64(truncatingIfNeeded: bucketBits)) - 1))
+    return Int(truncatingIfNeeded: (home &+ key & 0xFF_FFFF) & ((1 &<< UInt64(truncatingIfNeeded: bucketBits)) &- 1))
   }
 
   /// The slot of a key, or -1.
@@ -89,6 +89,10 @@ public struct KeyedSlab<Record: KeyedRecord>: ~Copyable, @unchecked Sendable {
     }
     return -1
   }
+
+  /// The slot at which a `find` of a key begins, or -1; it usually holds the key if any does.
+  @inline(__always)
+  func firstSlot(inChainOf key: SegmentKey) -> Int32 { buckets[bucket(of: key.rawValue)] }
 
   /// Starts to load the bucket of a key.
   @inline(__always)
@@ -127,7 +131,11 @@ public struct KeyedSlab<Record: KeyedRecord>: ~Copyable, @unchecked Sendable {
 
   /// Starts to load a record; the slot may be -1.
   @inline(__always)
-  func prefetch(slot: Int32) { prefetch_line(records + Int(slot)) }
+  func prefetch(slot: Int32) {
+    prefetch_line(records + Int(slot))
+    // A longer record may span two cache lines.
+    if MemoryLayout<Record>.stride > 16 { prefetch_line(UnsafeRawPointer(records + Int(slot) + 1) - 1) }
+  }
 
   /// The record in an occupied slot.
   @inlinable

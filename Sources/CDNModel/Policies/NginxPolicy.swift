@@ -29,7 +29,7 @@ struct NginxPolicy: CopyablePolicy, ~Copyable {
   private static let pause: Int64 = 50_000
   private static let longestSleep: Int64 = 10
   private static let second: Int64 = 1_000_000
-  /// Bytes of a block, and of nginx's own header and the answer's before the content.
+  /// Bytes of a block (a power of two), and of nginx's own header and the answer's before the content.
   private let block: Int64
   private let header: Int64
   private let maxSize: Int64
@@ -69,7 +69,11 @@ struct NginxPolicy: CopyablePolicy, ~Copyable {
     lastUse = ObjectTable(objects: setup.objects)
   }
 
-  func prefetch(_ id: Int32) { objects.prefetch(id) }
+  func prefetch(_ id: Int32) {
+    objects.prefetch(id)
+    lastUse.prefetch(id)
+  }
+
   func prefetchNeighbours(of id: Int32) { ObjectList.prefetchNeighbours(of: id, in: objects) }
 
   mutating func lookup(_ request: CacheRequest) -> Bool {
@@ -82,7 +86,7 @@ struct NginxPolicy: CopyablePolicy, ~Copyable {
     advance(to: request.time)
     if !remembers(request.id) { note(request) }
     if objects[request.id].marks < minUses, !isPrefilling { return false }
-    let size = (request.bytes + header + block - 1) / block * block
+    let size = (request.bytes + header + block - 1) & -block
     objects[request.id].bytes = size
     queue.bytes += size
     storedCount += 1

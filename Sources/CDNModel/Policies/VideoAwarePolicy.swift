@@ -30,6 +30,7 @@ struct VideoAwarePolicy: ForecastingPolicy, ~Copyable {
   }
 
   func prefetch(_ id: Int32) { residents.pool.prefetch(id) }
+  func prefetchNeighbours(of id: Int32) { residents.pool.prefetchEntry(of: id) }
 
   mutating func sessionStarts(_ request: CacheRequest) { _ = demand.countSession(request) }
 

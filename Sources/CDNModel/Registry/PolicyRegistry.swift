@@ -42,7 +42,7 @@ public struct PolicyEntry: Sendable {
       return counts
     }
     makeStore = { (setup) throws(PolicyFailure) -> any ReactiveStore in
-      try PolicyStore<Policy>(setup, copy: copy, demand: demand)
+      try PolicyStore<Policy>(setup, copy: copy, demand: demand) { $0.serveEach($1, admission: $2) }
     }
   }
 

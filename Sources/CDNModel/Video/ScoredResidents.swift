@@ -44,7 +44,7 @@ struct ScoredResidents<Entry: BitwiseCopyable & Sendable>: ~Copyable, @unchecked
   ///
   /// - Parameter score: fills in a score for each entry, of which the last is the newcomer. NaN is the lowest score, and
   ///   the newcomer wins a tie.
-  @inline(__always)
+  @inline(always)
   mutating func admit(
     _ request: CacheRequest, _ entry: Entry,
     score: (UnsafeBufferPointer<Entry>, UnsafeMutableBufferPointer<Double>) -> Void
@@ -56,9 +56,7 @@ struct ScoredResidents<Entry: BitwiseCopyable & Sendable>: ~Copyable, @unchecked
       (competes, hasBeenFull) = (false, true)
       drawSample(with: entry)
       score(UnsafeBufferPointer(entries), scores)
-      for index in scores.indices where scores[index].isNaN { scores[index] = -.infinity }
-      var lowest = 0
-      for index in positions.indices where scores[index] < scores[lowest] { lowest = index }
+      let lowest = lowestResident()
       spared = positions[lowest]
       if scores[positions.count] < scores[lowest] { return false }
       guard bytes + request.bytes > capacity else { break }
@@ -70,12 +68,34 @@ struct ScoredResidents<Entry: BitwiseCopyable & Sendable>: ~Copyable, @unchecked
     return true
   }
 
-  @inline(__always)
-  private mutating func drawSample(with newcomer: Entry) {
+  /// The first resident of the sample with the lowest score; replaces scores of NaN by the lowest possible one.
+  @inline(always)
+  private func lowestResident() -> Int {
+    let scores = scores
+    for index in scores.indices { scores[index] = scores[index] > -.infinity ? scores[index] : -.infinity }
+    var least = scores[0]
+    var lowest = 0
+    // A mask chooses, because a branch on random scores is often mispredicted.
     for index in positions.indices {
-      positions[index] = index == 0 && spared >= 0 ? spared : stream.below(pool.count)
+      let mask = 0 &- (scores[index] < least ? 1 : 0)
+      lowest = max(lowest, index & mask)
+      least = scores[index] < least ? scores[index] : least
+    }
+    return lowest
+  }
+
+  @inline(always)
+  private mutating func drawSample(with newcomer: Entry) {
+    // Local copies stay in registers.
+    var draws = stream
+    let positions = positions
+    let count = UInt64(pool.count)
+    positions[0] = spared
+    for index in (spared >= 0 ? 1 : 0)..<positions.count {
+      positions[index] = Int(truncatingIfNeeded: draws.below(count))
       pool.prefetch(position: positions[index])
     }
+    stream = draws
     for index in positions.indices { entries[index] = pool.entry(at: positions[index]).payload.entry }
     entries[positions.count] = newcomer
   }

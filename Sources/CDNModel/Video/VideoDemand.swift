@@ -54,6 +54,7 @@ final class VideoDemand: @unchecked Sendable {
   static let halfLife = PolicyParameter(
     "half-life", .number(0.01...10_000), default: "4", "half-life of the counts, in requested bytes over the capacity")
 
+  private static let indexedTitles = 131_072
   private static let renditions = 64
   private static let parts = 16
   /// A rendition has a cell for each part of a title, one for the first segments, and one for unknown positions.
@@ -75,6 +76,8 @@ final class VideoDemand: @unchecked Sendable {
   }
 
   @exclusivity(unchecked) private var records = KeyedSlab<Record>()
+  /// By the number of a title, its slot plus one, or 0; it saves hashing for the titles below `indexedTitles`.
+  @exclusivity(unchecked) private var titleSlots = ObjectTable<Int32>(objects: 0)
   @exclusivity(unchecked) private var totals = Totals()
   private let decays = VideoDemand.decayTable
   private let bytesPerTick: Double
@@ -89,6 +92,7 @@ final class VideoDemand: @unchecked Sendable {
 
   func copyState(of other: VideoDemand) {
     records = other.records.copy()
+    titleSlots = other.titleSlots.copy()
     totals = other.totals
   }
 
@@ -98,9 +102,25 @@ final class VideoDemand: @unchecked Sendable {
   // MARK: - Names
 
   /// The slot of a request's title; an object without one is a title by itself.
+  @inline(always)
   func title(of request: CacheRequest) -> Int32 {
-    let (slot, isNew) = slot(Self.key(of: request))
+    let slot = indexedSlot(ofTitle: Int(request.video.title))
+    return slot >= 0 ? slot : findTitle(request.video.title, key: Self.key(of: request))
+  }
+
+  /// -1 if the title is new, or is not indexed.
+  @inline(always)
+  private func indexedSlot(ofTitle title: Int) -> Int32 {
+    title >= 0 && title < titleSlots.count ? titleSlots[Int32(truncatingIfNeeded: title)] &- 1 : -1
+  }
+
+  private func findTitle(_ title: Int32, key: UInt64) -> Int32 {
+    let (slot, isNew) = slot(key)
     if isNew { totals.titles += 1 }
+    if title >= 0, title < Self.indexedTitles {
+      titleSlots.reserve(objects: Int(title) + 1)
+      titleSlots[title] = slot + 1
+    }
     return slot
   }
 
@@ -117,7 +137,21 @@ final class VideoDemand: @unchecked Sendable {
 
   /// Loads the counts of the titles of some segments into the processor's cache.
   func preloadTitles(of keys: [SegmentKey]) {
-    records.preload(keys.map { SegmentKey(rawValue: Self.key(ofTitle: $0.title)) })
+    for key in keys { prefetch(slotOfTitle: key.title) }
+    for key in keys { prefetch(countsOfTitle: key.title) }
+  }
+
+  /// Starts to load what `prefetch(countsOfTitle:)` reads.
+  @inline(always)
+  func prefetch(slotOfTitle title: Int) {
+    guard title >= Self.indexedTitles else { return titleSlots.prefetch(Int32(truncatingIfNeeded: title)) }
+    records.prefetch(bucketOf: SegmentKey(rawValue: Self.key(ofTitle: title)))
+  }
+
+  @inline(always)
+  func prefetch(countsOfTitle title: Int) {
+    guard title >= Self.indexedTitles else { return prefetch(indexedSlot(ofTitle: title)) }
+    prefetch(records.firstSlot(inChainOf: SegmentKey(rawValue: Self.key(ofTitle: title))))
   }
 
   private func slot(_ key: UInt64) -> (slot: Int32, isNew: Bool) {
@@ -146,9 +180,9 @@ final class VideoDemand: @unchecked Sendable {
     if totals.titles == known {
       let scale = scale
       let terms = scale.counts * counts(of: title)
-      let whole = terms.sum() + scale.constant
+      let whole = terms.total + scale.constant
       totals.weights += (terms / whole - totals.weights) * Self.learningRate
-      totals.weights = pointwiseMax(totals.weights, SIMD4(repeating: Self.leastWeight))
+      totals.weights = totals.weights.atLeast(Self.leastWeight)
       totals.constantWeight += (scale.constant / whole - totals.constantWeight) * Self.learningRate
       totals.constantWeight = max(totals.constantWeight, Self.leastWeight)
     }
@@ -161,7 +195,8 @@ final class VideoDemand: @unchecked Sendable {
   /// - Parameter file: given where the plays of files are wanted too.
   func count(_ request: CacheRequest, title: Int32, file: Int32? = nil) {
     guard !request.isProbe else { return }
-    advance(by: request.bytes)
+    totals.bytesSinceTick += Double(request.bytes)
+    if totals.bytesSinceTick >= bytesPerTick { advanceTicks() }
     let (video, row) = (request.video, Self.row(of: request.video))
     let requestWeight = requestWeight * Double(audio.weight(ofFile: Int(video.rendition)))
     let plays = requestWeight / Double(max(1, video.segments))
@@ -180,6 +215,7 @@ final class VideoDemand: @unchecked Sendable {
     }
   }
 
+  @inline(always)
   private func add(plays: Double, to title: Int32) {
     let counts = counts(of: title)
     let usual = counts[3] * totals.counts[1] / max(totals.counts[3], 1e-9)
@@ -188,14 +224,14 @@ final class VideoDemand: @unchecked Sendable {
     totals.counts += added
   }
 
+  @inline(always)
   private func store(_ counts: SIMD4<Double>, in slot: Int32) {
     records[slot].counts = counts
     records[slot].tick = totals.tick
   }
 
-  private func advance(by bytes: Int64) {
-    totals.bytesSinceTick += Double(bytes)
-    guard totals.bytesSinceTick >= bytesPerTick else { return }
+  @inline(never)
+  private func advanceTicks() {
     let ticks = UInt32(min(65_536, totals.bytesSinceTick / bytesPerTick))
     totals.bytesSinceTick = totals.bytesSinceTick.truncatingRemainder(dividingBy: bytesPerTick)
     totals.tick &+= ticks
@@ -213,12 +249,12 @@ final class VideoDemand: @unchecked Sendable {
 
   // MARK: - Reading
 
-  @inline(__always)
+  @inline(always)
   private func decay(over ticks: UInt32) -> SIMD4<Double> {
     ticks < 65_536 ? decays[Int(ticks & 255)] * decays[256 + Int(ticks >> 8)] : .zero
   }
 
-  @inline(__always)
+  @inline(always)
   private func counts(of slot: Int32) -> SIMD4<Double> {
     let record = records[slot]
     return record.counts * decay(over: totals.tick &- record.tick)
@@ -235,20 +271,31 @@ final class VideoDemand: @unchecked Sendable {
     totals.renditionPlays[Int(cell) / Self.cellsPerRendition] / max(totals.plays, 1e-30)
   }
 
-  var scale: Scale {
+  @inline(__always) var scale: Scale {
     // The sum over all titles is proportional to the recent plays, and the cells are divided by those.
     let level = max(totals.counts[2], 1e-9) / max(totals.plays, 1e-9)
     return Scale(
-      counts: totals.weights / pointwiseMax(totals.counts, SIMD4(repeating: 1e-9)) * level,
+      counts: totals.weights / totals.counts.atLeast(1e-9) * level,
       constant: totals.constantWeight / totals.titles * level)
   }
 
-  @inline(__always)
+  @inline(always)
   func prefetch(_ slot: Int32) { records.prefetch(slot: slot) }
 
   /// A number that is proportional to the expected requests for a segment.
-  @inline(__always)
+  @inline(always)
   func forecast(title: Int32, cell: Int32, _ scale: Scale) -> Double {
-    ((scale.counts * counts(of: title)).sum() + scale.constant) * totals.cellPlays[Int(cell)]
+    ((scale.counts * counts(of: title)).total + scale.constant) * totals.cellPlays[Int(cell)]
   }
+}
+
+extension SIMD4<Double> {
+  /// `pointwiseMax` without its slow handling of NaN.
+  @inline(always)
+  fileprivate func atLeast(_ least: Double) -> Self {
+    SIMD4(x > least ? x : least, y > least ? y : least, z > least ? z : least, w > least ? w : least)
+  }
+
+  /// The sum in the order of the lanes.
+  @inline(__always) fileprivate var total: Double { x + y + z + w }
 }

@@ -9,9 +9,8 @@ extension CacheContent {
   /// - Parameters:
   ///   - log: in time order.
   ///   - end: the time up to which the log is complete; `nil` if fetches take no time, as in the history.
-  ///   - passesAllOn: whether awaited fetches go into the returned log too, because the tiers above have no logs of their own.
-  ///   - sizes: those of the log's objects if the caller has them (`sizes(in:)`), else empty.
-  func consume(_ log: [LoggedRequest], until end: SimTime?, passesAllOn: Bool = false, sizes: [Int64] = [])
+  ///   - sizes: one for each entry that is not a session start, if the caller has them; else empty.
+  func consume(_ log: [LoggedRequest], until end: SimTime?, sizes: [Int64] = [])
     -> [LoggedRequest]
   {
     guard isUp || !isBypassable else {
@@ -24,6 +23,7 @@ extension CacheContent {
     upstream.reserveCapacity(log.count / 2)
     let tracksLoads = end != nil && servers.count > 1
     var keys: [SegmentKey] = []
+    var knownSizes = sizes.makeIterator()
     var announced = end == nil && servers.hasPlugin && workingShare >= 1 ? 0 : log.count
     for (index, entry) in log.enumerated() {
       if index >= announced { announced += max(1, announce(log[index...])) }
@@ -34,7 +34,7 @@ extension CacheContent {
       }
       if pending.nextArrival <= entry.at { completeFetches(through: entry.at) }
       if tracksLoads { loads.release(through: entry.at, &servers) }
-      let bytes = entry.kind == .sessionStart ? 0 : sizes.isEmpty ? bytes(of: entry.key) : sizes[index]
+      let bytes = entry.kind == .sessionStart ? 0 : knownSizes.next() ?? bytes(of: entry.key)
       let (needed, answer) = take(entry, bytes: bytes)
       if tracksLoads, let answer { occupyServer(with: entry, answer) }
       if let spills, let answer, entry.kind == .demand { spills.add(entry, bytes: bytes, answer, at: self) }
@@ -50,7 +50,7 @@ extension CacheContent {
           tally[.coalesced] += count
           if entry.isVisit { ofVisits.coalesced += count }
         } else {
-          if passesAllOn || entry.kind != .awaitedDemand { upstream.append(LoggedRequest(key, kind, at: entry.at)) }
+          if entry.kind != .awaitedDemand { upstream.append(LoggedRequest(key, kind, at: entry.at)) }
           if kind == .revalidation {
             tally[.revalidations] += count
             tally[.revalidated] += count
@@ -61,7 +61,7 @@ extension CacheContent {
         continue
       }
       if isBackground { tally[.backgroundRevalidations] += count }
-      if passesAllOn || entry.kind != .awaitedDemand {
+      if entry.kind != .awaitedDemand {
         upstream.append(LoggedRequest(key, kind, at: entry.at, isVisit: entry.isVisit))
       }
       if entry.isVisit, !isBackground { ofVisits.upstreamRequests += count }

@@ -5,7 +5,7 @@ import SimEngine
 /// The content of one cache of any tier, and what it has counted.
 ///
 /// Requests reach it in time order through `lookup` and `store`: one by one from a `CacheFetcher` in exact mode, and from a
-/// request log (`consume`) in fast mode, in the history and in cache runs. Viewers in fast mode only `peek`.
+/// request log (`consume`) in fast mode. The history and cache runs `replay` whole logs. Viewers in fast mode only `peek`.
 ///
 /// Sendable because one thread at a time writes to it, and none while others read.
 final class CacheContent: @unchecked Sendable {
@@ -14,6 +14,8 @@ final class CacheContent: @unchecked Sendable {
   let readsVideo: Bool
   let catalog: Catalog
   let sample: SegmentSample
+  /// The numbers that the servers were set up with.
+  var sampleNumbers = SampleNumbers()
   let diskBytes: Int64
   /// Time to the first byte of a segment that is read from disk.
   let diskLatency: SimDuration
@@ -69,7 +71,7 @@ final class CacheContent: @unchecked Sendable {
   private var contentLosses: [UInt16]
   private var writtenBeforeStart: Int64 = 0
   /// Objects offered to the policy after a fetch, and the probes and audio among them.
-  @exclusivity(unchecked) private var offered = (all: 0, uncounted: 0)
+  @exclusivity(unchecked) var offered = (all: 0, uncounted: 0)
 
   init(
     _ servers: consuming CacheServers, settings: CacheSettings, catalog: Catalog, sample: SegmentSample,

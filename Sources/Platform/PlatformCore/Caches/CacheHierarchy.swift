@@ -59,58 +59,80 @@ final class CacheHierarchy: @unchecked Sendable {
     }
   }
 
-  /// Has every tier consume its log; the fills of the edge go upstream with its misses.
+  /// Has every tier consume its log of a played window; the fills of the edge go upstream with its misses.
   ///
   /// - Parameters:
-  ///   - logs: one for each of the first edge caches, in time order.
-  ///   - end: as for `CacheContent.consume`.
-  ///   - upstreamLogs: what the middle tiers have logged of exact fetches; `nil` in a replay, where they log nothing.
-  ///   - observe: called with the place of each cache in `all` and what it asks upstream, on any thread.
-  func commit(
-    _ logs: [[LoggedRequest]], upstreamLogs: [[LoggedRequest]]? = nil, until end: SimTime?, jobs: Int,
-    observe: (@Sendable (Int, [LoggedRequest]) -> Void)? = nil
-  ) {
-    commitEdges(logs, upstreamLogs: upstreamLogs, until: end, jobs: jobs, observe: observe)()
+  ///   - logs: one for each of the first edge caches.
+  ///   - upstreamLogs: what the middle tiers have logged of exact fetches.
+  ///   - end: the time up to which the logs are complete.
+  func commit(_ logs: [[LoggedRequest]], upstreamLogs: [[LoggedRequest]], until end: SimTime, jobs: Int) {
+    let caches = all
+    let consume: Consumer = { place, log in
+      caches[place].consume(log, until: end) + caches[place].takeFillLog()
+    }
+    let misses = ReplicationPool.map(count: logs.count, jobs: jobs) { place in
+      var log = logs[place]
+      log.sortByTime()
+      return consume(place, log)
+    }
+    let atOrigin = passUpstream(misses, adding: upstreamLogs, jobs: jobs, consume)
+    for log in atOrigin { countAtOrigin(log) }
+    visitsAtOrigin = atOrigin.joined().filter { $0.isVisit && $0.kind == .demand && edges[0].sample.isVideo($0.key) }
   }
 
-  /// The same for the edge alone; returns the rest of the commit, which has to run before the caches are used again.
+  /// Has the first edge caches replay their logs; fetches take no time.
   ///
-  /// - Parameter sizes: for each log, which has to be sorted then, as for `CacheContent.consume`; or empty.
-  func commitEdges(
-    _ logs: [[LoggedRequest]], sizes: [[Int64]] = [], upstreamLogs: [[LoggedRequest]]? = nil, until end: SimTime?,
-    jobs: Int,
-    observe: (@Sendable (Int, [LoggedRequest]) -> Void)?
-  ) -> () -> Void {
-    var senders: [(cache: CacheContent, log: [LoggedRequest])] = []
-    func consume(_ logs: [[LoggedRequest]], by caches: [CacheContent], from first: Int) -> [(
-      to: CacheContent?, log: [LoggedRequest]
-    )] {
-      let misses = ReplicationPool.map(count: logs.count, jobs: jobs) { index in
-        var log = logs[index]
-        let known = first + index < sizes.count ? sizes[index] : []
-        if known.isEmpty { log.sortByTime() }
-        let upstream = caches[index].consume(log, until: end, passesAllOn: upstreamLogs == nil, sizes: known)
-        observe?(first + index, upstream)
-        return upstream + caches[index].takeFillLog()
+  /// - Parameter observe: called with the place of each cache in `all` and what it asks upstream, on any thread.
+  /// - Returns: the replay of the upper tiers, which has to run before the caches are used again.
+  func replayEdges(_ logs: [NumberedLog], jobs: Int, observe: @escaping @Sendable (Int, UpstreamLog) -> Void) -> () ->
+    Void
+  {
+    let caches = all
+    @Sendable func replay(_ log: NumberedLog, at place: Int) -> [LoggedRequest] {
+      let upstream = caches[place].replay(log)
+      observe(place, upstream)
+      guard caches[place].parent != nil else {
+        caches[place].fills.transfers.removeAll(keepingCapacity: true)
+        return []
       }
-      senders += zip(caches, misses).filter { $0.0.parent?.passesStaleContent == true }.map { ($0, $1) }
-      return zip(caches, misses).map { ($0.parent, $1) }
+      let fills = caches[place].takeFillLog()
+      return fills.isEmpty ? upstream.entries : upstream.entries + fills
     }
-    var sent = consume(logs, by: edges, from: 0) + zip(middle, upstreamLogs ?? []).map { ($0, $1) }
+    let misses = ReplicationPool.map(count: logs.count, jobs: jobs) { replay(logs[$0], at: $0) }
     return { [self] in
-      for tier in [middle.prefix(regionalNumbers.count), middle.dropFirst(regionalNumbers.count)] where !tier.isEmpty {
-        let logs = tier.map { cache in sent.filter { $0.to === cache }.flatMap(\.log) }
-        sent = sent.filter { sender in !tier.contains { $0 === sender.to } }
-        sent += consume(logs, by: Array(tier), from: edges.count + tier.startIndex)
-      }
-      for (cache, log) in senders.reversed() { cache.inheritStaleness(of: log) }
-      for cache in middle { cache.servedStale = [:] }
-      if end != nil { for (_, log) in sent { countAtOrigin(log) } }
-      guard upstreamLogs != nil else { return }
-      visitsAtOrigin = sent.flatMap(\.log).filter {
-        $0.isVisit && $0.kind == .demand && edges[0].sample.isVideo($0.key)
-      }
+      _ = passUpstream(misses, adding: [], jobs: jobs) { replay(NumberedLog($1, for: caches[$0]), at: $0) }
     }
+  }
+
+  /// Gives a sorted log to the cache at a place in `all`, and returns what that asks upstream.
+  private typealias Consumer = @Sendable (_ place: Int, _ log: [LoggedRequest]) -> [LoggedRequest]
+
+  /// Passes what the first edge caches ask for through the tiers above; returns the logs that reach the origin.
+  private func passUpstream(
+    _ misses: [[LoggedRequest]], adding upstreamLogs: [[LoggedRequest]], jobs: Int, _ consume: @escaping Consumer
+  ) -> [[LoggedRequest]] {
+    var senders = Array(zip(edges, misses))
+    var sent: [(to: CacheContent?, log: [LoggedRequest])] = senders.map { ($0.parent, $1) }
+    sent += zip(middle, upstreamLogs).map { ($0, $1) }
+    for tier in [middle.prefix(regionalNumbers.count), middle.dropFirst(regionalNumbers.count)] where !tier.isEmpty {
+      let parts = tier.map { cache in sent.filter { $0.to === cache }.map(\.log) }
+      let first = edges.count + tier.startIndex
+      let passedOn = ReplicationPool.map(count: parts.count, jobs: jobs) { index in
+        var log: [LoggedRequest] = []
+        log.reserveCapacity(parts[index].reduce(0) { $0 + $1.count })
+        for part in parts[index] { log += part }
+        log.sortByTime()
+        return consume(first + index, log)
+      }
+      sent.removeAll { sender in tier.contains { $0 === sender.to } }
+      sent += zip(tier, passedOn).map { ($0.parent, $1) }
+      senders += zip(tier, passedOn)
+    }
+    for (cache, log) in senders.reversed() where cache.parent?.passesStaleContent == true {
+      cache.inheritStaleness(of: log)
+    }
+    for cache in middle { cache.servedStale = [:] }
+    return sent.map(\.log)
   }
 
   /// Counts sampled requests that reach the origin.

@@ -185,6 +185,7 @@ final class CachePlan: @unchecked Sendable {
       servers, settings: settings, catalog: catalog, sample: sample, parent: parent, path: path,
       isBypassable: isBypassable, faults: faults)
     if scenario.runsCachesOnly { cache.spills = SpillEstimate(settings) }
+    if let sampleNumbers { cache.sampleNumbers = sampleNumbers }
     cache.originOutages = scenario.originDowntimes
     cache.originSilence = OriginSilence(scenario)
     return cache

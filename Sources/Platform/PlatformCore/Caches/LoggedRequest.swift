@@ -26,7 +26,7 @@ struct LoggedRequest: BitwiseCopyable, Sendable {
   private let stamp: Int64
 
   /// - Parameter transferTime: how long the edge takes to send the segment to the viewer.
-  @inline(__always)
+  @inline(always)
   init(_ key: SegmentKey, _ kind: Kind = .demand, at: SimTime, transferTime: SimDuration = .zero, isVisit: Bool = false)
   {
     word = key.rawValue | UInt64(kind.rawValue) << 58 | (isVisit ? 1 << 61 : 0)

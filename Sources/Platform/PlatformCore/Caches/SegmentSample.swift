@@ -16,6 +16,8 @@ import SimEngine
 package struct SegmentSample: Sendable {
   package let rate: Int
   private(set) var audio = AudioSampling()
+  /// The rates of video and of audio.
+  private var divisors = (video: Divisor(1), audio: Divisor(1))
   private let salt: UInt64
   /// Only played viewers need probes.
   private let hasProbes: Bool
@@ -41,20 +43,21 @@ package struct SegmentSample: Sendable {
     let sizes = catalog.meanBytes
     audio.factor = Self.prime(
       atMost: min(Double(min(rate, Self.largestAudioFactor)), sizes.video / max(1, sizes.audio)))
+    divisors = (Divisor(rate), Divisor(rate * audio.factor))
   }
 
   /// The samples of the ordinary rate that a sampled object stands for.
-  @inline(__always)
+  @inline(always)
   func weight(of key: SegmentKey) -> Int { audio.weight(ofFile: key.representation) }
 
   /// The size of a sampled segment in a cache.
-  @inline(__always)
+  @inline(always)
   func bytes(of key: SegmentKey, in catalog: Catalog) -> Int64 {
     key.isWhole ? 1 : catalog.bytes(of: key) * Int64(weight(of: key))
   }
 
   /// Whether a key is neither audio nor a probe; counts of requests cover only these.
-  @inline(__always)
+  @inline(always)
   func isVideo(_ key: SegmentKey) -> Bool { !key.isWhole && key.representation < audio.firstFile }
 
   /// The rate of a scenario: 1 in exact mode, else `cdn.sample_rate`, else the highest that its smallest cache allows.
@@ -111,23 +114,34 @@ package struct SegmentSample: Sendable {
     return (edges + regionals + segments(cdn.shield?.cache)) / Double(rate)
   }
 
-  @inline(__always)
+  @inline(always)
   private func hash(_ key: SegmentKey) -> UInt64 { StreamKey.mixed(key.file.rawValue ^ salt) }
 
   /// The first sampled segment of a key's file at or after the key; it may lie beyond the end of the file.
-  @inline(__always)
+  @inline(always)
   func next(from key: SegmentKey) -> Int {
     guard rate > 1 else { return key.segment }
-    let rate = rate * weight(of: key)
-    let offset = UInt32(hash(key).multipliedFullWidth(by: UInt64(rate)).high)
-    // The sign bit chooses, because a branch on the random offset is often mispredicted.
-    if key.segment < rate { return Int(offset) + (rate & ((Int(offset) - key.segment) >> 63)) }
-    let last = key.segment + rate - 1
-    return last - Int((UInt32(last) &- offset) % UInt32(rate))
+    return key.segment &+ distance(from: key, key.representation < audio.firstFile ? divisors.video : divisors.audio)
+  }
+
+  /// The segments from a key to the next sampled one, at the rate of its file.
+  @inline(always)
+  private func distance(from key: SegmentKey, _ rate: Divisor) -> Int {
+    let offset = hash(key).multipliedFullWidth(by: UInt64(truncatingIfNeeded: rate.value)).high
+    let most = rate.value &- 1
+    return most &- rate.divide(key.segment &+ most &- Int(truncatingIfNeeded: offset)).remainder
+  }
+
+  /// Whether `forEach` may find anything in some video segments or in their audio.
+  @inline(always)
+  func mayInclude(from key: SegmentKey, count: Int, audioFile: UInt8?) -> Bool {
+    var nearest = distance(from: key, divisors.video)
+    if let audioFile { nearest = min(nearest, distance(from: key.inFile(audioFile), divisors.audio)) }
+    return min(nearest &- count, key.segment &- (hasProbes ? Self.probedSegments : 0)) < 0
   }
 
   /// The same for a request that is logged neither as a sample nor as a probe; `nil` for one that may be.
-  @inline(__always)
+  @inline(always)
   func next(afterUnsampled key: SegmentKey) -> Int? {
     guard key.segment >= Self.probedSegments else { return nil }
     let next = next(from: key)
@@ -135,14 +149,14 @@ package struct SegmentSample: Sendable {
   }
 
   /// Whether a request is in the sample.
-  @inline(__always)
+  @inline(always)
   func contains(_ key: SegmentKey) -> Bool { next(from: key) == key.segment }
 
   /// Whether a viewer who enters a file at this segment requests its probe.
-  @inline(__always)
+  @inline(always)
   func isProbed(_ key: SegmentKey) -> Bool { mayBeProbed(key) && next(from: key.at(0)) > key.segment }
 
-  @inline(__always)
+  @inline(always)
   private func mayBeProbed(_ key: SegmentKey) -> Bool {
     key.segment < Self.probedSegments && hasProbes && key.representation < audio.firstFile
   }
@@ -150,7 +164,7 @@ package struct SegmentSample: Sendable {
   /// The sample or probe whose answer a request takes, and the segment before which that answer holds.
   ///
   /// - Parameter segments: the length of the file.
-  @inline(__always)
+  @inline(always)
   func standIn(for key: SegmentKey, segments: @autoclosure () -> Int) -> (key: SegmentKey, end: Int) {
     let next = next(from: key)
     let rate = rate * weight(of: key)
@@ -160,13 +174,13 @@ package struct SegmentSample: Sendable {
   }
 
   /// The subsample of a sampled segment.
-  @inline(__always)
+  @inline(always)
   func group(of key: SegmentKey) -> Int {
-    Int((UInt32(truncatingIfNeeded: hash(key)) &+ UInt32(key.segment) / UInt32(rate)) % UInt32(Self.groups))
+    Int((hash(key) &+ UInt64(divisors.video.divide(key.segment).quotient)) % UInt64(Self.groups))
   }
 
   /// Calls `body` with the probe and the samples that a run of segments requests, and with their positions in the run.
-  @inline(__always)
+  @inline(always)
   func forEach(from key: SegmentKey, count: Int, entersFile: Bool, _ body: (SegmentKey, _ position: Int) -> Void) {
     if hasProbes, entersFile, isProbed(key) { body(key.file, 0) }
     var position = next(from: key) - key.segment
@@ -184,7 +198,7 @@ package struct SegmentSample: Sendable {
 
 extension SegmentKey {
   /// Another segment of the same file.
-  @inline(__always)
+  @inline(always)
   func at(_ segment: Int) -> SegmentKey {
     SegmentKey(rawValue: rawValue & ~0xFF_FFFF | UInt64(truncatingIfNeeded: segment))
   }

@@ -17,7 +17,7 @@ extension Catalog {
   /// A title as a player sees it: in one codec, up to the quality that its device shows.
   ///
   /// Sizes include the audio. The view borrows the catalog's storage.
-  @inline(__always)
+  @inline(always)
   func view(title number: Int, codec: Int, qualities: Int, audioTrack: Int = 0) -> TitleView {
     let title = titles[number]
     let table = tables[Int(title.encode)]
@@ -34,7 +34,7 @@ extension Catalog {
   // MARK: - Sizes
 
   /// The bytes of one segment of one file.
-  @inline(__always)
+  @inline(always)
   func bytes(title number: Int, representation: Int, segment: Int) -> Int64 {
     let title = titles[number]
     let bits = tables[Int(title.encode)].bits(
@@ -42,13 +42,13 @@ extension Catalog {
     return max(1, Int64(nearest: bits * (title.stretch / 8)))
   }
 
-  @inline(__always)
+  @inline(always)
   func bytes(of key: SegmentKey) -> Int64 {
     bytes(title: key.title, representation: key.representation, segment: key.segment)
   }
 
   /// The bytes of so many segments from a key on; the sum of `bytes(of:)` but for rounding.
-  @inline(__always)
+  @inline(always)
   func bytes(from key: SegmentKey, count: Int) -> Int64 {
     let title = titles[key.title]
     let bits = tables[Int(title.encode)].bits(
@@ -86,19 +86,19 @@ extension Catalog {
   @inline(__always) var hasManySizeTables: Bool { encodes.count > 2 }
 
   /// A row may end in the next cache line, where the following row begins.
-  @inline(__always)
+  @inline(always)
   func prefetch(title: Int) {
     titles.prefetch(title)
     titles.prefetch(title + 1)
   }
 
-  @inline(__always)
+  @inline(always)
   func preload(title: Int) {
     titles.preload(title)
     titles.preload(title + 1)
   }
 
-  @inline(__always)
+  @inline(always)
   func preloadSize(of key: SegmentKey) {
     preload(title: key.title)
     let title = titles[key.title]
@@ -106,7 +106,7 @@ extension Catalog {
   }
 
   /// For segments that are read one by one; each has its size in another cache line.
-  @inline(__always)
+  @inline(always)
   func preloadEachSize(from key: SegmentKey, count: Int) {
     let title = titles[key.title]
     let (table, first) = (tables[Int(title.encode)], Int(title.patternStart) + key.segment)
@@ -115,7 +115,7 @@ extension Catalog {
     }
   }
 
-  @inline(__always)
+  @inline(always)
   func preloadSizes(from key: SegmentKey, count: Int) {
     let title = titles[key.title]
     tables[Int(title.encode)].preload(
@@ -124,11 +124,11 @@ extension Catalog {
 
   // MARK: - Audio
 
-  @inline(__always)
+  @inline(always)
   func isAudio(_ key: SegmentKey) -> Bool { key.representation >= representationCount && key.title < firstLiveTitle }
 
   /// The track that a viewer plays, whose language is given by random bits.
-  @inline(__always)
+  @inline(always)
   func audioTrack(ofTitle title: Int, language bits: @autoclosure () -> UInt64) -> Int {
     guard fileCount > representationCount + 1, !tables[Int(titles[title].encode)].isMuxed else { return 0 }
     var draw = Double(bits() >> 11) * 0x1p-53
@@ -141,7 +141,7 @@ extension Catalog {
   }
 
   /// The file of a track; `nil` if the video segments hold it.
-  @inline(__always)
+  @inline(always)
   func audioFile(ofTitle title: Int, track: Int) -> UInt8? {
     let table = tables + Int(titles[title].encode)
     let isInVideo = table.pointee.isMuxed || Int(table.pointee.trackInVideo) == track
@@ -192,7 +192,7 @@ extension Catalog {
   package var meanSegmentBytes: Double { max(1, meanBytes.video + meanBytes.audio) }
 
   /// The segments of all video files on demand.
-  package var segmentCount: Int {
+  func countSegments() -> Int {
     (0..<firstLiveTitle).reduce(0) { sum, title in
       let codecs = codecRates.indices.count { isEncoded(title: title, codec: $0) }
       return sum + segments(ofTitle: title) * renditionCount(ofTitle: title) * codecs
@@ -217,6 +217,6 @@ extension Catalog {
 
 extension SegmentKey {
   /// The same segment in another file of the title.
-  @inline(__always)
+  @inline(always)
   func inFile(_ file: UInt8) -> SegmentKey { SegmentKey(rawValue: rawValue & ~(0x3F << 24) | UInt64(file) << 24) }
 }

@@ -41,6 +41,8 @@ package final class Catalog: Sendable {
   let representationCount: Int
   /// The same with the audio files, which come last.
   let fileCount: Int
+  /// The segments of all video files on demand; only the initialiser sets it.
+  package private(set) nonisolated(unsafe) var segmentCount = 0
 
   /// Number of the file of a rendition in a codec: codec by codec, renditions ascending.
   @inline(__always)
@@ -119,6 +121,7 @@ package final class Catalog: Sendable {
     renditionCount = encodes.reduce(0) { max($0, $1.renditionCount) }
     representationCount = renditionCount * codecRates.count
     fileCount = representationCount + (encodes.map(\.trackShares.count).max() ?? 0)
+    segmentCount = countSegments()
   }
 
   deinit { tables.deallocate() }
@@ -146,6 +149,7 @@ package final class Catalog: Sendable {
 }
 
 extension Catalog: TitleLengths {
+  @inline(__always)
   package func length(of title: Int) -> (segments: Int32, segmentSeconds: Float) {
     (titles[title].segments, Float(titles[title].segmentDuration.seconds))
   }

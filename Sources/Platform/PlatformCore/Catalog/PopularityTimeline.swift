@@ -41,6 +41,7 @@ final class PopularityTimeline: Sendable {
   private let boosts: [Double]
   /// For each hour: running sums of the extra demand over the hours of release, the oldest first.
   private let boostSums: [[Double]]
+  private let boostTotals: [Double]
   /// For each hour and each of `guideSize` equal parts of its total, where the search in its sums begins (a guide table:
   /// Chen and Asau, 1974).
   private let guides: [Int32]
@@ -100,6 +101,7 @@ final class PopularityTimeline: Sendable {
         return sum
       }
     }
+    boostTotals = boostSums.map { $0.last ?? 0 }
     guides = boostSums.flatMap { sums in
       var place = 0
       return (0..<Self.guideSize).map { part in
@@ -142,13 +144,14 @@ final class PopularityTimeline: Sendable {
     return Int(rest < 0 ? hour - 1 : hour)
   }
 
+  @inline(always)
   private func knownHour(at time: SimTime) -> Int { min(hours.upperBound, max(hours.lowerBound, Self.hour(of: time))) }
 
   private func releases(in hour: Int) -> Range<Int> {
     firstReleases[hour + Self.lead]..<firstReleases[hour + Self.lead + 1]
   }
 
-  @inline(__always)
+  @inline(always)
   private func title(ofRank rank: Int, in hour: Int) -> Int {
     if lastChanges[rank].hour <= hour { return Int(lastChanges[rank].title) }
     var index = Int(firstChanges[rank + 1]) - 1
@@ -159,57 +162,63 @@ final class PopularityTimeline: Sendable {
   /// The title of a session that begins at a time.
   func title(at time: SimTime, ranks: AliasTable, _ stream: inout RandomStream) -> Int {
     let hour = knownHour(at: time)
-    return boostedRelease(in: hour, &stream) ?? title(ofRank: ranks.sample(&stream), in: hour)
+    let release = drawsBoost(in: hour, &stream) ? boostedRelease(in: hour, &stream) : nil
+    return release ?? title(ofRank: ranks.sample(&stream), in: hour)
   }
 
-  /// A draw of a title in three steps, between which the tables that it needs arrive from memory.
-  struct Draw {
-    fileprivate let hour: Int
-    fileprivate var stream: RandomStream
-    fileprivate var release: Int?
-    fileprivate var rank = 0
-  }
-
-  @inline(__always)
-  func beginDraw(at time: SimTime, ranks: AliasTable, _ stream: RandomStream) -> Draw {
-    var draw = Draw(hour: knownHour(at: time), stream: stream)
-    draw.release = boostedRelease(in: draw.hour, &draw.stream)
-    ranks.withColumn(for: draw.stream) { prefetch_line($0) }
-    return draw
-  }
-
-  @inline(__always)
-  func continueDraw(_ draw: inout Draw, ranks: AliasTable) {
-    draw.rank = ranks.sample(&draw.stream)
-    lastChanges.prefetch(draw.rank)
-    firstChanges.prefetch(draw.rank + 1)
-  }
-
-  @inline(__always)
-  func title(of draw: Draw) -> Int { draw.release ?? title(ofRank: draw.rank, in: draw.hour) }
-
-  /// The release that a session watches, if it is part of the extra demand for releases.
-  @inline(__always)
-  private func boostedRelease(in hour: Int, _ stream: inout RandomStream) -> Int? {
-    let sums = boostSums[hour - hours.lowerBound]
-    if let total = sums.last, total > 0, stream.uniform() * (1 + total) < total {
-      let draw = stream.uniform()
-      let target = draw * total
-      var place = Int(guides[(hour - hours.lowerBound) * Self.guideSize + Int(draw * Double(Self.guideSize))])
-      while place < sums.count, sums[place] <= target { place += 1 }
-      if place < sums.count {
-        let age = sums.count - 1 - place
-        let candidates = releases(in: hour - age)
-        let sum = factorSums[candidates.lowerBound] + (target - (place > 0 ? sums[place - 1] : 0)) / boosts[age]
-        var (low, high) = (candidates.lowerBound, candidates.upperBound - 1)
-        while low < high {
-          let middle = (low + high) / 2
-          if factorSums[middle + 1] > sum { high = middle } else { low = middle + 1 }
-        }
-        return releases[low].title
+  /// `title(at:ranks:_:)` for many sessions, in stages between which the tables arrive from memory.
+  ///
+  /// - Parameter sessions: the time of each, and the key of its random stream.
+  func titles(of sessions: [(at: SimTime, key: StreamKey)], ranks: AliasTable) -> [Int] {
+    let draws = [(hour: Int, stream: RandomStream, isBoosted: Bool)](count: sessions.count) { index in
+      let hour = knownHour(at: sessions[index].at)
+      var stream = RandomStream(sessions[index].key)
+      let isBoosted = drawsBoost(in: hour, &stream)
+      ranks.withColumn(for: stream) { prefetch_line($0) }
+      return (hour, stream, isBoosted)
+    }
+    var titles = [Int](count: draws.count) { index in
+      var stream = draws[index].stream
+      let rank = ranks.sample(&stream)
+      lastChanges.prefetch(rank)
+      return rank
+    }
+    titles.withUnsafeMutableBufferPointer { titles in
+      for index in draws.indices { titles[index] = title(ofRank: titles[index], in: draws[index].hour) }
+      for index in [Int](indicesBelow: draws.count, where: { draws[$0].isBoosted }) {
+        var stream = draws[index].stream
+        let hour = draws[index].hour
+        titles[index] = boostedRelease(in: hour, &stream) ?? title(ofRank: ranks.sample(&stream), in: hour)
       }
     }
-    return nil
+    return titles
+  }
+
+  /// Whether a session is part of the extra demand for releases.
+  @inline(always)
+  private func drawsBoost(in hour: Int, _ stream: inout RandomStream) -> Bool {
+    let total = boostTotals[hour &- hours.lowerBound]
+    return total > 0 && stream.uniform() * (1 + total) < total
+  }
+
+  /// The release that such a session watches; `nil` if rounding leaves none.
+  @inline(always)
+  private func boostedRelease(in hour: Int, _ stream: inout RandomStream) -> Int? {
+    let sums = boostSums[hour - hours.lowerBound]
+    let draw = stream.uniform()
+    let target = draw * boostTotals[hour - hours.lowerBound]
+    var place = Int(guides[(hour - hours.lowerBound) * Self.guideSize + Int(draw * Double(Self.guideSize))])
+    while place < sums.count, sums[place] <= target { place += 1 }
+    guard place < sums.count else { return nil }
+    let age = sums.count - 1 - place
+    let candidates = releases(in: hour - age)
+    let sum = factorSums[candidates.lowerBound] + (target - (place > 0 ? sums[place - 1] : 0)) / boosts[age]
+    var (low, high) = (candidates.lowerBound, candidates.upperBound - 1)
+    while low < high {
+      let middle = (low + high) / 2
+      if factorSums[middle + 1] > sum { high = middle } else { low = middle + 1 }
+    }
+    return releases[low].title
   }
 
   /// Whether a title is a release, and not one from which the model began.
@@ -258,7 +267,7 @@ final class PopularityTimeline: Sendable {
   func announced(around time: SimTime, ranks: [Double]) -> [(title: Int, share: Double)] {
     let (hour, total) = (knownHour(at: time), ranks.reduce(0, +))
     let boost = boosts.prefix(24).reduce(0, +) / 24
-    let all = 1 + (boostSums[hour - hours.lowerBound].last ?? 0)
+    let all = 1 + boostTotals[hour - hours.lowerBound]
     let (first, last) = (releases(in: max(-Self.lead, hour - 23)), releases(in: min(hours.upperBound, hour + 24)))
     return releases[first.lowerBound..<last.upperBound].filter { isAnnounced($0.title) }.map {
       ($0.title, (ranks[$0.rank] / total + boost * $0.factor) / all)

@@ -7,7 +7,8 @@ import PlayerModel
 /// of a catalog have the video columns of its longest ladder; those above a shorter ladder repeat its top rung.
 struct SizeTable: BitwiseCopyable {
   let ladder: LadderView
-  let rows: Int
+  var rows: Int { rowDivisor.value }
+  private let rowDivisor: Divisor
   let videoFiles: Int
   /// Whether the first audio track comes within the video segments.
   let isMuxed: Bool
@@ -25,7 +26,8 @@ struct SizeTable: BitwiseCopyable {
     self.ladder = ladder
     self.isMuxed = isMuxed
     self.trackInVideo = Int8(trackInVideo ?? -1)
-    rows = files[0].count
+    let rows = files[0].count
+    rowDivisor = Divisor(rows)
     videoFiles = files.count
     video = .allocate(capacity: (files.count + tracks.count) * (2 * rows + 1))
     audio = video + files.count * rows
@@ -43,7 +45,7 @@ struct SizeTable: BitwiseCopyable {
   func deallocate() { video.deallocate() }
 
   /// - Parameter scale: the factor on video.
-  @inline(__always)
+  @inline(always)
   func bits(file: Int, position: Int, scale: Double) -> Double {
     let row = row(at: position)
     guard file < videoFiles else { return audio[(file - videoFiles) * rows + row] }
@@ -51,46 +53,35 @@ struct SizeTable: BitwiseCopyable {
   }
 
   /// The same for successive segments.
-  @inline(__always)
+  @inline(always)
   func bits(file: Int, position: Int, count: Int, scale: Double) -> Double {
     let own = sum(ofColumn: file, position: position, count: count)
     guard file < videoFiles else { return own }
     return own * scale + (isMuxed ? sum(ofColumn: videoFiles, position: position, count: count) : 0)
   }
 
-  @inline(__always)
+  @inline(always)
   func sum(ofColumn column: Int, position: Int, count: Int) -> Double {
     let first = row(at: position)
-    let (rounds, last) = wrap(first + count)
-    let running = sums + column * (rows + 1)
+    let (rounds, last) = rowDivisor.divide(first &+ count)
+    let running = sums + column &* (rows &+ 1)
     return Double(rounds) * running[rows] + running[last] - running[first]
   }
 
-  @inline(__always)
-  private func row(at position: Int) -> Int { wrap(position).row }
-
-  /// The whole patterns before a position, and its row.
-  ///
-  /// Few titles pass the end of a long pattern twice. The others need neither a division nor an unpredictable branch.
-  @inline(__always)
-  private func wrap(_ position: Int) -> (rounds: Int, row: Int) {
-    let rounds =
-      position < 2 &* rows
-      ? Int(UInt(bitPattern: rows &- 1 &- position) >> 63) : Int(UInt32(position) / UInt32(truncatingIfNeeded: rows))
-    return (rounds, position &- rounds &* rows)
-  }
+  @inline(always)
+  private func row(at position: Int) -> Int { rowDivisor.divide(position).remainder }
 
   /// A short pattern stays in the processor's cache.
   @inline(__always) private var isLong: Bool { rows > 256 }
 
-  @inline(__always)
+  @inline(always)
   func preload(file: Int, position: Int) {
     guard isLong else { return }
     let row = row(at: position)
     load_line(video + (file < videoFiles ? row * videoFiles + file : file * rows + row))
   }
 
-  @inline(__always)
+  @inline(always)
   func preload(file: Int, position: Int, count: Int) {
     guard isLong else { return }
     let running = sums + file * (rows + 1)

@@ -13,6 +13,8 @@ package struct PiecewiseLinearRate: Sendable {
 
   /// Knots in increasing order of time.
   let knots: [Knot]
+  /// The expected arrivals before each knot.
+  private var sums = [0.0]
 
   /// - Precondition: the knots' times increase and no rate is negative.
   init(knots: [Knot]) {
@@ -21,6 +23,7 @@ package struct PiecewiseLinearRate: Sendable {
     }
     precondition(knots.allSatisfy { $0.perSecond >= 0 }, "an arrival rate is not negative")
     self.knots = knots
+    for knot in knots.indices.dropLast() { sums.append(expectedArrivals(until: .infinity, after: knot)) }
   }
 
   /// The same course at another height.
@@ -51,13 +54,17 @@ package struct PiecewiseLinearRate: Sendable {
 
   /// Expected arrivals between the first knot and `timeS`.
   package func expectedArrivals(until timeS: Double) -> Double {
-    var total = 0.0
-    for (from, to) in zip(knots, knots.dropFirst()) where timeS > from.timeS {
-      let end = min(timeS, to.timeS)
-      let rateAtEnd = from.perSecond + (to.perSecond - from.perSecond) * (end - from.timeS) / (to.timeS - from.timeS)
-      total += (from.perSecond + rateAtEnd) / 2 * (end - from.timeS)
-    }
-    return total
+    let passed = min(knots.count - 1, knots.partitioningIndex { $0.timeS >= timeS })
+    return passed > 0 ? expectedArrivals(until: timeS, after: passed - 1) : 0
+  }
+
+  /// Expected arrivals up to a time after a knot, but no further than the next knot.
+  private func expectedArrivals(until timeS: Double, after knot: Int) -> Double {
+    let from = knots[knot]
+    let to = knots[knot + 1]
+    let end = min(timeS, to.timeS)
+    let rateAtEnd = from.perSecond + (to.perSecond - from.perSecond) * (end - from.timeS) / (to.timeS - from.timeS)
+    return sums[knot] + (from.perSecond + rateAtEnd) / 2 * (end - from.timeS)
   }
 }
 
@@ -122,7 +129,7 @@ struct ArrivalProcess {
         let root = max(0, rateHere * rateHere + 2 * slope * remaining).squareRoot()
         timeS += min(width, 2 * remaining / (rateHere + root))
         count += 1
-        return .seconds(timeS)
+        return .zero + SimDuration(nearestToSeconds: timeS)
       }
       remaining -= area
       timeS = to.timeS

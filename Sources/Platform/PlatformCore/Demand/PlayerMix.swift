@@ -16,6 +16,7 @@ struct PlayerMix: Sendable {
   }
 
   /// The player of a viewer, as an index into the mix.
+  @inline(always)
   func player(device: Int, _ stream: inout RandomStream) -> Int {
     byDevice[device].players[byDevice[device].sampler.sample(&stream)]
   }

@@ -98,6 +98,8 @@ struct SessionPlanner {
   private let roundTrip: LognormalShape
   /// Draws device classes, where there is a choice.
   private let deviceSampler: AliasTable?
+  /// Kept because its initialiser lies in another module, and is not inlined.
+  private let noActions = ActionRange()
 
   init(
     catalog: Catalog, audience: RegionalAudience, sessionSample: Double, frameSample: Double, cmcdSample: Double,
@@ -120,18 +122,52 @@ struct SessionPlanner {
 
   /// The plan of the session with the given arrival number.
   func plan(arrival: UInt64, at time: SimTime, recorded: RecordedSession? = nil) -> SessionPlan {
-    plan(arrival: arrival, at: time, recorded: recorded, drawn: nil)
+    var draws = firstDraws(arrival: arrival)
+    if recorded == nil, drawsUnusedShares || !draws.completes {
+      drawShare(&draws)
+      if !draws.completes, splitsShare {
+        draws.share.takeLogarithm(alpha: audience.viewers.partial.alpha)
+        draws.share.finish()
+      }
+    }
+    let title = recorded.map { Int($0.title) } ?? title(of: (arrival, time))
+    let plan = plan(draws, arrival: arrival, title: title, listedDevice: recorded.flatMap { listed?.device(of: $0) })
+    return completed(plan, arrival: arrival, at: time, recorded: recorded)
   }
 
-  /// The same, inlined for the loop that draws visits.
+  typealias Arrival = (number: UInt64, at: SimTime)
+
+  /// The plans of many sessions; each stage is a short loop, whose turns the processor can overlap.
   ///
-  /// - Parameter drawn: the first title of its `titleStream`, if the caller has it already.
-  @inline(__always)
-  func plan(arrival: UInt64, at time: SimTime, recorded: RecordedSession?, drawn: Int?) -> SessionPlan {
-    let plan = wishes(arrival: arrival, at: time, recorded: recorded, drawn: drawn)
-    // Only a plan that is changed afterwards has to go through memory.
-    return recorded == nil && publications == nil && live == nil
-      ? plan : completed(plan, arrival: arrival, at: time, recorded: recorded)
+  /// - Parameters:
+  ///   - recorded: one for each arrival, or none.
+  ///   - prefetch: told each title some time before its plan is made.
+  @inline(always)
+  func plan<Session>(
+    _ arrivals: [Arrival], recorded: [RecordedSession], prefetch: (Int) -> Void,
+    session: (SessionPlan, Arrival) -> Session
+  ) -> [Session] {
+    guard recorded.isEmpty else {
+      for listed in recorded { prefetch(Int(listed.title)) }
+      return zip(arrivals, recorded).map { session(plan(arrival: $0.number, at: $0.at, recorded: $1), $0) }
+    }
+    let titles = titles(of: arrivals)
+    let publications = publications
+    var draws = [Draws](count: arrivals.count) { index in
+      prefetch(titles[index])
+      publications?.prefetch(title: titles[index])
+      return firstDraws(arrival: arrivals[index].number)
+    }
+    draws.withUnsafeMutableBufferPointer { drawShares($0) }
+    let isLive = live != nil
+    return Array(count: arrivals.count) { index in
+      let arrival = arrivals[index]
+      let plan = plan(draws[index], arrival: arrival.number, title: titles[index], listedDevice: nil)
+      guard isLive || arrival.at < publications?.time(of: titles[index]) ?? arrival.at else {
+        return session(plan, arrival)
+      }
+      return session(completed(plan, arrival: arrival.number, at: arrival.at, recorded: nil), arrival)
+    }
   }
 
   @inline(never)
@@ -145,71 +181,136 @@ struct SessionPlanner {
     return plan
   }
 
-  /// The stream from which a session draws its title, where popularity changes.
-  @inline(__always)
-  func titleStream(arrival: UInt64) -> RandomStream { RandomStream(ViewerStreams(key: key.child(arrival)).key(.title)) }
+  // MARK: - The stages of a plan
 
-  @inline(__always)
-  private func wishes(arrival: UInt64, at time: SimTime, recorded: RecordedSession?, drawn: Int?) -> SessionPlan {
-    var visit = ViewerStreams(key: key.child(arrival))
-    var stream = RandomStream(key.child(arrival))
+  /// What a session has drawn before its device.
+  private struct Draws {
+    var stream: RandomStream
+    let key: StreamKey
+    let accessClass: Int
+    let roundTrip: SimDuration
+    /// Where it begins, as a share of the title.
+    let startPoint: Double
+    let startupDraw: Double
+    let stallPatience: StallPatience
+    let completes: Bool
+    let isSampled: Bool
+    var share = WatchedShare()
+  }
+
+  /// `RandomStream.beta` in steps, without the slow exact power that it uses for a first shape below 1.
+  private struct WatchedShare {
+    /// 1 until it is finished.
+    var value = 1.0
+    /// The first gamma variate, with its shape raised by 1.
+    var raisedGamma = 0.0
+    /// The uniform number that corrects for the raised shape, and then the logarithm of the correction.
+    var correction = 1.0
+    var secondGamma = 0.0
+
+    @inline(always)
+    mutating func takeLogarithm(alpha: Double) { correction = DeterministicMath.log(correction) / alpha }
+
+    @inline(always)
+    mutating func finish() {
+      let firstGamma = raisedGamma * DeterministicMath.exp(correction)
+      value = firstGamma / (firstGamma + secondGamma)
+    }
+  }
+
+  private func title(of arrival: Arrival) -> Int {
+    fixedTitle ?? currentTitle(of: ViewerStreams(key: key.child(arrival.number)), at: arrival.at)
+      ?? titleByFixedPopularity(arrival: arrival.number)
+  }
+
+  private func titles(of arrivals: [Arrival]) -> [Int] {
+    guard fixedTitle == nil, let timeline = catalog.popularity.timeline else { return arrivals.map(title(of:)) }
+    let sessions = [(at: SimTime, key: StreamKey)](count: arrivals.count) {
+      (arrivals[$0].at, ViewerStreams(key: key.child(arrivals[$0].number)).key(.title))
+    }
+    var titles = timeline.titles(of: sessions, ranks: catalog.popularity.ranks)
+    for index in titles.indices where !audience.watches(titles[index]) { titles[index] = title(of: arrivals[index]) }
+    return titles
+  }
+
+  @inline(always)
+  private func firstDraws(arrival: UInt64) -> Draws {
+    let key = key.child(arrival)
+    var stream = RandomStream(key)
     // Every session takes the same draws in the same order, whichever of them it ends up using.
     _ = stream.next()
-    let known: Int? = recorded.map { Int($0.title) } ?? fixedTitle ?? drawn.flatMap { audience.watches($0) ? $0 : nil }
-    let title = known ?? currentTitle(of: visit, at: time) ?? titleByFixedPopularity(arrival: arrival)
-    catalog.prefetch(title: title)
-    publications?.prefetch(title: title)
     let accessClass = accessSampler.sample(&stream)
-    let roundTrip = needsRoundTrip ? Self.roundTrip(roundTrip, &stream) : .zero
-    if !needsRoundTrip { _ = stream.next() }
+    var roundTripStream = stream
+    _ = stream.next()
     let resumes = stream.uniform() < audience.viewers.resumeShare
     let resumePoint = stream.uniform()
     let completes = stream.uniform() < audience.viewers.completeShare
     let startupDraw = stream.uniform()
     let stallPatience = StallPatience(mean: audience.viewers.patience.stallMean, &stream)
     let isSampled = stream.uniform() < sessionSample
-    // A visit can skip unused draws that no other draw follows.
-    let skipsShare = completes && !needsRoundTrip && deviceSampler == nil && frameSample == 0 && players == nil
-    let partial = recorded == nil && !skipsShare ? watchedShare(isUsed: !completes, &stream) : 1
+    return Draws(
+      stream: stream, key: key, accessClass: accessClass,
+      roundTrip: needsRoundTrip ? Self.roundTrip(roundTrip, &roundTripStream) : .zero,
+      startPoint: resumes ? resumePoint : 0, startupDraw: startupDraw, stallPatience: stallPatience,
+      completes: completes, isSampled: isSampled)
+  }
+
+  /// Whether complete views draw `viewers.partial` too; a visit can skip unused draws that no other draw follows.
+  private var drawsUnusedShares: Bool { needsRoundTrip || deviceSampler != nil || frameSample > 0 || players != nil }
+
+  /// Whether `drawShare` leaves the steps of `WatchedShare` to be taken.
+  private var splitsShare: Bool { audience.viewers.partial.alpha < 1 && audience.viewers.partial.beta >= 1 }
+
+  @inline(always)
+  private func drawShare(_ draws: inout Draws) {
+    let shape = audience.viewers.partial
+    guard splitsShare else {
+      let share = draws.stream.beta(shape.alpha, shape.beta)
+      draws.share.value = draws.completes ? 1 : share
+      return
+    }
+    draws.share.raisedGamma = draws.stream.gamma(shape: shape.alpha + 1, scale: 1)
+    draws.share.correction = draws.stream.uniformOpen()
+    draws.share.secondGamma = draws.stream.gamma(shape: shape.beta, scale: 1)
+  }
+
+  private func drawShares(_ draws: UnsafeMutableBufferPointer<Draws>) {
+    let used = [Int](indicesBelow: draws.count) { !draws[$0].completes }
+    for index in drawsUnusedShares ? Array(draws.indices) : used { drawShare(&draws[index]) }
+    guard splitsShare else { return }
+    let alpha = audience.viewers.partial.alpha
+    for index in used { draws[index].share.takeLogarithm(alpha: alpha) }
+    for index in used { draws[index].share.finish() }
+  }
+
+  @inline(always)
+  private func plan(_ draws: Draws, arrival: UInt64, title: Int, listedDevice: Int?) -> SessionPlan {
+    var stream = draws.stream
     // Last, so that a platform of one device has the same viewers.
     let drawnDevice = deviceSampler?.sample(&stream) ?? 0
-    let device = recorded.flatMap { listed?.device(of: $0) } ?? drawnDevice
+    let device = listedDevice ?? drawnDevice
     let isReplayed = frameSample > 0 && stream.uniform() < frameSample
     let player = players?.player(device: device, &stream) ?? 0
 
     var samples: SessionPlan.Samples = []
-    if isSampled { samples.insert(.session) }
+    if draws.isSampled { samples.insert(.session) }
     if isReplayed { samples.insert(.frames) }
-    if isListed(arrival: arrival) { samples.insert(.requests) }
+    if cmcdSample > 0, isListed(arrival: arrival) { samples.insert(.requests) }
 
     let segments = catalog.segments(ofTitle: title)
-    let firstSegment = resumes && fixedTitle == nil ? min(segments - 1, Int(resumePoint * Double(segments))) : 0
+    let firstSegment = fixedTitle == nil ? min(segments - 1, Int(draws.startPoint * Double(segments))) : 0
     let remainingNs = Double(catalog.mediaTime(segments: segments - firstSegment, ofTitle: title).nanoseconds)
-    let watchNs = completes ? remainingNs : max(1e9, remainingNs * partial)
-    visit.seesEnd = completes
+    let watchNs = min(remainingNs, max(1e9, remainingNs * draws.share.value))
+    // This is `rounded()` without its call of the C library.
+    let wholeNs = Int64(watchNs)
+    let watch = SimDuration(nanoseconds: wholeNs &+ (watchNs - Double(wholeNs) < 0.5 ? 0 : 1))
+    var visit = ViewerStreams(key: draws.key)
+    visit.seesEnd = draws.completes
     return SessionPlan(
-      title: title, accessClass: accessClass, device: device, player: player,
-      roundTrip: roundTrip,
-      firstSegment: firstSegment,
-      watch: SimDuration(nanoseconds: Int64(min(remainingNs, watchNs).rounded())),
-      startupPatience: audience.viewers.patience.atStartup(startupDraw),
-      stallPatience: stallPatience,
-      samples: samples, draws: UInt32(stream.draws), visit: visit)
-  }
-
-  /// `RandomStream.beta` for `viewers.partial`, without the slow exact power that it uses for a shape below 1.
-  ///
-  /// A share that is not used takes the same draws.
-  @inline(__always)
-  private func watchedShare(isUsed: Bool, _ stream: inout RandomStream) -> Double {
-    let (alpha, beta) = (audience.viewers.partial.alpha, audience.viewers.partial.beta)
-    guard alpha < 1, beta >= 1 else { return stream.beta(alpha, beta) }
-    let boosted = stream.gamma(shape: alpha + 1, scale: 1)
-    let uniform = stream.uniformOpen()
-    // In this order, the processor computes the power while it draws the second variate.
-    let x = isUsed ? boosted * DeterministicMath.exp(DeterministicMath.log(uniform) / alpha) : 1
-    let rest = stream.gamma(shape: beta, scale: 1)
-    return isUsed ? x / (x + rest) : 1
+      title: title, accessClass: draws.accessClass, device: device, player: player, roundTrip: draws.roundTrip,
+      firstSegment: firstSegment, watch: watch, startupPatience: audience.viewers.patience.atStartup(draws.startupDraw),
+      stallPatience: draws.stallPatience, samples: samples, draws: UInt32(stream.draws), visit: visit,
+      actions: noActions)
   }
 
   /// Draws a round-trip time from its distribution in nanoseconds.
@@ -223,7 +324,6 @@ struct SessionPlanner {
   }
 
   private func isListed(arrival: UInt64) -> Bool {
-    guard cmcdSample > 0 else { return false }
     var stream = RandomStream(cmcdKey.child(arrival))
     return stream.uniform() < cmcdSample
   }
@@ -243,9 +343,17 @@ struct SessionPlanner {
 
 extension PatienceSettings {
   /// Nobody leaves during the grace period; after it each second loses the same share of all viewers.
+  @inline(always)
   func atStartup(_ draw: Double) -> SimDuration {
-    lostPerSecond > 0 ? startupGrace + .seconds(min(3_600, draw / lostPerSecond)) : .seconds(3_600)
+    guard lostPerSecond > 0 else { return .seconds(3_600) }
+    return startupGrace + SimDuration(nearestToSeconds: min(3_600, draw / lostPerSecond))
   }
+}
+
+extension SimDuration {
+  /// `seconds(_:)` without its call of the C library.
+  @inline(always)
+  init(nearestToSeconds seconds: Double) { self.init(nanoseconds: Int64(nearest: seconds * 1e9)) }
 }
 
 extension SessionPlan {

@@ -10,7 +10,7 @@ struct StallPatience: BitwiseCopyable, Sendable, Equatable {
 
   init(_ length: SimDuration) { (mean, uniform) = (length, 0) }
 
-  @inline(__always)
+  @inline(always)
   init(mean: SimDuration, _ stream: inout RandomStream) { (self.mean, uniform) = (mean, stream.uniformOpen()) }
 
   var length: SimDuration {
@@ -18,7 +18,7 @@ struct StallPatience: BitwiseCopyable, Sendable, Equatable {
     @inline(never) get { uniform > 0 ? .seconds(max(0.1, -mean.seconds * DeterministicMath.log(1 - uniform))) : mean }
   }
 
-  @inline(__always)
+  @inline(always)
   func isExceeded(by stall: SimDuration) -> Bool {
     // The variate is at least `mean * uniform`, so most stalls need no logarithm.
     Double(stall.nanoseconds) > 0.99 * Double(mean.nanoseconds) * uniform && stall > length

@@ -88,8 +88,8 @@ package struct RankedPlays: Sendable {
 package final class RankedHits: @unchecked Sendable {
   @exclusivity(unchecked) package private(set) var requestedBytes = PopularityRanks.Counts(repeating: 0)
   @exclusivity(unchecked) package private(set) var hitBytes = PopularityRanks.Counts(repeating: 0)
-  private let bandOfTitle: [UInt8]
-  private let measuredFrom: SimTime
+  let bandOfTitle: [UInt8]
+  let measuredFrom: SimTime
 
   init(_ ranks: PopularityRanks) {
     bandOfTitle = ranks.bandOfTitle
@@ -98,9 +98,12 @@ package final class RankedHits: @unchecked Sendable {
 
   @inline(__always)
   func count(bytes: Int64, of title: Int, isHit: Bool, at now: SimTime) {
-    guard now >= measuredFrom else { return }
-    let band = Int(bandOfTitle[title])
+    if now >= measuredFrom { count(bytes: bytes, inBand: Int(bandOfTitle[title]), isHit: isHit) }
+  }
+
+  @inline(__always)
+  func count(bytes: Int64, inBand band: Int, isHit: Bool) {
     requestedBytes[band] &+= bytes
-    if isHit { hitBytes[band] &+= bytes }
+    hitBytes[band] &+= isHit ? bytes : 0
   }
 }

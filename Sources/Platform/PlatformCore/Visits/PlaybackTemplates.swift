@@ -153,18 +153,18 @@ final class PlaybackTemplates: @unchecked Sendable {
     fileprivate let mask: Int
 
     /// Where lines vary, the next variant has a line of the neighbouring stratum.
-    @inline(__always)
+    @inline(always)
     mutating func advance() { member = member & ~mask | (member + 1) & mask }
   }
 
-  @inline(__always)
+  @inline(always)
   func preload(title: Int) { places.preload(title) }
 
-  @inline(__always)
+  @inline(always)
   func prefetch(title: Int) { places.prefetch(title) }
 
   /// - Parameter draw: a random number.
-  @inline(__always)
+  @inline(always)
   func variants(for plan: borrowing SessionPlan, draw: Int) -> Variants {
     let (titles, part) = Int(places[plan.title]).quotientAndRemainder(dividingBy: Self.parts)
     let line = plan.accessClass * limits + Int(plan.qualities ?? 0)
@@ -179,14 +179,14 @@ final class PlaybackTemplates: @unchecked Sendable {
   }
 
   /// The template of the present variant.
-  @inline(__always)
+  @inline(always)
   subscript(variants: Variants) -> Template {
     slots[variants.firstSlot + variants.member].load(ordering: .acquiring)
       ?? play(variants.member, ofGroup: variants.group)
   }
 
   /// Loads the templates that a session of ordinary length reads.
-  @inline(__always)
+  @inline(always)
   func preload(_ variants: Variants) {
     var variants = variants
     for _ in 0..<3 {

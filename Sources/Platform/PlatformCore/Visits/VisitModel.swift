@@ -81,32 +81,47 @@ final class VisitModel: Sendable {
   // `VisitStream` takes a batch of sessions through each stage in turn, so that their loads from memory overlap.
 
   /// Starts to load a title's rows, while earlier sessions are planned.
-  @inline(__always)
+  @inline(always)
   func prefetch(title: Int) {
     catalog.prefetch(title: title)
     templates.prefetch(title: title)
   }
 
   /// Loads what the later stages read of a title.
-  @inline(__always)
+  @inline(always)
   func preload(title: Int) {
     templates.preload(title: title)
     codecs.preload(title * startFailures.count)
     if hasEpisodes { catalog.preloadNextEpisode(of: title) }
   }
 
-  @inline(__always)
+  @inline(always)
   func drawVariants(for plan: borrowing SessionPlan, _ stream: inout RandomStream) -> PlaybackTemplates.Variants {
     templates.variants(for: plan, draw: Int(truncatingIfNeeded: stream.next() >> 40))
   }
 
-  @inline(__always)
+  @inline(always)
   func preload(_ variants: PlaybackTemplates.Variants) { templates.preload(variants) }
+
+  /// Starts to load the quality that an ordinary visit will draw from its template.
+  @inline(always)
+  func prefetchQuality(of plan: borrowing SessionPlan, _ variants: PlaybackTemplates.Variants, _ stream: RandomStream) {
+    var stream = stream
+    // The first draw decides whether the start fails.
+    _ = stream.next()
+    let template = templates[variants]
+    let segment = template.pointee.drawSegment(
+      watching: plan.watch, of: catalog.segments(ofTitle: plan.title) &- plan.firstSegment,
+      each: catalog.segmentDuration(ofTitle: plan.title), &stream)
+    template.pointee.prefetchChoice(ofSegment: segment)
+  }
 
   /// Gives new runs the mean size of their segments.
   func setSizes(of runs: inout [VisitRun], from first: Int) {
-    runs.withUnsafeMutableBufferPointer { runs in
-      for index in first..<runs.count where catalog.hasManySizeTables {
+    let catalog = catalog
+    runs.withUnsafeMutableBufferPointer { buffer in
+      let runs = buffer
+      for index in first..<(catalog.hasManySizeTables ? runs.count : first) {
         let (next, count) = (runs[index].next, runs[index].count)
         catalog.preloadSizes(from: next, count: count)
         if let file = runs[index].audioFile { catalog.preloadSizes(from: next.inFile(file), count: count) }
@@ -122,7 +137,7 @@ final class VisitModel: Sendable {
   }
 
   /// Appends the runs of a session without their sizes.
-  @inline(__always)
+  @inline(always)
   func play(
     _ plan: SessionPlan, _ variants: PlaybackTemplates.Variants, arrivedAt: SimTime, admission: SessionStart?,
     followsEverySwitch: Bool, _ stream: inout RandomStream, into runs: inout [VisitRun]
@@ -142,6 +157,7 @@ final class VisitModel: Sendable {
       plan, variants, arrivedAt: arrivedAt, admission: admission, followsEverySwitch: false, &stream, into: &runs)
   }
 
+  @inline(never)
   private func watch(
     _ plan: SessionPlan, _ variants: PlaybackTemplates.Variants, arrivedAt: SimTime, admission: SessionStart?,
     followsEverySwitch: Bool, _ stream: inout RandomStream, into runs: inout [VisitRun]
@@ -167,7 +183,7 @@ final class VisitModel: Sendable {
     let undisturbed = admission == nil ? max(.zero, .zero - playback.now) : .zero
     let stallsOut = timeOfFatalStall(plan, variants, after: undisturbed).map { playback.now + $0 }
     // A viewer who wants to see the end, and seeks back more than they play, would never get there.
-    let seeksUntil = playback.now + undisturbed + max(.seconds(3_600), playback.lastStart * 3)
+    let seeksUntil = playback.now + undisturbed + max(.milliseconds(3_600_000), playback.lastStart * 3)
     var listed = recording?.actions(plan.actions).makeIterator()
     var wait = undisturbed
     while true {
@@ -177,7 +193,7 @@ final class VisitModel: Sendable {
       } else if listed == nil, let seeks, playback.now < seeksUntil, !plan.visit.watchesHighlights,
         plan.title < catalog.firstLiveTitle
       {
-        wait += .seconds(min(1e7, stream.exponential(mean: 3_600 / seeks.perHour)))
+        wait += SimDuration(nearestToSeconds: min(1e7, stream.exponential(mean: 3_600 / seeks.perHour)))
       } else {
         wait = playback.remaining
       }
@@ -201,11 +217,11 @@ final class VisitModel: Sendable {
   }
 
   /// Whether `nextEpisode` can return anything for a title.
-  @inline(__always)
+  @inline(always)
   func mayContinue(title: Int) -> Bool { hasEpisodes || title >= catalog.firstLiveTitle }
 
   /// The session that follows a visit, if its viewer goes on, or gives up on a live channel and is replaced.
-  @inline(__always)
+  @inline(always)
   func nextEpisode(after plan: SessionPlan, _ outcome: Outcome) -> (plan: SessionPlan, at: SimTime)? {
     if !outcome.isWatched, plan.title >= catalog.firstLiveTitle { return replacement(of: plan, outcome) }
     guard outcome.isWatched, plan.visit.seesEnd, let episodes = profile.episodes else { return nil }
@@ -225,6 +241,7 @@ final class VisitModel: Sendable {
   /// The time from the first frame to a stall that lasts longer than the viewer waits; `nil` if there is none.
   ///
   /// A template is shorter than most sessions, so each further part of the session takes the stalls of the next variant.
+  @inline(always)
   private func timeOfFatalStall(_ plan: SessionPlan, _ variants: PlaybackTemplates.Variants, after start: SimDuration)
     -> SimDuration?
   {

@@ -26,7 +26,7 @@ struct VisitPlayback {
   /// Whether those follow the template too, instead of keeping to one quality.
   var followsEverySwitch = false
 
-  @inline(__always)
+  @inline(always)
   init(
     _ plan: SessionPlan, from first: Int, admittedAt start: SimTime, _ template: PlaybackTemplates.Template,
     codec: Int, _ profile: borrowing PlayerProfile, _ catalog: borrowing Catalog, _ stream: inout RandomStream
@@ -48,10 +48,10 @@ struct VisitPlayback {
   }
 
   /// Takes the quality of a random one of the segments that follow the ramp.
-  @inline(__always)
+  @inline(always)
   private mutating func drawQuality(_ stream: inout RandomStream) {
-    let count = min(segments - next, Int((remaining + template.pointee.lead) / segment)) - PlaybackTemplate.rampLength
-    choice = template.pointee.choice(ofSegment: PlaybackTemplate.rampLength + stream.below(max(1, count)))
+    let drawn = template.pointee.drawSegment(watching: remaining, of: segments - next, each: segment, &stream)
+    choice = template.pointee.choice(ofSegment: drawn)
   }
 
   /// The media time that the viewer still wants to see.
@@ -60,7 +60,7 @@ struct VisitPlayback {
   var lastStart: SimDuration { segment * Int64(segments - 1) }
 
   /// Plays on up to a time, and appends the requests that are made until then.
-  @inline(__always)
+  @inline(always)
   mutating func play(until stop: SimTime, into runs: inout [VisitRun]) {
     var run = run(count: segments - next)
     run.count = run.count(before: stop)
@@ -81,7 +81,7 @@ struct VisitPlayback {
   }
 
   /// The number of segments from the next one on that have its quality.
-  @inline(__always)
+  @inline(always)
   private func segmentCount(keeping quality: Int, atMost limit: Int) -> Int {
     var count = max(1, PlaybackTemplate.rampLength - requested)
     // All eight qualities of the ramp are compared at once; the lowest differing byte is the next switch.
@@ -96,6 +96,7 @@ struct VisitPlayback {
   }
 
   /// A viewer who gives up before the first frame has requested one segment at most.
+  @inline(always)
   func requestFirstSegment(before end: SimTime, into runs: inout [VisitRun]) {
     if lineIsFreeAt < end { append(run(count: 1), count: 1, quality: quality(ofSegment: 0), to: &runs) }
   }
@@ -103,12 +104,13 @@ struct VisitPlayback {
   mutating func pause(for length: SimDuration) { now += length }
 
   /// Returns whether the target lies outside the buffer, so that the viewer waits.
+  @inline(always)
   mutating func seek(to target: SimDuration, _ stream: inout RandomStream) -> Bool {
     let (from, isBuffered) = (playhead, target >= playhead && target < segment * Int64(next))
     if isBuffered {
       playhead = target
     } else {
-      next = Int(target.nanoseconds / segment.nanoseconds)
+      next = target.quotient(dividingBy: segment)
       (playhead, lineIsFreeAt, now) = (segment * Int64(next), now, now + template.pointee.afterSeek.firstFrame)
       (ramp, requested) = (template.pointee.afterSeek.qualities, 0)
     }
@@ -117,14 +119,14 @@ struct VisitPlayback {
     return !isBuffered
   }
 
-  @inline(__always)
+  @inline(always)
   private func quality(ofSegment position: Int) -> Int {
     if position < PlaybackTemplate.rampLength { return Int(ramp[position]) }
     return Int(followsEverySwitch ? template.pointee.choice(ofSegment: position).quality : choice.quality)
   }
 
   /// The requests from the next segment on, whatever their file.
-  @inline(__always)
+  @inline(always)
   private func run(count: Int) -> VisitRun {
     VisitRun(
       next: SegmentKey(title: title, representation: 0, segment: next), count: count,
@@ -132,7 +134,7 @@ struct VisitPlayback {
       playback: .init(at: now + (segment * Int64(next) - playhead - template.pointee.lead), step: segment))
   }
 
-  @inline(__always)
+  @inline(always)
   private func append(_ run: VisitRun, count: Int, quality: Int, to runs: inout [VisitRun]) {
     let key = run.next.inFile(UInt8(lowestFile + quality))
     runs.append(

@@ -21,11 +21,13 @@ struct VisitRun: BitwiseCopyable {
     /// Positive.
     let step: SimDuration
 
-    @inline(__always)
-    func time(ofSegment position: Int) -> SimTime { at + step * Int64(position) }
+    @inline(always)
+    func time(ofSegment position: Int) -> SimTime {
+      SimTime(nanoseconds: at.nanoseconds &+ step.nanoseconds &* Int64(position))
+    }
 
     /// The segments that are due before a time.
-    @inline(__always)
+    @inline(always)
     func count(before end: SimTime) -> Int {
       at < end ? Int(Double((end - at).nanoseconds - 1) / Double(step.nanoseconds)) + 1 : 0
     }
@@ -59,7 +61,7 @@ struct VisitRun: BitwiseCopyable {
   /// The bytes of all its segments, for all its viewers.
   @inline(__always) var bytes: Int64 { Int64(segmentBytes) * Int64(count) * Int64(weight) }
 
-  @inline(__always)
+  @inline(always)
   mutating func setSize(from catalog: borrowing Catalog) {
     var bytes = catalog.bytes(from: next, count: count)
     if let audioFile { bytes += catalog.bytes(from: next.inFile(audioFile), count: count) }
@@ -67,20 +69,26 @@ struct VisitRun: BitwiseCopyable {
   }
 
   /// When a segment is requested, counted from the next one.
-  @inline(__always)
+  @inline(always)
   func time(ofSegment position: Int) -> SimTime {
     max(download.time(ofSegment: position), playback.time(ofSegment: position))
   }
 
   /// The segments that are requested before a time.
-  @inline(__always)
+  @inline(always)
   func count(before end: SimTime) -> Int {
     let paced = min(count, playback.count(before: end))
     return paced == 0 || download.time(ofSegment: paced - 1) < end ? paced : download.count(before: end)
   }
 
+  /// Whether playback alone decides the times of a segment and of all later ones.
+  @inline(always)
+  func isPaced(fromSegment position: Int) -> Bool {
+    download.step <= playback.step && download.time(ofSegment: position) <= playback.time(ofSegment: position)
+  }
+
   /// Divides the next segments among the periods with some ends; the last period takes the rest.
-  @inline(__always)
+  @inline(always)
   func divide(
     _ segments: Int, among ends: [SimTime], from first: Int,
     _ body: (_ period: Int, _ position: Int, _ count: Int) -> Void
@@ -96,9 +104,15 @@ struct VisitRun: BitwiseCopyable {
   }
 
   /// Moves on by so many segments.
-  @inline(__always)
+  @inline(always)
   mutating func advance(by segments: Int) {
     (next, count, entersFile) = (next.advanced(by: segments), count - segments, entersFile && segments == 0)
     (download.at, playback.at) = (download.time(ofSegment: segments), playback.time(ofSegment: segments))
   }
+}
+
+/// Some runs, and how many segments of each are due in a step; that may be none.
+struct DueRuns {
+  let runs: UnsafeMutableBufferPointer<VisitRun>
+  let counts: UnsafeMutableBufferPointer<Int>
 }

@@ -30,9 +30,20 @@ protocol VisitSink {
   func goesOn(_ session: VisitRef) -> Bool
   /// Requests the next segments of a run, and advances it; those that it leaves are due again in the next step.
   mutating func request(_ count: Int, of run: inout VisitRun)
+  /// Has the effect of `requestEach`; of a run that ends, only the count has to be updated.
+  mutating func request(_ batch: DueRuns)
 }
 
 extension VisitSink {
+  mutating func request(_ batch: DueRuns) { requestEach(batch) }
+
+  /// Requests the due segments of each run, from the last run to the first.
+  mutating func requestEach(_ batch: DueRuns) {
+    for index in batch.runs.indices.reversed() where batch.counts[index] > 0 {
+      request(batch.counts[index], of: &batch.runs[index])
+    }
+  }
+
   mutating func admission(of plan: SessionPlan, at now: SimTime, _ stream: inout RandomStream) -> SessionStart {
     SessionStart(at: now, patience: plan.startupPatience)
   }
@@ -64,6 +75,9 @@ final class VisitStream: @unchecked Sendable {
 
   /// Sessions that are begun together.
   private static let sessionBatch = 24
+  /// Sessions that are planned together, which is a multiple of that, and the most runs that a sink gets at once.
+  private static let planBatch = 96
+  private static let runBatch = 128
 
   let hotSets: HotSets?
   private let model: VisitModel
@@ -78,11 +92,7 @@ final class VisitStream: @unchecked Sendable {
   @exclusivity(unchecked) private var laterRuns = WaitingList<VisitRun>()
   private var lacksSizes = false
   /// Working memory.
-  @exclusivity(unchecked) private var coming: [(number: UInt64, at: SimTime, recorded: RecordedSession?)] = []
-  @exclusivity(unchecked) private var titleDraws: [PopularityTimeline.Draw] = []
-  @exclusivity(unchecked) private var titles: [Int] = []
   @exclusivity(unchecked) private var arrived: [VisitArrival] = []
-  @exclusivity(unchecked) private var starts: [Start] = []
 
   /// - Parameters:
   ///   - rate: the sampling rate of the viewers; `nil` if nobody is played.
@@ -154,7 +164,7 @@ final class VisitStream: @unchecked Sendable {
   }
 
   /// Takes back a run that a sink has kept for a while.
-  @inline(__always)
+  @inline(always)
   func resume(_ run: VisitRun) { runs.append(run) }
 
   /// Ends the visits on demand that the edge serves; a live visit goes on, because its viewer is replaced.
@@ -168,7 +178,7 @@ final class VisitStream: @unchecked Sendable {
   }
 
   /// Hands a new session to the sink, marks its runs, and plans its next episode.
-  @inline(__always)
+  @inline(always)
   private func announce(
     _ arrival: VisitArrival, _ outcome: VisitModel.Outcome, runsFrom first: Int, _ sink: inout some VisitSink
   ) {
@@ -192,11 +202,13 @@ final class VisitStream: @unchecked Sendable {
       at: next.at)
   }
 
-  @inline(__always)
+  @inline(always)
   private func handOver(
     _ arrival: VisitArrival, _ outcome: VisitModel.Outcome, runsFrom first: Int, _ sink: inout some VisitSink
   ) -> VisitRef? {
-    let firstRun = (first..<runs.count).first { runs[$0].count > 0 }.map { runs[$0] }
+    var next = first
+    while next < runs.count, runs[next].count == 0 { next += 1 }
+    let firstRun = next < runs.count ? runs[next] : nil
     let session = sink.session(arrival, outcome, firstRun: firstRun)
     if let session { for index in first..<runs.count { runs[index].session = session } }
     return session
@@ -221,59 +233,61 @@ final class VisitStream: @unchecked Sendable {
   /// Makes the requests of the runs from an index on, and keeps those runs that are still under way.
   private func request(from first: Int, before end: SimTime, _ sink: inout some VisitSink) {
     var count = runs.count
-    runs.withUnsafeMutableBufferPointer { runs in
-      // Backwards, so that the run which fills a gap has had its turn.
-      for index in (first..<runs.count).reversed() {
-        let isAllDue = runs[index].time(ofSegment: runs[index].count - 1) < end
-        let due = isAllDue ? runs[index].count : runs[index].count(before: end)
-        if due > 0 { sink.request(due, of: &runs[index]) }
-        if runs[index].count > 0 {
-          if due > 0 { continue }
-          laterRuns.add(runs[index], at: runs[index].time(ofSegment: 0))
+    runs.withUnsafeMutableBufferPointer { buffer in
+      let runs = buffer
+      withUnsafeTemporaryAllocation(of: Int.self, capacity: Self.runBatch) { due in
+        // Backwards, so that the run which fills a gap has had its turn.
+        for upper in stride(from: runs.count, to: first, by: -Self.runBatch) {
+          let lower = max(first, upper - Self.runBatch)
+          let batch = UnsafeMutableBufferPointer(rebasing: runs[lower..<upper])
+          for index in batch.indices {
+            let isAllDue = batch[index].time(ofSegment: batch[index].count &- 1) < end
+            due[index] = isAllDue ? batch[index].count : batch[index].count(before: end)
+          }
+          sink.request(DueRuns(runs: batch, counts: due))
+          for index in batch.indices.reversed() {
+            if batch[index].count > 0 {
+              if due[index] > 0 { continue }
+              laterRuns.add(batch[index], at: batch[index].time(ofSegment: 0))
+            }
+            count &-= 1
+            if lower &+ index < count { batch[index] = runs[count] }
+          }
         }
-        count -= 1
-        if index < count { runs[index] = runs[count] }
       }
     }
     runs.removeLast(runs.count - count)
   }
 
   private func arrive(_ process: inout Process, _ index: UInt8, before end: SimTime, _ sink: inout some VisitSink) {
-    guard process.nextArrival ?? end < end else { return }
-    // A copy of the planner would count references to all its tables.
-    let popularity = process.demand.planner.catalog.popularity
-    let ranks = popularity.ranks
-    let drawsTitles = process.demand.planner.fixedTitle == nil && process.demand.arrivals.recorded == nil
-    let timeline = drawsTitles ? popularity.timeline : nil
     while process.nextArrival ?? end < end {
-      coming.removeAll(keepingCapacity: true)
-      titleDraws.removeAll(keepingCapacity: true)
-      while arrived.count + coming.count < Self.sessionBatch, let at = process.nextArrival, at < end {
+      planArrivals(of: &process, index, before: end)
+      if arrived.count == Self.planBatch { beginArrived(before: end, &sink) }
+    }
+  }
+
+  /// Adds the next sessions of a process to `arrived`, until that holds a batch.
+  @inline(never)
+  private func planArrivals(of process: inout Process, _ index: UInt8, before end: SimTime) {
+    let room = Self.planBatch - arrived.count
+    let start = start
+    var recorded: [RecordedSession] = []
+    let coming = [SessionPlanner.Arrival](unsafeUninitializedCapacity: room) { coming, count in
+      while count < room, let at = process.nextArrival, at < end {
         let number = process.demand.arrivals.count
-        if process.played?.contains(number) != true { coming.append((number, at, process.demand.arrivals.session)) }
+        if process.played?.contains(number) != true {
+          coming.initializeElement(at: count, to: (number, at))
+          count += 1
+          if let session = process.demand.arrivals.session { recorded.append(session) }
+        }
         process.nextArrival = process.demand.arrivals.next().map { $0 + start }
       }
-      titles.removeAll(keepingCapacity: true)
-      if let timeline {
-        for (number, at, _) in coming {
-          titleDraws.append(
-            timeline.beginDraw(at: at, ranks: ranks, process.demand.planner.titleStream(arrival: number)))
-        }
-        titleDraws.withUnsafeMutableBufferPointer { draws in
-          for place in draws.indices { timeline.continueDraw(&draws[place], ranks: ranks) }
-        }
-        for draw in titleDraws {
-          titles.append(timeline.title(of: draw))
-          model.prefetch(title: titles[titles.count - 1])
-        }
-      }
-      for (place, (number, at, recorded)) in coming.enumerated() {
-        let title = timeline == nil ? nil : titles[place]
-        let plan = process.demand.planner.plan(arrival: number, at: at, recorded: recorded, drawn: title)
-        arrived.append(VisitArrival(plan: plan, at: at, process: index, number: number, weight: process.weight))
-      }
-      if arrived.count == Self.sessionBatch { beginArrived(before: end, &sink) }
     }
+    let weight = process.weight
+    let sessions = process.demand.planner.plan(coming, recorded: recorded, prefetch: { model.prefetch(title: $0) }) {
+      VisitArrival(plan: $0, at: $1.at, process: index, number: $1.number, weight: weight)
+    }
+    if arrived.isEmpty { arrived = sessions } else { arrived += sessions }
   }
 
   private func beginArrived(before end: SimTime, _ sink: inout some VisitSink) {
@@ -289,9 +303,9 @@ final class VisitStream: @unchecked Sendable {
   }
 
   private func begin(_ sessions: UnsafeBufferPointer<VisitArrival>, _ sink: inout some VisitSink) {
-    starts.removeAll(keepingCapacity: true)
+    let model = model
     for index in sessions.indices { model.preload(title: sessions[index].plan.title) }
-    for index in sessions.indices {
+    let starts = [Start](count: sessions.count) { index in
       var stream = RandomStream(sessions[index].plan.visit.key(.visit))
       var admission = sink.admission(of: sessions[index].plan, at: sessions[index].at, &stream)
       if let publications {
@@ -299,9 +313,12 @@ final class VisitStream: @unchecked Sendable {
         admission.at = max(admission.at, publications.start(of: plan.title, for: plan.visit))
       }
       let variants = model.drawVariants(for: sessions[index].plan, &stream)
-      starts.append(Start(stream: stream, admission: admission, variants: variants))
+      return Start(stream: stream, admission: admission, variants: variants)
     }
     for start in starts { model.preload(start.variants) }
+    for index in sessions.indices {
+      model.prefetchQuality(of: sessions[index].plan, starts[index].variants, starts[index].stream)
+    }
     for index in sessions.indices {
       var start = starts[index]
       let first = runs.count
@@ -324,6 +341,6 @@ struct PlayedArrivals {
   }
 
   /// Whether a session is played; later episodes are if the first one is.
-  @inline(__always)
+  @inline(always)
   func contains(_ number: UInt64) -> Bool { EpisodeChains.number(number, episode: 0) % rate == remainder }
 }

@@ -53,7 +53,8 @@ final class DailyForecast: @unchecked Sendable {
       // A somewhat larger site then needs no ranking of its own.
       let (floor, uses) = (0.8 * least, uses)
       var files: [RankedFile] = []
-      for title in sessions.indices where sessions[title] > 0 {
+      let largestShare = uses.largestShare
+      for title in sessions.indices where sessions[title] * largestShare > floor {
         for representation in 0..<uses.fileCount {
           let worth = sessions[title] * uses.share(ofTitle: title, representation: representation)
           guard worth > floor else { continue }

@@ -48,6 +48,8 @@ struct FileUses: Sendable {
     }
   }
 
+  var largestShare: Double { uses.max() ?? 0 }
+
   /// By representation; all zero for a live channel.
   func shares(ofTitle title: Int) -> [Double] {
     (0..<fileCount).map { share(ofTitle: title, representation: $0) }

@@ -40,15 +40,14 @@ final class CacheLedger: @unchecked Sendable {
   }
 
   /// Counts what the cache has asked upstream in a step, during which it neither fails nor returns.
-  func note(_ upstream: [LoggedRequest], in step: Range<SimTime>) {
+  func note(_ upstream: UpstreamLog, in step: Range<SimTime>) {
     guard let start = schedule.index(at: step.lowerBound) else { return }
     let isBypassed = cache.isBypassable && !cache.isUp
     if isBypassed { windows[start].bypassedS += step.seconds }
     if cache.version != version { faults.append(start) }
     version = cache.version
     var window = start
-    let fetches = upstream.filter { !$0.key.isWhole }
-    for (entry, bytes) in zip(fetches, cache.sizes(in: fetches)) {
+    for (entry, bytes) in zip(upstream.entries, upstream.sizes) where !entry.key.isWhole {
       while schedule.ends[window] <= entry.at, schedule.ends[window] < step.upperBound { window += 1 }
       if entry.kind == .revalidation {
         if cache.sample.isVideo(entry.key) { windows[window].revalidations += 1 }

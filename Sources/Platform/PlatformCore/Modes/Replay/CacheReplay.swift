@@ -60,7 +60,7 @@ final class CacheReplay: @unchecked Sendable {
       }
       let steps = nextSteps(through: ends)
       let period = now..<steps[steps.count - 1]
-      let logs = withSizes(source.logs(in: period, jobs: jobs, beside: upperTiers.takeAll()))
+      let logs = numbered(source.logs(in: period, jobs: jobs, beside: upperTiers.takeAll()))
       if now < .zero {
         // Schedules belong to the run.
         hierarchies.flatMap(\.all).filter { $0.nextFillTime < period.upperBound }.each(jobs: jobs) {
@@ -95,61 +95,53 @@ final class CacheReplay: @unchecked Sendable {
     return steps
   }
 
-  private typealias SizedLog = (entries: [LoggedRequest], sizes: [Int64])
-
-  /// Sorts the logs and looks up their sizes, once for all hierarchies.
-  private func withSizes(_ logs: [[LoggedRequest]]) -> [SizedLog] {
+  /// Sorts and numbers the logs, once for all hierarchies.
+  private func numbered(_ logs: [[LoggedRequest]]) -> [NumberedLog] {
     let edge = hierarchies[0].edges[0]
     return ReplicationPool.map(count: logs.count, jobs: jobs) { index in
       var log = logs[index]
       log.sortByTime()
-      return (entries: log, sizes: edge.sizes(in: log))
+      return NumberedLog(log, for: edge)
     }
   }
 
   /// Passes the logs of some steps through a hierarchy, from one of its changes to the next; returns the rest of the commit.
-  private func commit(_ logs: [SizedLog], to number: Int, in steps: [SimTime]) -> () -> Void {
+  private func commit(_ logs: [NumberedLog], to number: Int, in steps: [SimTime]) -> () -> Void {
     let caches = hierarchies[number].all
     // Stale copies reach the tiers below only after a commit.
     let joinsSteps = !caches.contains(where: \.passesStaleContent)
-    var (start, next, taken) = (now, 0, logs.map { _ in 0 })
+    var logs = logs
+    var start = now
+    var next = 0
     while true {
       if now >= .zero { for cache in caches { cache.applyChanges(before: steps[next]) } }
       beforeCommit?()
       let change = caches.reduce(SimTime.distantFuture) { min($0, $1.schedule.nextTime) }
       while joinsSteps, next + 1 < steps.count, steps[next + 1] <= change { next += 1 }
-      let (end, isLast) = (steps[next], next == steps.count - 1)
-      let parts = zip(logs, taken).map { log, first -> SizedLog in
-        // Only some designs log session starts, so these must not decide where a log is cut.
-        let cut = isLast ? nil : log.entries[first...].firstIndex { $0.at >= end && $0.kind != .sessionStart }
-        let part = first..<(cut ?? log.entries.count)
-        return (Array(log.entries[part]), Array(log.sizes[part]))
-      }
-      let rest = commitEdges(parts.map(\.entries), sizes: parts.map(\.sizes), to: number, in: start..<end)
-      if isLast { return rest }
-      rest()
-      (start, next, taken) = (end, next + 1, zip(taken, parts).map { $0 + $1.entries.count })
+      let end = steps[next]
+      if next == steps.count - 1 { return commitEdges(logs, to: number, in: start..<end) }
+      let parts = logs.indices.map { logs[$0].removeFirst(before: end) }
+      commitEdges(parts, to: number, in: start..<end)()
+      start = end
+      next += 1
     }
   }
 
   /// Returns the rest of the commit.
-  private func commitEdges(_ logs: [[LoggedRequest]], sizes: [[Int64]], to number: Int, in step: Range<SimTime>) -> ()
-    -> Void
-  {
+  private func commitEdges(_ logs: [NumberedLog], to number: Int, in step: Range<SimTime>) -> () -> Void {
     let hierarchy = hierarchies[number]
     let ledgers = ledgers.isEmpty ? [] : ledgers[number]
-    var (logs, sizes) = (logs, sizes)
+    var logs = logs
     if originDowntimes.contains(where: { $0.contains(step.lowerBound) }) {
-      sizes = []
-      for (index, log) in logs.enumerated() {
-        logs[index] = log.filter { $0.kind != .demand || hierarchy.edges[index].servesWithoutOrigin($0.key, at: $0.at) }
-        if !ledgers.isEmpty { ledgers[index].note(serving: logs[index], of: log, in: step) }
+      for (index, edge) in zip(logs.indices, hierarchy.edges) {
+        let all = Array(logs[index].entries)
+        var served = all.filter { $0.kind != .demand || edge.servesWithoutOrigin($0.key, at: $0.at) }
+        if !ledgers.isEmpty { ledgers[index].note(serving: served, of: all, in: step) }
+        served.sortByTime()
+        logs[index] = NumberedLog(served, for: edge)
       }
     }
-    return hierarchy.commitEdges(
-      logs, sizes: sizes, until: nil, jobs: max(1, jobs / hierarchies.count)
-    ) {
-      index, upstream in
+    return hierarchy.replayEdges(logs, jobs: max(1, jobs / hierarchies.count)) { index, upstream in
       if !ledgers.isEmpty { ledgers[index].note(upstream, in: step) }
     }
   }

@@ -35,7 +35,7 @@ struct VisitTotals: Sendable {
   }
 
   /// Adds so many segments of a run.
-  @inline(__always)
+  @inline(always)
   mutating func add(_ segments: Int64, of run: VisitRun, isRegular: Bool) {
     let bytes = Int64(run.segmentBytes) * segments
     all.add(Transfers(segments: segments, bytes: bytes, audioSegments: run.audioFile == nil ? 0 : segments))
@@ -92,16 +92,18 @@ struct VisitLog: VisitSink, Sendable {
   private var hotSets: HotSets?
   private let sample: SegmentSample
   private let start: SimTime
-  private let ends: [SimTime]
-  private let periodNs: Int64
+  private let periods: StepPeriods
+  private var ends: [SimTime] { periods.ends }
+  /// What whole batches have requested at the edge; `read` adds it to the totals.
+  private var counts: PeriodCounts
   /// `nil` if no cache counts sessions.
   private var starts: [LoggedRequest]?
 
   /// - Parameter ends: those of the periods of the step; all but the last are equally far apart.
   init(from start: SimTime, ends: [SimTime], _ sample: SegmentSample, withSessions: Bool) {
     self.start = start
-    self.ends = ends
-    periodNs = ends.count > 2 ? (ends[1] - ends[0]).nanoseconds : .max
+    periods = StepPeriods(ends: ends)
+    counts = PeriodCounts(periods)
     self.sample = sample
     starts = withSessions ? [] : nil
     unservedLiveBytes = ends.map { _ in 0 }
@@ -114,7 +116,7 @@ struct VisitLog: VisitSink, Sendable {
   }
 
   /// Where the totals of a run begin in `allTotals`; 0 for the edge.
-  @inline(__always)
+  @inline(always)
   private mutating func offset(of side: TitleSide?) -> Int {
     guard let side, !failedSides.contains(side) else { return 0 }
     return (1 + side.rawValue) * ends.count
@@ -124,23 +126,20 @@ struct VisitLog: VisitSink, Sendable {
   mutating func read(_ visits: VisitStream) {
     hotSets = visits.hotSets
     visits.advance(to: ends[ends.count - 1], &self)
+    counts.move(to: &allTotals)
     entries.sortByTime(adding: starts.take() ?? [])
   }
 
-  @inline(__always)
-  func period(at time: SimTime) -> Int {
-    guard time >= ends[0] else { return 0 }
-    // Doubles give the same quotient within a step, and older processors divide them several times faster.
-    return 1 + Int(min(Double(ends.count - 2), Double((time - ends[0]).nanoseconds) / Double(periodNs)))
-  }
+  @inline(always)
+  func period(at time: SimTime) -> Int { periods.index(at: time) }
 
-  @inline(__always)
+  @inline(always)
   mutating func session(_ session: VisitArrival, _ outcome: VisitModel.Outcome, firstRun: VisitRun?) -> VisitRef? {
     let (title, arrival, end) = (session.plan.title, session.at, outcome.leavesAt)
     let offset = offset(of: firstRun?.sideOffEdge)
     if arrival >= .zero {
       allTotals[offset + period(at: arrival)].arrivals += Double(session.weight)
-      if title >= live?.programme.firstTitle ?? .max {
+      if title >= firstPremiere, title >= live?.programme.firstTitle ?? .max {
         allTotals[offset + period(at: arrival)].liveArrivals += Double(session.weight)
       }
     }
@@ -159,7 +158,7 @@ struct VisitLog: VisitSink, Sendable {
     return nil
   }
 
-  @inline(__always)
+  @inline(always)
   private func isLive(_ run: VisitRun) -> Bool {
     run.next.title >= firstPremiere && live?.programme.holds(run.next) == true
   }
@@ -188,13 +187,13 @@ struct VisitLog: VisitSink, Sendable {
   }
 
   /// Logs the samples among the next segments of a run.
-  @inline(__always)
+  @inline(always)
   mutating func logSamples(_ count: Int, of run: VisitRun) {
     log(count, from: run.next, entersFile: run.entersFile, of: run)
     if let file = run.audioFile { log(count, from: run.next.inFile(file), entersFile: false, of: run) }
   }
 
-  @inline(__always)
+  @inline(always)
   private mutating func log(_ count: Int, from first: SegmentKey, entersFile: Bool, of run: VisitRun) {
     sample.forEach(from: first, count: count, entersFile: entersFile) { key, position in
       let time = max(start, run.time(ofSegment: position))
@@ -221,7 +220,42 @@ struct VisitLog: VisitSink, Sendable {
     }
   }
 
-  @inline(__always)
+  /// Takes a batch of runs on demand at the edge in a few short loops, whose turns the processor can overlap.
+  mutating func request(_ batch: DueRuns) {
+    let runs = batch.runs
+    let firstLive = live?.programme.firstTitle ?? .max
+    let isPlain =
+      hotSets == nil && live == nil
+      || runs.indices.allSatisfy { runs[$0].sideOffEdge == nil && runs[$0].next.title < firstLive }
+    guard isPlain, prefetch == nil else { return requestEach(batch) }
+    let sample = sample
+    let sampled = [Int](indicesBelow: runs.count) {
+      sample.mayInclude(from: runs[$0].next, count: batch.counts[$0], audioFile: runs[$0].audioFile)
+    }
+    for index in sampled.reversed() where batch.counts[index] > 0 { logSamples(batch.counts[index], of: runs[index]) }
+    if needsSizes {
+      counts.add(batch, firstPremiere: firstPremiere, countsMediaTime: catalog != nil)
+      if !isStranded, ends[ends.count - 1] > measured.lowerBound, let catalog {
+        for index in runs.indices.reversed() { measure(batch.counts[index], of: runs[index], catalog) }
+      }
+    }
+    for index in runs.indices {
+      let count = batch.counts[index]
+      if count == runs[index].count { runs[index].count = 0 } else { runs[index].advance(by: count) }
+    }
+  }
+
+  /// Counts the next segments of a run by rank and by opinion score, if they begin in the measured period.
+  @inline(always)
+  private mutating func measure(_ count: Int, of run: VisitRun, _ catalog: Catalog) {
+    guard measured.contains(run.time(ofSegment: 0)) else { return }
+    titles.count(bytes: Int64(run.segmentBytes) * Int64(count), of: run.next.title)
+    guard !run.isAbandoned else { return }
+    let seconds = Double(count) * (run.playback.step.seconds * Double(run.weight))
+    measuredMediaS += seconds
+    measuredScores += seconds * catalog.score(of: run.next)
+  }
+
   mutating func request(_ count: Int, of run: inout VisitRun) {
     let offset = offset(of: run.sideOffEdge)
     let isLive = isLive(run)
@@ -230,14 +264,7 @@ struct VisitLog: VisitSink, Sendable {
     if offset > 0, !entriesOffEdge.isEmpty, let side = run.sideOffEdge { logSamples(count, of: run, at: side) }
     guard needsSizes else { return run.advance(by: count) }
     let segmentS = run.isAbandoned || catalog == nil ? 0 : run.playback.step.seconds * Double(run.weight)
-    if measured.contains(run.time(ofSegment: 0)), offset > 0 || !isStranded, let catalog {
-      titles.count(bytes: Int64(run.segmentBytes) * Int64(count), of: run.next.title)
-      if !run.isAbandoned {
-        let seconds = Double(count) * segmentS
-        measuredMediaS += seconds
-        measuredScores += seconds * catalog.score(of: run.next)
-      }
-    }
+    if offset > 0 || !isStranded, let catalog { measure(count, of: run, catalog) }
     let first = period(at: run.time(ofSegment: 0))
     if isLive {
       run.divide(count, among: ends, from: first) { period, position, segments in
@@ -247,7 +274,7 @@ struct VisitLog: VisitSink, Sendable {
       }
     } else {
       let isRegular = run.next.title < firstPremiere
-      allTotals.withUnsafeMutableBufferPointer { [run] totals in
+      allTotals.withUnsafeMutableBufferPointer { [run, ends] totals in
         run.divide(count, among: ends, from: first) { period, _, segments in
           totals[offset + period].add(Int64(segments), of: run, isRegular: isRegular)
           totals[offset + period].mediaS += Double(segments) * segmentS
