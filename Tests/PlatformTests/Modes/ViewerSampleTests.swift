@@ -72,7 +72,8 @@ struct ViewerSampleTests {
   func automatic() throws {
     func played(members: Int, fraction: Double = 1) throws -> (rate: Int, sessions: Double) {
       let scenario = try TestPlatform.scenario(
-        Self.platform + ["viewers.sample_rate=auto", "viewers.memberships=\(members)", "scale.viewers=\(fraction)"])
+        Self.platform + ["viewers.sample_rate=auto", "viewers.memberships=\(members)", "scale.viewers=\(fraction)"]
+          + ["duration=4h", "viewers.sessions_per_day=1.333"])
       let rate = ViewerSample.rate(of: scenario)
       return (rate, ViewerSample.expectedSessions(scenario) / Double(rate))
     }
@@ -83,6 +84,14 @@ struct ViewerSampleTests {
     #expect(try (20_000...30_000).contains(played(members: 40_000_000, fraction: 0.02).sessions))
     #expect(throws: (any Error).self) { try TestPlatform.scenario("viewers.sample_rate=all") }
     #expect(throws: (any Error).self) { try TestPlatform.scenario("viewers.sample_rate=0") }
+  }
+
+  @Test("\"auto\" plays more viewers at once in a short run only to reach 20,000 sessions", arguments: [10, 30, 60])
+  func shortRun(minutes: Int) throws {
+    let scenario = try TestPlatform.scenario(
+      Self.platform + ["viewers.sample_rate=auto", "viewers.memberships=1000000", "duration=\(minutes)min"])
+    let played = ViewerSample.expectedSessions(scenario) / Double(ViewerSample.rate(of: scenario))
+    #expect((20_000...24_000).contains(played))
   }
 
   /// The rates that "auto" chooses for four sites of some 50,000 viewers each.

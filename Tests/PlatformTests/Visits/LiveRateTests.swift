@@ -23,6 +23,14 @@ struct LiveRateTests {
     #expect(sample.rate(ofSite: 0) > 1 && sample.rate(ofSite: 1) > 2 * sample.rate(ofSite: 0))
   }
 
+  @Test("a run that ends while a crowd arrives plays no more of it than a longer one")
+  func shortRun() throws {
+    let crowd = LiveVisitTests.final + ["live.0.audience.viewers=300000", "viewers.sample_rate=auto", "warmup=0s"]
+    let rates = try ["3min", "30min"].map { try sample(TestPlatform.scenario(crowd + ["duration=\($0)"])).rate }
+    #expect(rates[0] >= rates[1])
+    #expect(rates[1] > 10)
+  }
+
   @Test("players with different rates at one vendor stand for its whole audience, with any number of threads")
   func mixedRates() throws {
     let platform = LiveVisitTests.final + Self.vendor + ["cdn.providers.0.share=0.6", "live.0.audience.viewers=2400"]

@@ -30,8 +30,10 @@ package struct ViewerSample: Sendable, Equatable {
   private static let automaticSessions = 141_000.0
   /// Beyond so many sessions, the other sites have a rate that tends to the second number of played ones.
   private static let largePlatform = (from: 700_000.0, sessions: 24_000.0)
-  /// The sessions that `"auto"` plays at least in a slice.
+  /// The sessions that `"auto"` plays at least in a slice, or in a short run.
   private static let leastSessions = 20_000.0
+  /// A shorter run has the rate of one of this length, as far as `leastSessions` allows.
+  private static let evening = SimDuration.seconds(4 * 3_600)
 
   /// Decides from the scenario's demand and failures.
   package init(scenario: Scenario, pattern: SegmentPattern, edgeTrace: CapacityTrace?, seed: UInt64) {
@@ -45,6 +47,7 @@ package struct ViewerSample: Sendable, Equatable {
       playEveryone(because: reason)
       return
     }
+    let scenario = scenario.viewers.sampleRate == nil ? scenario.withFirstHourOfLiveEvents : scenario
     let steering = Steering(scenario: scenario, sites: rates.count)
     movesViewers = scenario.titleRouting != nil || steering.movesViewers
     let forecast = TrafficForecast.shared(scenario: scenario.withoutIdleChannels, pattern: pattern, seed: seed)
@@ -63,7 +66,7 @@ package struct ViewerSample: Sendable, Equatable {
       for (site, rate) in highest.enumerated() { lower(site, to: Int(max(lowest, rate)), because: .edgeLink) }
       if scenario.services != nil || scenario.cluster != nil {
         let scale = PlatformScale(scenario: scenario)
-        let rate = Int(max(2, Self.workInSessions(scenario) / scale.keptShare / Self.automaticSessions))
+        let rate = Int(max(2, Self.workOfEvening(scenario) / Self.automaticSessions))
         for site in rates.indices where scale.asksServices(site) { lower(site, to: rate, because: .backEnd) }
       }
       equalise()
@@ -93,9 +96,14 @@ package struct ViewerSample: Sendable, Equatable {
   package static func rate(of scenario: Scenario) -> Int {
     guard scenario.kind == .platform, !scenario.runsCachesOnly else { return 1 }
     if let given = scenario.viewers.sampleRate { return given }
-    let sessions = workInSessions(scenario)
-    let whole = automaticRate(sessions: sessions / PlatformScale(scenario: scenario).keptShare)
-    return Int(max(1, min(Double(whole), sessions / leastSessions)))
+    let run = scenario.withFirstHourOfLiveEvents
+    let whole = automaticRate(sessions: workOfEvening(run))
+    return Int(max(1, min(Double(whole), workInSessions(run) / leastSessions)))
+  }
+
+  /// The work of playing everyone on the whole platform, if a shorter run went on like this for an evening.
+  private static func workOfEvening(_ scenario: Scenario) -> Double {
+    workInSessions(scenario) / PlatformScale(scenario: scenario).keptShare * max(1, evening / scenario.duration)
   }
 
   /// The rate that `"auto"` chooses for so many sessions.
@@ -167,5 +175,21 @@ package struct ViewerSample: Sendable, Equatable {
     movesViewers = movesViewers || other.movesViewers
     if other.movesViewers { groups.formUnion(other.groups) }
     equalise()
+  }
+}
+
+extension Scenario {
+  /// The same run, long enough for the first hour of each live event that begins in it.
+  ///
+  /// A crowd has caused little work when it has just arrived, but all of it would be played at once.
+  fileprivate var withFirstHourOfLiveEvents: Scenario {
+    guard hasLiveEvent, viewers.recording == nil else { return self }
+    var longer = self
+    for occurrence in occurrences where occurrence.event.kind == .live && occurrence.span.lowerBound < .zero + duration
+    {
+      let end = min(occurrence.span.upperBound, occurrence.span.lowerBound + .seconds(3_600))
+      longer.duration = max(longer.duration, end.sinceStart)
+    }
+    return longer.occurrences.map(\.span) == occurrences.map(\.span) ? longer : self
   }
 }

@@ -112,7 +112,7 @@ public struct ViewerSettings: SettingsGroup, Equatable {
       .value(
         "sample_rate", \.chosenSampleRate, .numberOrName(1...highestSampleRate),
         "In fast mode, one viewer in this many is played, and the others only load caches and links. \"auto\" plays "
-          + "32,000 to 280,000 sessions of a large platform, and at least 20,000 of a slice. "
+          + "24,000 to 280,000 sessions of a large platform, and at least 20,000 of a slice or a short run. "
           + "It plays more at the sites whose links may fill, or that call the back end (docs/modes.md)."
       )
       .value(
