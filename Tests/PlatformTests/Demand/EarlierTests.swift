@@ -40,6 +40,18 @@ struct EarlierTests {
     #expect(abs(rates[0] / rates[20] - 1) < 0.05, "\(rates[0]) \(rates[20])")
   }
 
+  @Test("the first second has no more requests than later ones", arguments: ["exact", "fast"])
+  func firstSecond(fidelity: String) throws {
+    let requests = try [1.0, 8].map { seconds in
+      let results = try run([
+        "viewers.memberships=12000", "viewers.earlier=1h", "network.edge_link=100Gbit/s",
+        "network.origin_link=100Gbit/s", "fidelity=\(fidelity)", "duration=\(seconds)s",
+      ])
+      return Double(results.observed.total.requests) / seconds
+    }
+    #expect(abs(requests[0] / requests[1] - 1) < 0.15, "\(requests)")
+  }
+
   @Test("a history leaves in the caches what they would hold by then: the first minute hits as the last ones do")
   func history() throws {
     let small = ["viewers.memberships=1200", "cdn.edge.disk=20GB", "cdn.edge.prefill=empty", "viewers.earlier=3h"]

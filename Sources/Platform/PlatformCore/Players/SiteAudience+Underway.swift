@@ -7,9 +7,8 @@ extension SiteAudience {
   /// beliefs that a player has by then.
   ///
   /// The player is driven up to the start over a free link, by a cache that has everything. What lies further back than a
-  /// few buffers leaves no trace in it and is skipped; a download that would be in flight begins at the start.
+  /// few buffers leaves no trace in it and is skipped.
   ///
-
   /// - Returns: `nil` if the viewer has left by then.
   mutating func insertUnderway(
     _ visit: EarlierViewers.Visit, named name: RequestRecord.Session
@@ -27,7 +26,7 @@ extension SiteAudience {
     var viewer = Viewer(plan, named: name, at: came, profile: profile)
     viewer.stage = .watching
     let title = profile.title(of: viewer.choice)
-    let next = viewer.playAlone(profile) { _, arrival in arrival < .zero }
+    let next = viewer.playUntilStart(profile)
     viewer.counted = viewer.player.tally(at: .zero, title: title)
     if case .leaves = viewer.patience.verdict(
       on: viewer.player.buffer, watchedLevel: settings.watchedLevel, at: .zero)
@@ -39,34 +38,34 @@ extension SiteAudience {
     )
     let ref = insert(viewer, at: .zero)
     observer.totals.alreadyThere += 1
-    if let next { send(quality: next.quality, slot: ref.slot, at: max(.zero, next.sendAt)) }
+    if let next { send(quality: next.quality, slot: ref.slot, at: next.sendAt) }
     scheduleTimer(slot: ref.slot, at: .zero)
     return ref
   }
 }
 
 extension Viewer {
-  /// Drives the player from the viewer's arrival on, over a free link and by a cache that has everything.
+  /// Drives the player from the viewer's arrival to the start of the run, over a free link and by a cache that has everything.
   ///
-  /// - Parameter takes: told the quality of each segment and when it would arrive; `false` stops before it.
-  /// - Returns: the request that was not taken; `nil` at the end of the title.
-  @discardableResult
-  mutating func playAlone(
-    _ profile: PlayerProfile, while takes: (_ quality: Int, _ arrival: SimTime) -> Bool
-  ) -> (quality: Int, sendAt: SimTime)? {
+  /// A download that is in flight then was requested before the run, so no cache or link of the run counts it. The
+  /// player gets its segment at the start, and the line stays busy until the download would have ended.
+  ///
+  /// - Returns: the first request of the run; `nil` at the end of the title.
+  fileprivate mutating func playUntilStart(_ profile: PlayerProfile) -> (quality: Int, sendAt: SimTime)? {
     let (settings, title) = (profile.players[choice.playerIndex], profile.title(of: choice))
-
-    var time = arrivedAt
-    while let request = player.plannedRequest(at: time, settings: settings, title: title) {
+    var lineIsFreeAt = arrivedAt
+    while let request = player.plannedRequest(at: min(.zero, lineIsFreeAt), settings: settings, title: title) {
+      guard request.sendAt < .zero else { return (request.quality, max(request.sendAt, lineIsFreeAt)) }
       let bytes = title.bytes(segment: player.segment, quality: request.quality)
       let firstByte = request.sendAt + roundTrip
-      time = viewerEvents.link.rate.end(ofSending: profile.tcp.wireBytes(payload: bytes), from: firstByte)
-      guard takes(request.quality, time) else { return (request.quality, request.sendAt) }
-      viewerEvents.link.rate.advance(to: time)
-      player.completed(
-        SegmentTransfer(
-          segment: player.segment, quality: request.quality, requestedAt: request.sendAt, firstByteAt: firstByte,
-          receivedBytes: bytes), at: time, settings: settings, title: title)
+      lineIsFreeAt = viewerEvents.link.rate.end(ofSending: profile.tcp.wireBytes(payload: bytes), from: firstByte)
+      // The whole transfer is moved, so that the player measures its true throughput.
+      let shift = max(.zero, lineIsFreeAt.sinceStart)
+      let transfer = SegmentTransfer(
+        segment: player.segment, quality: request.quality, requestedAt: request.sendAt - shift,
+        firstByteAt: firstByte - shift, receivedBytes: bytes)
+      viewerEvents.link.rate.advance(to: lineIsFreeAt - shift)
+      player.completed(transfer, at: lineIsFreeAt - shift, settings: settings, title: title)
     }
     return nil
   }
