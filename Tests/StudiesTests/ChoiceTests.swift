@@ -3,8 +3,10 @@ import Reporting
 import Scenarios
 import SimEngine
 import Testing
+@testable import Advice
 @testable import Findings
 
+@testable import Runs
 @testable import Studies
 
 @Suite("Ranked choices")

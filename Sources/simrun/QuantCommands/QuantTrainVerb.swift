@@ -1,8 +1,8 @@
+import ScenarioFiles
 import Scenarios
 import PlayerModel
 import QuantEval
 import Reporting
-import Studies
 import TextFormats
 
 /// `simrun quant train`: the simulator's own networks from its own logs.
@@ -45,7 +45,7 @@ enum QuantTrainVerb {
     examples: [
       Example(
         "simrun quant train --task abr --scenario scenarios/smoke.json --out abr.onnx", "A learned ABR algorithm.")
-    ])
+    ], action: run)
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     guard let task = invocation.text("task") else {

@@ -1,7 +1,8 @@
 import Glibc
 import Reporting
+import Runs
+import ScenarioFiles
 import SimEngine
-import Studies
 import TextFormats
 
 /// `simrun doctor`: what this machine has, what it lacks, and how to get it.
@@ -13,7 +14,7 @@ enum DoctorVerb {
       required part is missing.
       """,
     options: [OutputFormat.option],
-    examples: [Example("simrun doctor", "Start here when something does not work.")])
+    examples: [Example("simrun doctor", "Start here when something does not work.")], action: run)
 
   /// One thing looked at.
   private struct Finding {

@@ -1,6 +1,5 @@
 import Findings
 import Reporting
-import Studies
 import TextFormats
 
 /// `simrun metrics [WORD]`: what runs measure.
@@ -17,7 +16,7 @@ enum MetricsVerb {
     examples: [
       Example("simrun metrics startup", "Everything about start-up."),
       Example("simrun metrics --format csv", "All metrics, for a data dictionary."),
-    ])
+    ], action: run)
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     let word = invocation.operand("WORD")?.lowercased()

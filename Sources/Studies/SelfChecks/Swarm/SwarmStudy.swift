@@ -1,8 +1,9 @@
 import Findings
 import Platform
+import Runs
+package import ScenarioFiles
 package import Scenarios
 import SimEngine
-package import Studies
 import TextFormats
 
 /// `simrun swarm`: random valid scenarios, invariants checked after events of every kind and every simulated second.
@@ -75,9 +76,8 @@ package struct SwarmStudy: Sendable {
     var drawn =
       Self.overrides(seed: seed, kind: kind ?? file.scenario.kind, fidelity: fidelity, mayBeCluster: kind == nil)
       + (kind.map { [ScenarioOverride(path: "kind", value: $0.rawValue, origin: "--set kind=\($0.rawValue)")] } ?? [])
-    if drawn.contains(where: { $0.path == "catalog.titles" }), let media = SwarmMedia.override(around: file, seed: seed)
-    {
-      drawn.append(media)
+    if drawn.contains(where: { $0.path == "catalog.titles" }) {
+      drawn += SwarmMedia.overrides(around: file, seed: seed)
     }
     return drawn + ((try? file.with(drawn)).map { SwarmKeys.overrides(of: $0, seed: seed) } ?? [])
   }

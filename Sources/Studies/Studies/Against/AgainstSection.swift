@@ -1,5 +1,7 @@
+import Advice
 import Findings
-import Reporting
+package import Reporting
+import Runs
 import TextFormats
 
 /// The part of a run's report that lays measured curves over the simulated ones.
@@ -59,5 +61,18 @@ enum AgainstSection {
       items.append(.foldedTable("Measured and simulated, site by site", shown, dataFile: MeasuredComparison.tableName))
     }
     return (ReportPage.Section("Measured and simulated", items), charts)
+  }
+}
+
+extension MeasuredComparison {
+  /// Writes both tables into the folder of the run, and the measured curves over the simulated ones on its page.
+  package func write(redrawingPage hasPage: Bool, in currency: Currency) throws {
+    let directory = try OutputDirectory(run.path)
+    try directory.addToDescribedResult(in: currency) { folder in
+      try folder.write(table, to: Self.tableName)
+      try folder.write(series, to: Self.seriesName)
+    }
+    // The page reads both tables from their final place.
+    if hasPage { try directory.replacePage(in: currency) { try RunReport(run).write(to: $0) } }
   }
 }

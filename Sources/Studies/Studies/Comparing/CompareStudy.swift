@@ -1,6 +1,9 @@
+package import Advice
 package import Findings
 import Platform
 package import Reporting
+package import Runs
+package import ScenarioFiles
 import Scenarios
 import SimEngine
 import TextFormats
@@ -88,7 +91,7 @@ package struct CompareStudy {
 
   /// One sampling rate for all, so that they meet the same segments and play the same viewers.
   static func sharingRates(_ configurations: [Configuration]) throws -> [Configuration] {
-    try Money.checkSame(configurations.map { ($0.file.path, $0.file.scenario.cdn.prices.currency) })
+    try Currency.checkSame(configurations.map { ($0.file.path, $0.file.scenario.cdn.prices.currency) })
     let sameSegments = try sharingLowest(
       "cdn.sample_rate", among: sharingInterval(sharingDuration(configurations)), automatic: \.automaticSampleRate)
     return try sharingLowest("viewers.sample_rate", among: sameSegments, automatic: \.automaticViewerSampleRate)
@@ -218,7 +221,7 @@ package struct CompareStudy {
       some.played = nil
       return some
     }
-    let repetitions = (repeatsFinalists ? FollowUpStudy.replications - 1 : 0) + (stresses ? Stress.general.count : 0)
+    let repetitions = (repeatsFinalists ? Decision.finalistReplications - 1 : 0) + (stresses ? Stress.general.count : 0)
     let recordParts = RecordPart.all(of: configurations[0].file).count
     return [(request, 1), (first(Decision.mostFinalists), repetitions), (first(2), recordParts)]
   }

@@ -1,5 +1,7 @@
+import Advice
 import Platform
 import Reporting
+import Runs
 import TextFormats
 
 /// Monthly cost, byte hit ratio and origin traffic against disk size, a line for each policy, where a comparison varies both.
@@ -39,7 +41,7 @@ struct DiskSizeCharts {
       "Origin traffic by disk size", "origin_bytes", factor: 1e-9, y: ChartAxis("origin traffic", unit: "GB"))
     let cost = chart(
       "Monthly cost by disk size", "cost_per_month", factor: 1,
-      y: ChartAxis("cost per month", unit: Money.symbol, includesZero: false))
+      y: ChartAxis("cost per month", unit: choices.results.currency.symbol, includesZero: false))
     charts = [("cost-by-disk", cost), ("byte-hit-ratio-by-disk", hits), ("origin-traffic-by-disk", origin)].compactMap {
       name, chart in
       chart.map { (name, $0) }

@@ -1,8 +1,11 @@
 // What the finished lines of a sweep came to, as the tables of one comparison.
 
+package import Advice
 package import Findings
 import Glibc
 import Reporting
+import Runs
+import ScenarioFiles
 package import TextFormats
 
 /// Collects the finished runs of a sweep.
@@ -51,7 +54,7 @@ package struct SweepCollection {
         missing: missing, finished: finished.count, results: nil, unpaired: 0, warnings: runs.warnings,
         keptEarlier: keepsEarlier)
     }
-    return try ResultFiles.replace(.sweep, in: directory) { folder in
+    return try ResultWriter.replace(.sweep, in: RunStore(in: directory)) { folder in
       var manifest = runs.manifest(since: start)
       manifest.tables = Self.tables(finished.map(\.manifest))
       for table in manifest.tables { try merge(table, finished.map(\.folder), into: folder) }
@@ -59,7 +62,7 @@ package struct SweepCollection {
       let (results, unpaired) = try compare(folder, baseline: baseline, of: runs)
       manifest.warnings = try commandWarnings(of: runs) + (results?.warnings ?? ResultFolder(folder.path).warnings)
       try folder.write(manifest.text, to: ResultFiles.manifestName)
-      try Money.adopt(from: [ResultFolder(folder.path)])
+      let currency = try Currency(commonTo: [ResultFolder(folder.path)])
       if let results {
         try folder.write(results.file, to: TableSchema.compare.fileName)
         let choices = RankedChoices(results, rankedBy: metric)
@@ -72,6 +75,7 @@ package struct SweepCollection {
           ).write(to: folder)
         }
       }
+      try DataPackage.simulation.write(to: folder, in: currency)
       return Outcome(
         missing: missing, finished: finished.count, results: results, unpaired: unpaired, warnings: manifest.warnings)
     }

@@ -1,5 +1,8 @@
+import Advice
 import Platform
 import Reporting
+import Runs
+import ScenarioFiles
 import Scenarios
 import SimEngine
 import TextFormats
@@ -16,6 +19,7 @@ struct TodayTargets {
   let ofPeak: Kind?
   let ofExponent: Kind?
 
+  var currency: Currency { Currency(of: file.scenario) }
   var solved: [Kind] { [ofSessions, ofBitRate, ofPeak, ofExponent].compactMap(\.self) }
 
   /// - Throws: `InputError` if nothing is stated, or arithmetic shows that the figures contradict each other.
@@ -60,7 +64,7 @@ struct TodayTargets {
     InputError(file.document.place(of: kind.key) ?? InputPlace(source: file.path), reason, suggestion: suggestion)
   }
 
-  private func text(_ kind: Kind) -> String { kind.text(values[kind] ?? .nan) }
+  private func text(_ kind: Kind) -> String { kind.text(values[kind] ?? .nan, in: currency) }
 
   private func checkArithmetic() throws {
     if values[.byteHitRatio] != nil, !file.scenario.cdn.edge.ownsSites {
@@ -76,7 +80,7 @@ struct TodayTargets {
       guard let mean = values[total].map({ $0 * factor }), values[peak] ?? .infinity < 0.99 * mean else { continue }
       throw refusal(
         peak,
-        "a peak of \(text(peak)) is below the mean: \(text(total))\(words) in 30 days are \(peak.text(mean)) on average"
+        "a peak of \(text(peak)) is below the mean: \(text(total))\(words) in 30 days are \(peak.text(mean, in: currency)) on average"
       )
     }
   }
@@ -85,7 +89,7 @@ struct TodayTargets {
   ///
   /// - Parameter nearest: the run in which its setting went as far as it can.
   func refusal(_ kind: Kind, nearest: TodayRun) -> InputError {
-    let reached = kind.text(nearest[kind])
+    let reached = kind.text(nearest[kind], in: currency)
     if kind == ofBitRate {
       let (ladder, needed) = (
         LadderUse(file), (values[.traffic] ?? 0) * 8 / 3_600 / (values[.hours] ?? nearest[.hours])
@@ -120,9 +124,4 @@ struct TodayTargets {
       }
     return refusal(kind, "\(text(kind)) cannot be reached: \(cause) \(reached)", suggestion: "check \(keys)")
   }
-}
-
-extension Scenario {
-  /// Whether `catalog.popularity.exponent` decides what viewers watch.
-  var hasZipfPopularity: Bool { has(.drawnTitles) && catalog.popularity.curve.isEmpty }
 }

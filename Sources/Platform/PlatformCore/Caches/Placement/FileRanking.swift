@@ -62,7 +62,9 @@ package struct FileRanking {
 
   /// - Parameter uses: how much each file of a title is used; if `nil`, viewers take the best one that their access carries.
   init(scenario: Scenario, catalog: Catalog, demand: ArrivalRates, audience: RegionalAudience? = nil, uses: FileUses?) {
-    let viewerShares = Self.viewerShares(viewers: audience?.viewers ?? scenario.viewers, catalog: catalog)
+    var regional = scenario
+    regional.viewers = audience?.viewers ?? scenario.viewers
+    let viewerShares = Self.viewerShares(regional, catalog: catalog)
     let episodes = EpisodeChains(scenario.viewers, catalog)
     let first = audience?.popularity ?? catalog.popularity.weights
     let popularity = episodes?.sessions(first: first) ?? first
@@ -111,8 +113,8 @@ package struct FileRanking {
   }
 
   /// Shares of the viewers by the highest rendition that fits into 80 % of their access rate, in their device's codec.
-  static func viewerShares(viewers: ViewerSettings, catalog: Catalog) -> RepresentationShares {
-    RepresentationShares(viewers: viewers, catalog: catalog) { file, access in file <= access * 0.8 }
+  static func viewerShares(_ scenario: Scenario, catalog: Catalog) -> RepresentationShares {
+    RepresentationShares(scenario, catalog: catalog) { file, access in file <= access * 0.8 }
   }
 
   /// The servers of one cache as they are when the run starts: placed files, prefixes, and a reactive share filled as
