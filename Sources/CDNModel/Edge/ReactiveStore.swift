@@ -198,9 +198,9 @@ extension PolicyStore where Policy: ~Copyable {
     for index in 0...log.requests.count {
       while Policy.readsVideo, nextStart < log.starts.count, log.starts[nextStart].nextRequest <= log.firstIndex + index
       {
-        let last = log.starts.count - 1
-        demand?.prefetch(slotOfTitle: log.starts[min(last, nextStart + 2 * StoreLog.lead)].key.title)
-        demand?.prefetch(countsOfTitle: log.starts[min(last, nextStart + StoreLog.lead)].key.title)
+        if nextStart.isMultiple(of: VideoDemand.prefetchBatch) {
+          demand?.prefetchTitles(of: log.starts, after: nextStart)
+        }
         let start = log.starts[nextStart]
         // A `VideoDemand` counts sessions without the lengths of their titles, which would be loaded from memory.
         let video = demand == nil ? VideoSegment(start.key, in: setup.titles) : VideoSegment(start.key, in: nil)
@@ -209,7 +209,6 @@ extension PolicyStore where Policy: ~Copyable {
       }
       guard index < log.requests.count else { break }
       prefetch(after: index, in: log)
-      if Policy.readsVideo { demand?.prefetch(countsOfTitle: log.request(after: index, stages: 1).key.title) }
       if log.results[index] != .pinned { log.results[index] = serve(log.requests[index], admission: admission) }
     }
   }

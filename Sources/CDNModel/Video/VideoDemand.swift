@@ -141,15 +141,27 @@ final class VideoDemand: @unchecked Sendable {
     for key in keys { prefetch(countsOfTitle: key.title) }
   }
 
+  static var prefetchBatch: Int { 8 }
+
+  /// Starts to load the counts for the batch of sessions after the one that begins at an index, and the slots for the next.
+  @inline(never)
+  func prefetchTitles(of starts: UnsafeBufferPointer<NumberedStart>, after first: Int) {
+    guard first + 3 * Self.prefetchBatch <= starts.count else { return }
+    for index in first + Self.prefetchBatch..<first + 2 * Self.prefetchBatch {
+      prefetch(countsOfTitle: starts[index].key.title)
+      prefetch(slotOfTitle: starts[index &+ Self.prefetchBatch].key.title)
+    }
+  }
+
   /// Starts to load what `prefetch(countsOfTitle:)` reads.
   @inline(always)
-  func prefetch(slotOfTitle title: Int) {
+  private func prefetch(slotOfTitle title: Int) {
     guard title >= Self.indexedTitles else { return titleSlots.prefetch(Int32(truncatingIfNeeded: title)) }
     records.prefetch(bucketOf: SegmentKey(rawValue: Self.key(ofTitle: title)))
   }
 
   @inline(always)
-  func prefetch(countsOfTitle title: Int) {
+  private func prefetch(countsOfTitle title: Int) {
     guard title >= Self.indexedTitles else { return prefetch(indexedSlot(ofTitle: title)) }
     prefetch(records.firstSlot(inChainOf: SegmentKey(rawValue: Self.key(ofTitle: title))))
   }

@@ -64,6 +64,7 @@ struct ElapsedClock: BitwiseCopyable {
   private static var largestDisorder: Int64 { 60_000_000 }
 
   /// Both times are in microseconds.
+  @inline(always)
   mutating func advance(to time: Int64) -> Int64 {
     if offset.map({ time + $0 < elapsed - Self.largestDisorder }) ?? true { offset = elapsed - time }
     elapsed = max(elapsed, time + (offset ?? 0))

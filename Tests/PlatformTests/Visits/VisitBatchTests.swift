@@ -7,15 +7,19 @@ import Testing
 
 @Suite("Batches of visits")
 struct VisitBatchTests {
-  /// Passes each run on by itself.
+  /// Finishes no visit at its arrival.
   private struct SingleRuns: VisitSink {
     var log: VisitLog
+
+    mutating func session(_ arrival: VisitArrival, _ outcome: VisitModel.Outcome, firstRun: VisitRun?) -> VisitRef? {
+      log.session(arrival, outcome, firstRun: firstRun)
+    }
 
     mutating func request(_ count: Int, of run: inout VisitRun) { log.request(count, of: &run) }
   }
 
   @Test(
-    "a batch logs and counts like its single runs, whether or not a period holds whole segments", arguments: [60, 70])
+    "finished visits log and count like stored runs, whether or not a period holds whole segments", arguments: [60, 70])
   func equalsSingleRuns(periodS: Int) throws {
     let world = try WorldPlan(
       testing: TestPlatform.scenario(
@@ -37,7 +41,9 @@ struct VisitBatchTests {
 
       #expect(batched.entries.map(\.key) == single.log.entries.map(\.key))
       #expect(batched.totals.map(Self.counts) == single.log.totals.map(Self.counts))
-      #expect(batched.measuredScores == single.log.measuredScores)
+      #expect(batched.totals.map(\.arrivals) == single.log.totals.map(\.arrivals))
+      #expect(batched.measuredNs == single.log.measuredNs)
+      #expect(abs(batched.measuredScores - single.log.measuredScores) <= 1e-12 * batched.measuredScores)
       if end > .seconds(1_000) { #expect(batched.entries.count > 1_000) }
       start = end
     }

@@ -17,8 +17,8 @@ struct CacheRunCost {
       (Audience(scenario: scenario).sessionS + scenario.player.bufferTarget.seconds) / catalog.meanSegmentSeconds
     let work = CacheRunWork(scenario: scenario, catalog: catalog, segmentsPerSession: segments.isFinite ? segments : 0)
     // The misses go through a regional cache too, and a video-aware policy is told of every session.
-    let lookups: Double = work.requests * (scenario.cdn.regional == nil ? 0.12e-6 : 0.2e-6)
-    let starts: Double = scenario.cdn.edge.cache.bytesPerCountedTitle > 0 ? work.sessions * 0.45e-6 : 0
+    let lookups: Double = work.requests * (scenario.cdn.regional == nil ? 0.06e-6 : 0.1e-6)
+    let starts: Double = scenario.cdn.edge.cache.bytesPerCountedTitle > 0 ? work.sessions * 0.25e-6 : 0
     cacheSeconds = lookups + starts + work.siteWindows * 30e-6 + work.rankedFiles * 8e-9
     seconds =
       (work.sessions + ViewerSample.expectedLive(scenario, asVisits: true).sessions) * RunTime.Cost.drawnVisit

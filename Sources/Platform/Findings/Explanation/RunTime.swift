@@ -28,9 +28,9 @@ package struct RunTime {
     /// The templates of one live channel.
     static let channel = 0.3
     static let encodingTask = 1.6e-6
-    static let drawnVisit = 1e-6
+    static let drawnVisit = 0.7e-6
     static let visitSegment = 8e-9
-    static let historyRequest = 0.16e-6
+    static let historyRequest = 0.1e-6
     /// With its fetches in flight, and their load on the upstream links.
     static let runRequest = 0.4e-6
     static let backEndSession = 55e-6

@@ -132,15 +132,17 @@ package struct SegmentSample: Sendable {
     return most &- rate.divide(key.segment &+ most &- Int(truncatingIfNeeded: offset)).remainder
   }
 
-  /// Whether `forEach` may find anything in some video segments or in their audio.
+  /// `next` for a key that is known to be audio.
   @inline(always)
-  func mayInclude(from key: SegmentKey, count: Int, audioFile: UInt8?) -> Bool {
-    var nearest = distance(from: key, divisors.video)
-    if let audioFile { nearest = min(nearest, distance(from: key.inFile(audioFile), divisors.audio)) }
-    return min(nearest &- count, key.segment &- (hasProbes ? Self.probedSegments : 0)) < 0
+  func nextAudio(from key: SegmentKey) -> Int { key.segment &+ distance(from: key, divisors.audio) }
+
+  /// Whether `forEach` may find anything in some video segments.
+  @inline(always)
+  func mayIncludeVideo(from key: SegmentKey, count: Int) -> Bool {
+    hasProbes && key.segment < Self.probedSegments || distance(from: key, divisors.video) < count
   }
 
-  /// The same for a request that is logged neither as a sample nor as a probe; `nil` for one that may be.
+  /// `next` for a request that is logged neither as a sample nor as a probe; `nil` for one that may be.
   @inline(always)
   func next(afterUnsampled key: SegmentKey) -> Int? {
     guard key.segment >= Self.probedSegments else { return nil }

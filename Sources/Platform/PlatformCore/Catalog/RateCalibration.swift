@@ -44,8 +44,15 @@ struct RateCalibration {
       }
       guard slope > 0 else { continue }
       let step = (1 - sum) / slope
-      factors.withUnsafeMutableBufferPointer { factors in
-        for title in shares.indices { factors[title] *= 1 + max(-0.5, min(1, step * shares[title])) }
+      factors.withUnsafeMutableBufferPointer { buffer in
+        // In this form, the compiler vectorises the loop.
+        let factors = buffer
+        shares.withUnsafeBufferPointer { shares in
+          for title in shares.indices {
+            let change = step * shares[title] < 1 ? step * shares[title] : 1
+            factors[title] *= 1 + (change > -0.5 ? change : -0.5)
+          }
+        }
       }
     }
     let scale = mean(viewing(popularity.weights(at: .zero)))

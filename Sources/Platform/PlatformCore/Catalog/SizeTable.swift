@@ -55,17 +55,34 @@ struct SizeTable: BitwiseCopyable {
   /// The same for successive segments.
   @inline(always)
   func bits(file: Int, position: Int, count: Int, scale: Double) -> Double {
-    let own = sum(ofColumn: file, position: position, count: count)
-    guard file < videoFiles else { return own }
-    return own * scale + (isMuxed ? sum(ofColumn: videoFiles, position: position, count: count) : 0)
+    let rows = span(position: position, count: count)
+    return file < videoFiles ? videoBits(file: file, in: rows, scale: scale) : sum(ofColumn: file, in: rows)
+  }
+
+  /// The rows of successive segments: the first, the one after the last, and how often the pattern ends between them.
+  typealias Span = (first: Int, end: Int, rounds: Double)
+
+  @inline(always)
+  func span(position: Int, count: Int) -> Span {
+    let first = row(at: position)
+    let (rounds, end) = rowDivisor.divide(first &+ count)
+    return (first, end, Double(rounds))
   }
 
   @inline(always)
+  func videoBits(file: Int, in span: Span, scale: Double) -> Double {
+    let own = sum(ofColumn: file, in: span) * scale
+    return isMuxed ? own + sum(ofColumn: videoFiles, in: span) : own
+  }
+
   func sum(ofColumn column: Int, position: Int, count: Int) -> Double {
-    let first = row(at: position)
-    let (rounds, last) = rowDivisor.divide(first &+ count)
+    sum(ofColumn: column, in: span(position: position, count: count))
+  }
+
+  @inline(always)
+  func sum(ofColumn column: Int, in span: Span) -> Double {
     let running = sums + column &* (rows &+ 1)
-    return Double(rounds) * running[rows] + running[last] - running[first]
+    return span.rounds * running[rows] + running[span.end] - running[span.first]
   }
 
   @inline(always)

@@ -20,8 +20,11 @@ struct EarlierViewers {
   /// - Parameters:
   ///   - share: the site's viewers relative to one of equal sites.
   ///   - length: how far back they go.
-  init(_ source: any DemandSource, site: Int, share: Double, length: SimDuration) {
-    sessions = SessionSequence(source.sessions(ofSite: site, share: share, before: length), start: .zero - length)
+  ///   - arePlayed: whether any of them is; visits need fewer draws.
+  init(_ source: any DemandSource, site: Int, share: Double, length: SimDuration, arePlayed: Bool = true) {
+    var demand = source.sessions(ofSite: site, share: share, before: length)
+    demand.planner.needsRoundTrip = arePlayed
+    sessions = SessionSequence(demand, start: .zero - length)
   }
 
   /// The next episodes of those who are between two when the run starts; known once `next` has returned `nil`.

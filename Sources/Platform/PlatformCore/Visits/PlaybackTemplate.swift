@@ -1,4 +1,3 @@
-internal import CPrefetch
 import SimEngine
 
 /// How one played viewer fared, alone on the line: what the visits of similar viewers are modelled on.
@@ -33,48 +32,20 @@ struct PlaybackTemplate: BitwiseCopyable {
   var longestStall = (length: SimDuration.zero, at: SimDuration.zero)
   /// One for each segment, at least one; `PlaybackTemplates` owns the memory.
   let choices: UnsafeMutableBufferPointer<Choice>
-  /// The period with which the second half of the choices repeats, and the segment from which on it does.
-  ///
-  /// Where the choice has settled in the first half, the period is 1, so that most visits read the same one.
-  private let period: Divisor
-  private let repeatsFrom: Int32
+  /// The last choice, and the segment from which on it never changes; most visits therefore need not read `choices`.
+  private let settled: (choice: Choice, from: Int)
 
   init(choices all: [Choice]) {
     choices = .allocate(capacity: all.count)
     _ = choices.initialize(fromContentsOf: all)
-    let settledFrom = all.lastIndex { $0 != all.last }.map { $0 + 1 } ?? 0
-    let isSettled = settledFrom <= all.count / 2
-    repeatsFrom = Int32(isSettled ? settledFrom : all.count)
-    period = Divisor(isSettled ? 1 : all.count - all.count / 2)
+    settled = (all[all.count - 1], all.lastIndex { $0 != all.last }.map { $0 + 1 } ?? 0)
   }
 
   /// The choice for a segment, counted from the start of the session.
   @inline(always)
-  func choice(ofSegment segment: Int) -> Choice { choices[index(ofSegment: segment)] }
-
-  @inline(always)
-  func prefetchChoice(ofSegment segment: Int) {
-    prefetch_line(choices.baseAddress?.advanced(by: index(ofSegment: segment)))
-  }
-
-  /// Draws one of the segments that a viewer requests after the ramp.
-  ///
-  /// - Parameter segments: those that are left of the title.
-  @inline(always)
-  func drawSegment(
-    watching watch: SimDuration, of segments: Int, each length: SimDuration, _ stream: inout RandomStream
-  )
-    -> Int
-  {
-    let count = min(segments, Int((watch + lead) / length)) &- Self.rampLength
-    return Self.rampLength &+ Int(truncatingIfNeeded: stream.below(UInt64(max(1, count))))
-  }
-
-  @inline(always)
-  private func index(ofSegment segment: Int) -> Int {
-    let repeated = choices.count >> 1 &+ period.divide(segment).remainder
-    // A mask chooses, because a branch on a random segment is often mispredicted.
-    let isPlayed = (segment &- Int(repeatsFrom)) >> 63
-    return segment & isPlayed | repeated & ~isPlayed
+  func choice(ofSegment segment: Int) -> Choice {
+    let half = choices.count / 2
+    if settled.from <= min(segment, half) { return settled.choice }
+    return choices[segment < choices.count ? segment : half + segment % (choices.count - half)]
   }
 }

@@ -103,19 +103,6 @@ final class VisitModel: Sendable {
   @inline(always)
   func preload(_ variants: PlaybackTemplates.Variants) { templates.preload(variants) }
 
-  /// Starts to load the quality that an ordinary visit will draw from its template.
-  @inline(always)
-  func prefetchQuality(of plan: borrowing SessionPlan, _ variants: PlaybackTemplates.Variants, _ stream: RandomStream) {
-    var stream = stream
-    // The first draw decides whether the start fails.
-    _ = stream.next()
-    let template = templates[variants]
-    let segment = template.pointee.drawSegment(
-      watching: plan.watch, of: catalog.segments(ofTitle: plan.title) &- plan.firstSegment,
-      each: catalog.segmentDuration(ofTitle: plan.title), &stream)
-    template.pointee.prefetchChoice(ofSegment: segment)
-  }
-
   /// Gives new runs the mean size of their segments.
   func setSizes(of runs: inout [VisitRun], from first: Int) {
     let catalog = catalog
@@ -143,7 +130,7 @@ final class VisitModel: Sendable {
     followsEverySwitch: Bool, _ stream: inout RandomStream, into runs: inout [VisitRun]
   ) -> Outcome {
     guard plan.title >= catalog.firstLiveTitle, let live, var admission, admission.at < .distantFuture else {
-      return watch(
+      return appendRuns(
         plan, variants, arrivedAt: arrivedAt, admission: admission, followsEverySwitch: followsEverySwitch, &stream,
         into: &runs)
     }
@@ -153,14 +140,26 @@ final class VisitModel: Sendable {
     admission.startsFromBeginning = false
     let first = runs.count
     defer { for index in first..<runs.count { runs[index].player = UInt8(plan.player) } }
-    return watch(
+    return appendRuns(
       plan, variants, arrivedAt: arrivedAt, admission: admission, followsEverySwitch: false, &stream, into: &runs)
   }
 
+  /// One copy of `watch` for all callers that store the runs.
   @inline(never)
-  private func watch(
+  private func appendRuns(
     _ plan: SessionPlan, _ variants: PlaybackTemplates.Variants, arrivedAt: SimTime, admission: SessionStart?,
     followsEverySwitch: Bool, _ stream: inout RandomStream, into runs: inout [VisitRun]
+  ) -> Outcome {
+    watch(
+      plan, variants, arrivedAt: arrivedAt, admission: admission, followsEverySwitch: followsEverySwitch, &stream,
+      into: &runs)
+  }
+
+  /// Hands the runs of a session to a sink, without their sizes; a live viewer has joined already.
+  @inline(always)
+  func watch(
+    _ plan: SessionPlan, _ variants: PlaybackTemplates.Variants, arrivedAt: SimTime, admission: SessionStart?,
+    followsEverySwitch: Bool, _ stream: inout RandomStream, into runs: inout some RunSink
   ) -> Outcome {
     let template = templates[variants]
     let start = admission?.at ?? arrivedAt
@@ -193,7 +192,7 @@ final class VisitModel: Sendable {
       } else if listed == nil, let seeks, playback.now < seeksUntil, !plan.visit.watchesHighlights,
         plan.title < catalog.firstLiveTitle
       {
-        wait += SimDuration(nearestToSeconds: min(1e7, stream.exponential(mean: 3_600 / seeks.perHour)))
+        wait += Self.timeToSeek(meanS: 3_600 / seeks.perHour, limit: playback.remaining, &stream)
       } else {
         wait = playback.remaining
       }
@@ -214,6 +213,16 @@ final class VisitModel: Sendable {
       }
       wait = .zero
     }
+  }
+
+  /// Draws the exponential time to the next seek; one that is clearly above a limit is returned as that limit.
+  @inline(always)
+  private static func timeToSeek(meanS: Double, limit: SimDuration, _ stream: inout RandomStream) -> SimDuration {
+    let draw = stream.uniformOpen()
+    // The first terms of the logarithm's series are a lower bound.
+    let leastS = min(1e7, meanS * draw * (1 + draw * (0.5 + draw * 0.33)))
+    if leastS * 0.999e9 > Double(limit.nanoseconds) { return limit }
+    return SimDuration(nearestToSeconds: min(1e7, -meanS * DeterministicMath.log(1 - draw)))
   }
 
   /// Whether `nextEpisode` can return anything for a title.

@@ -10,8 +10,8 @@ struct VisitPlayback {
   /// The next segment to request, and when the line is free for it.
   private var next: Int
   private var lineIsFreeAt: SimTime
-  /// The qualities after the start or the last seek, and the segments that have been requested since.
-  private var ramp: InlineArray<8, Int8>
+  /// The qualities after the start or the last seek, a byte each, and the segments that have been requested since.
+  private var rampBits: UInt64
   private var requested = 0
 
   private let template: PlaybackTemplates.Template
@@ -40,18 +40,24 @@ struct VisitPlayback {
     (playhead, now) = (segment * Int64(first), start + template.pointee.start.firstFrame)
     (next, lineIsFreeAt) = (first, start + template.pointee.start.firstRequest)
     patience = Patience(startupEnds: .distantFuture, departsAt: playhead + plan.watch, stall: .zero)
-    ramp = template.pointee.start.qualities
+    rampBits = Self.bits(of: template.pointee.start.qualities)
     drawQuality(&stream)
     guard let listed = plan.firstQuality else { return }
-    ramp = InlineArray(repeating: choice.quality)
+    var ramp = InlineArray<8, Int8>(repeating: choice.quality)
     ramp[0] = Int8(min(listed, profile.qualities(of: plan) - 1))
+    rampBits = Self.bits(of: ramp)
+  }
+
+  @inline(always)
+  private static func bits(of ramp: InlineArray<8, Int8>) -> UInt64 {
+    unsafeBitCast(ramp, to: UInt64.self).littleEndian
   }
 
   /// Takes the quality of a random one of the segments that follow the ramp.
   @inline(always)
   private mutating func drawQuality(_ stream: inout RandomStream) {
-    let drawn = template.pointee.drawSegment(watching: remaining, of: segments - next, each: segment, &stream)
-    choice = template.pointee.choice(ofSegment: drawn)
+    let count = min(segments - next, Int((remaining + template.pointee.lead) / segment)) - PlaybackTemplate.rampLength
+    choice = template.pointee.choice(ofSegment: PlaybackTemplate.rampLength + stream.below(max(1, count)))
   }
 
   /// The media time that the viewer still wants to see.
@@ -61,20 +67,22 @@ struct VisitPlayback {
 
   /// Plays on up to a time, and appends the requests that are made until then.
   @inline(always)
-  mutating func play(until stop: SimTime, into runs: inout [VisitRun]) {
+  mutating func play(until stop: SimTime, into runs: inout some RunSink) {
     var run = run(count: segments - next)
     run.count = run.count(before: stop)
     (next, lineIsFreeAt) = (next + run.count, max(stop, run.download.time(ofSegment: run.count)))
     (playhead, now) = (playhead + (stop - now), stop)
     // Where the drawn segment was requested twice, all are: then as many requests are abandoned as among the players.
     if let abandoned = choice.abandoned, run.count > 0 {
-      append(run, count: run.count, quality: Int(abandoned), to: &runs)
-      runs[runs.count - 1].isAbandoned = true
+      var repeated = part(of: run, count: run.count, quality: Int(abandoned))
+      repeated.isAbandoned = true
+      runs.addIrregular(repeated)
     }
+    runs.beginRuns(run, audioFile: audioFile)
     while run.count > 0 {
       let quality = quality(ofSegment: requested)
       let count = segmentCount(keeping: quality, atMost: run.count)
-      append(run, count: count, quality: quality, to: &runs)
+      runs.add(part(of: run, count: count, quality: quality))
       run.advance(by: count)
       requested += count
     }
@@ -83,22 +91,25 @@ struct VisitPlayback {
   /// The number of segments from the next one on that have its quality.
   @inline(always)
   private func segmentCount(keeping quality: Int, atMost limit: Int) -> Int {
-    var count = max(1, PlaybackTemplate.rampLength - requested)
-    // All eight qualities of the ramp are compared at once; the lowest differing byte is the next switch.
-    let differences = unsafeBitCast(ramp, to: UInt64.self).littleEndian ^ (UInt64(quality) &* 0x0101_0101_0101_0101)
-    if case let coming = differences >> (8 * requested), coming != 0 {
-      return min(limit, coming.trailingZeroBitCount / 8)
+    var count = 1
+    if requested < PlaybackTemplate.rampLength {
+      // All eight qualities of the ramp are compared at once; the lowest differing byte is the next switch.
+      let repeated = UInt64(truncatingIfNeeded: quality) &* 0x0101_0101_0101_0101
+      let coming = (rampBits ^ repeated) &>> UInt64(truncatingIfNeeded: 8 &* requested)
+      if coming != 0 { return min(limit, coming.trailingZeroBitCount / 8) }
+      count = PlaybackTemplate.rampLength &- requested
     }
+    guard followsEverySwitch else { return quality == Int(choice.quality) ? limit : min(limit, count) }
     while count < limit, self.quality(ofSegment: requested + count) == quality {
-      count = followsEverySwitch ? count + 1 : limit
+      count += 1
     }
     return min(limit, count)
   }
 
   /// A viewer who gives up before the first frame has requested one segment at most.
   @inline(always)
-  func requestFirstSegment(before end: SimTime, into runs: inout [VisitRun]) {
-    if lineIsFreeAt < end { append(run(count: 1), count: 1, quality: quality(ofSegment: 0), to: &runs) }
+  func requestFirstSegment(before end: SimTime, into runs: inout some RunSink) {
+    if lineIsFreeAt < end { runs.addIrregular(part(of: run(count: 1), count: 1, quality: quality(ofSegment: 0))) }
   }
 
   mutating func pause(for length: SimDuration) { now += length }
@@ -112,7 +123,8 @@ struct VisitPlayback {
     } else {
       next = target.quotient(dividingBy: segment)
       (playhead, lineIsFreeAt, now) = (segment * Int64(next), now, now + template.pointee.afterSeek.firstFrame)
-      (ramp, requested) = (template.pointee.afterSeek.qualities, 0)
+      rampBits = Self.bits(of: template.pointee.afterSeek.qualities)
+      requested = 0
     }
     patience.jumped(from: from, to: playhead, end: segment * Int64(segments))
     if !isBuffered { drawQuality(&stream) }
@@ -121,7 +133,9 @@ struct VisitPlayback {
 
   @inline(always)
   private func quality(ofSegment position: Int) -> Int {
-    if position < PlaybackTemplate.rampLength { return Int(ramp[position]) }
+    if position < PlaybackTemplate.rampLength {
+      return Int(rampBits &>> UInt64(truncatingIfNeeded: 8 &* position) & 0xFF)
+    }
     return Int(followsEverySwitch ? template.pointee.choice(ofSegment: position).quality : choice.quality)
   }
 
@@ -135,11 +149,9 @@ struct VisitPlayback {
   }
 
   @inline(always)
-  private func append(_ run: VisitRun, count: Int, quality: Int, to runs: inout [VisitRun]) {
-    let key = run.next.inFile(UInt8(lowestFile + quality))
-    runs.append(
-      VisitRun(
-        next: key, count: count,
-        codec: UInt8(codec), audioFile: audioFile, download: run.download, playback: run.playback))
+  private func part(of run: VisitRun, count: Int, quality: Int) -> VisitRun {
+    VisitRun(
+      next: run.next.inFile(UInt8(truncatingIfNeeded: lowestFile &+ quality)), count: count,
+      codec: UInt8(truncatingIfNeeded: codec), audioFile: audioFile, download: run.download, playback: run.playback)
   }
 }

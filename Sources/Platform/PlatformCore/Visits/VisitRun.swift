@@ -29,7 +29,7 @@ struct VisitRun: BitwiseCopyable {
     /// The segments that are due before a time.
     @inline(always)
     func count(before end: SimTime) -> Int {
-      at < end ? Int(Double((end - at).nanoseconds - 1) / Double(step.nanoseconds)) + 1 : 0
+      at < end ? Int(Double((end - at).nanoseconds &- 1) / Double(step.nanoseconds)) &+ 1 : 0
     }
   }
 
@@ -63,9 +63,24 @@ struct VisitRun: BitwiseCopyable {
 
   @inline(always)
   mutating func setSize(from catalog: borrowing Catalog) {
-    var bytes = catalog.bytes(from: next, count: count)
-    if let audioFile { bytes += catalog.bytes(from: next.inFile(audioFile), count: count) }
-    segmentBytes = Int32(min(Double(Int32.max), Double(bytes) / Double(count)))
+    let title = catalog.titles[next.title]
+    segmentBytes = meanBytes(of: title, in: catalog.tables + Int(title.encode))
+  }
+
+  /// The value for `segmentBytes`; video and audio are each rounded as in `Catalog.bytes(from:count:)`.
+  @inline(always)
+  func meanBytes(of title: CatalogTitle, in table: UnsafeMutablePointer<SizeTable>) -> Int32 {
+    let rows = table.pointee.span(position: Int(title.patternStart) &+ next.segment, count: count)
+    let segments = Double(count)
+    @inline(always)
+    func bytes(ofBits bits: Double) -> Double {
+      // Beside this term a Double has no room for fractions.
+      let rounded = (bits * (title.stretch / 8) + 0x1.8p52) - 0x1.8p52
+      return rounded > segments ? rounded : segments
+    }
+    var sum = bytes(ofBits: table.pointee.videoBits(file: next.representation, in: rows, scale: title.sizeScale))
+    if let audioFile { sum += bytes(ofBits: table.pointee.sum(ofColumn: Int(audioFile), in: rows)) }
+    return Int32(min(Double(Int32.max), sum / segments))
   }
 
   /// When a segment is requested, counted from the next one.
@@ -111,8 +126,20 @@ struct VisitRun: BitwiseCopyable {
   }
 }
 
-/// Some runs, and how many segments of each are due in a step; that may be none.
-struct DueRuns {
-  let runs: UnsafeMutableBufferPointer<VisitRun>
-  let counts: UnsafeMutableBufferPointer<Int>
+/// Takes the runs of a visit while `VisitPlayback` makes them.
+protocol RunSink {
+  /// Announces the requests up to the next seek, pause or departure; `add` then gets them file by file.
+  mutating func beginRuns(_ all: VisitRun, audioFile: UInt8?)
+  mutating func add(_ run: VisitRun)
+  /// Takes a run that may be abandoned, or that was not announced.
+  mutating func addIrregular(_ run: VisitRun)
+}
+
+extension [VisitRun]: RunSink {
+  func beginRuns(_ all: VisitRun, audioFile: UInt8?) {}
+
+  @inline(always)
+  mutating func add(_ run: VisitRun) { append(run) }
+
+  mutating func addIrregular(_ run: VisitRun) { append(run) }
 }

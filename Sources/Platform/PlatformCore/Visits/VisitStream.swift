@@ -30,19 +30,12 @@ protocol VisitSink {
   func goesOn(_ session: VisitRef) -> Bool
   /// Requests the next segments of a run, and advances it; those that it leaves are due again in the next step.
   mutating func request(_ count: Int, of run: inout VisitRun)
-  /// Has the effect of `requestEach`; of a run that ends, only the count has to be updated.
-  mutating func request(_ batch: DueRuns)
+  /// Takes a batch of new sessions through `VisitStream.finish` instead, if it can; returns whether it did.
+  mutating func finish(_ sessions: UnsafeBufferPointer<VisitArrival>, of stream: VisitStream) -> Bool
 }
 
 extension VisitSink {
-  mutating func request(_ batch: DueRuns) { requestEach(batch) }
-
-  /// Requests the due segments of each run, from the last run to the first.
-  mutating func requestEach(_ batch: DueRuns) {
-    for index in batch.runs.indices.reversed() where batch.counts[index] > 0 {
-      request(batch.counts[index], of: &batch.runs[index])
-    }
-  }
+  func finish(_ sessions: UnsafeBufferPointer<VisitArrival>, of stream: VisitStream) -> Bool { false }
 
   mutating func admission(of plan: SessionPlan, at now: SimTime, _ stream: inout RandomStream) -> SessionStart {
     SessionStart(at: now, patience: plan.startupPatience)
@@ -75,9 +68,8 @@ final class VisitStream: @unchecked Sendable {
 
   /// Sessions that are begun together.
   private static let sessionBatch = 24
-  /// Sessions that are planned together, which is a multiple of that, and the most runs that a sink gets at once.
+  /// Sessions that are planned together, which is a multiple of that.
   private static let planBatch = 96
-  private static let runBatch = 128
 
   let hotSets: HotSets?
   private let model: VisitModel
@@ -163,13 +155,15 @@ final class VisitStream: @unchecked Sendable {
       at: session.at)
   }
 
+  var firstLiveTitle: Int { model.profile.catalog.firstLiveTitle }
+
   /// Takes back a run that a sink has kept for a while.
   @inline(always)
   func resume(_ run: VisitRun) { runs.append(run) }
 
   /// Ends the visits on demand that the edge serves; a live visit goes on, because its viewer is replaced.
   func endVisits() {
-    let firstLive = model.profile.catalog.firstLiveTitle
+    let firstLive = firstLiveTitle
     runs.removeAll { $0.sideOffEdge == nil && $0.next.title < firstLive }
     laterRuns.removeAll { run, _ in run.sideOffEdge == nil && run.next.title < firstLive }
     episodes.removeAll { episode, time in
@@ -193,7 +187,10 @@ final class VisitStream: @unchecked Sendable {
     }
     var outcome = outcome
     outcome.hasNextEpisode = true
-    let session = handOver(arrival, outcome, runsFrom: first, &sink)
+    schedule(next, after: arrival, session: handOver(arrival, outcome, runsFrom: first, &sink))
+  }
+
+  private func schedule(_ next: (plan: SessionPlan, at: SimTime), after arrival: VisitArrival, session: VisitRef?) {
     episodes.add(
       VisitArrival(
         plan: next.plan, at: next.at, process: arrival.process,
@@ -233,27 +230,18 @@ final class VisitStream: @unchecked Sendable {
   /// Makes the requests of the runs from an index on, and keeps those runs that are still under way.
   private func request(from first: Int, before end: SimTime, _ sink: inout some VisitSink) {
     var count = runs.count
-    runs.withUnsafeMutableBufferPointer { buffer in
-      let runs = buffer
-      withUnsafeTemporaryAllocation(of: Int.self, capacity: Self.runBatch) { due in
-        // Backwards, so that the run which fills a gap has had its turn.
-        for upper in stride(from: runs.count, to: first, by: -Self.runBatch) {
-          let lower = max(first, upper - Self.runBatch)
-          let batch = UnsafeMutableBufferPointer(rebasing: runs[lower..<upper])
-          for index in batch.indices {
-            let isAllDue = batch[index].time(ofSegment: batch[index].count &- 1) < end
-            due[index] = isAllDue ? batch[index].count : batch[index].count(before: end)
-          }
-          sink.request(DueRuns(runs: batch, counts: due))
-          for index in batch.indices.reversed() {
-            if batch[index].count > 0 {
-              if due[index] > 0 { continue }
-              laterRuns.add(batch[index], at: batch[index].time(ofSegment: 0))
-            }
-            count &-= 1
-            if lower &+ index < count { batch[index] = runs[count] }
-          }
+    runs.withUnsafeMutableBufferPointer { runs in
+      // Backwards, so that the run which fills a gap has had its turn.
+      for index in (first..<runs.count).reversed() {
+        let isAllDue = runs[index].time(ofSegment: runs[index].count - 1) < end
+        let due = isAllDue ? runs[index].count : runs[index].count(before: end)
+        if due > 0 { sink.request(due, of: &runs[index]) }
+        if runs[index].count > 0 {
+          if due > 0 { continue }
+          laterRuns.add(runs[index], at: runs[index].time(ofSegment: 0))
         }
+        count -= 1
+        if index < count { runs[index] = runs[count] }
       }
     }
     runs.removeLast(runs.count - count)
@@ -293,8 +281,10 @@ final class VisitStream: @unchecked Sendable {
   private func beginArrived(before end: SimTime, _ sink: inout some VisitSink) {
     arrived.withUnsafeBufferPointer { sessions in
       for next in stride(from: 0, to: sessions.count, by: Self.sessionBatch) {
+        let batch = UnsafeBufferPointer(rebasing: sessions[next...].prefix(Self.sessionBatch))
+        if hotSets == nil, !followsEverySwitch, sink.finish(batch, of: self) { continue }
         let first = runs.count
-        begin(UnsafeBufferPointer(rebasing: sessions[next...].prefix(Self.sessionBatch)), &sink)
+        begin(batch, &sink)
         if sink.needsSizes { model.setSizes(of: &runs, from: first) }
         request(from: first, before: end, &sink)
       }
@@ -302,7 +292,9 @@ final class VisitStream: @unchecked Sendable {
     arrived.removeAll(keepingCapacity: true)
   }
 
-  private func begin(_ sessions: UnsafeBufferPointer<VisitArrival>, _ sink: inout some VisitSink) {
+  /// Draws the admissions and the templates of some sessions, and loads what their visits will read.
+  @inline(never)
+  private func starts(of sessions: UnsafeBufferPointer<VisitArrival>, _ sink: inout some VisitSink) -> [Start] {
     let model = model
     for index in sessions.indices { model.preload(title: sessions[index].plan.title) }
     let starts = [Start](count: sessions.count) { index in
@@ -316,9 +308,61 @@ final class VisitStream: @unchecked Sendable {
       return Start(stream: stream, admission: admission, variants: variants)
     }
     for start in starts { model.preload(start.variants) }
+    return starts
+  }
+
+  /// Takes sessions on demand from their draws to their requests.
+  @inline(never)
+  func finish(
+    _ sessions: UnsafeBufferPointer<VisitArrival>, into log: UnsafeMutablePointer<VisitLog>, _ counts: PeriodCounts
+  ) {
+    let model = model
+    let catalog = model.profile.catalog
+    let starts = starts(of: sessions, &log.pointee)
+    var finisher = VisitFinisher(log, counts: counts, catalog: catalog)
     for index in sessions.indices {
-      model.prefetchQuality(of: sessions[index].plan, starts[index].variants, starts[index].stream)
+      let title = sessions[index].plan.title
+      let arrivedAt = sessions[index].at
+      var stream = starts[index].stream
+      finisher.beginVisit(of: title, in: catalog)
+      let outcome = model.watch(
+        sessions[index].plan, starts[index].variants, arrivedAt: arrivedAt, admission: starts[index].admission,
+        followsEverySwitch: false, &stream, into: &finisher)
+      finisher.endVisit(of: title, arrivedAt: arrivedAt, leavesAt: outcome.leavesAt)
+      if model.mayContinue(title: title), let next = model.nextEpisode(after: sessions[index].plan, outcome) {
+        schedule(next, after: sessions[index], session: nil)
+      }
     }
+    guard !log.pointee.unfinished.isEmpty else { return }
+    keep(log.pointee.unfinished, of: finisher.runCount)
+    log.pointee.unfinished.removeAll(keepingCapacity: true)
+  }
+
+  /// Keeps the unfinished ones of so many runs, in the order in which `request` would leave them.
+  ///
+  /// That order decides between requests at nearly the same time, so results do not depend on the path of a batch.
+  private func keep(_ unfinished: [UnfinishedRun], of count: Int) {
+    withUnsafeTemporaryAllocation(of: Int.self, capacity: count) { places in
+      places.initialize(repeating: -1)
+      for index in unfinished.indices.reversed() {
+        let rest = unfinished[index]
+        if rest.run.entersFile {
+          laterRuns.add(rest.run, at: rest.run.time(ofSegment: 0))
+        } else {
+          places[rest.number] = index
+        }
+      }
+      var kept = count
+      for place in (0..<count).reversed() where places[place] < 0 {
+        kept &-= 1
+        places[place] = places[kept]
+      }
+      for index in places[..<kept] { runs.append(unfinished[index].run) }
+    }
+  }
+
+  private func begin(_ sessions: UnsafeBufferPointer<VisitArrival>, _ sink: inout some VisitSink) {
+    let starts = starts(of: sessions, &sink)
     for index in sessions.indices {
       var start = starts[index]
       let first = runs.count

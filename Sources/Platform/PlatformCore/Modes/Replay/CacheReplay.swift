@@ -98,9 +98,10 @@ final class CacheReplay: @unchecked Sendable {
   /// Sorts and numbers the logs, once for all hierarchies.
   private func numbered(_ logs: [[LoggedRequest]]) -> [NumberedLog] {
     let edge = hierarchies[0].edges[0]
+    let isSorted = source.isSorted
     return ReplicationPool.map(count: logs.count, jobs: jobs) { index in
       var log = logs[index]
-      log.sortByTime()
+      if !isSorted[index] { log.sortByTime() }
       return NumberedLog(log, for: edge)
     }
   }

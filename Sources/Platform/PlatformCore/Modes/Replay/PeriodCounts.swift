@@ -1,104 +1,111 @@
-import CDNModel
 import SimEngine
 
 /// Counts the on-demand requests of runs in the periods of one step.
 ///
 /// A player with a full buffer requests equally many segments in every period, if a period holds a whole number of
 /// them. A difference array takes all those periods at once.
-struct PeriodCounts: Sendable {
+struct PeriodCounts: @unchecked Sendable {
   /// Pairs of sums; all but the media time are whole numbers, and so are exact.
-  private struct Sums {
-    var segmentsAndAudio = SIMD2<Double>.zero
-    var bytesAndRegular = SIMD2<Double>.zero
-    var deliveredAndMediaS = SIMD2<Double>.zero
+  struct Sums {
+    fileprivate var segmentsAndAudio = SIMD2<Double>.zero
+    fileprivate var bytesAndRegular = SIMD2<Double>.zero
+    fileprivate var mediaSAndArrivals = SIMD2<Double>.zero
+
+    fileprivate init() {}
+
+    /// One segment that is delivered.
+    @inline(always)
+    init(segmentBytes: Double, hasAudio: Bool, isRegular: Bool, mediaS: Double) {
+      segmentsAndAudio = SIMD2(1, hasAudio ? 1 : 0)
+      bytesAndRegular = SIMD2(segmentBytes, isRegular ? segmentBytes : 0)
+      mediaSAndArrivals = SIMD2(mediaS, 0)
+    }
 
     @inline(always)
-    mutating func add(_ other: Sums, times count: Int) {
+    fileprivate mutating func add(_ other: Sums, times count: Int) {
       segmentsAndAudio += other.segmentsAndAudio * Double(count)
       bytesAndRegular += other.bytesAndRegular * Double(count)
-      deliveredAndMediaS += other.deliveredAndMediaS * Double(count)
+      mediaSAndArrivals += other.mediaSAndArrivals * Double(count)
     }
   }
 
-  /// What was counted in a period alone, and the change of what is counted in every period from it on.
-  private typealias Cell = (own: Sums, change: Sums)
-
-  private let periods: StepPeriods
-  private var cells: [Cell] = []
-
-  init(_ periods: StepPeriods) { self.periods = periods }
-
-  /// Counts the due segments of some runs.
-  mutating func add(_ batch: DueRuns, firstPremiere: Int, countsMediaTime: Bool) {
-    let periods = periods
-    if cells.isEmpty { cells = Array(repeating: (Sums(), Sums()), count: periods.ends.count) }
-    @inline(always)
-    func segment(of run: VisitRun) -> Sums {
-      let bytes = Double(run.segmentBytes)
-      return Sums(
-        segmentsAndAudio: SIMD2(1, run.audioFile == nil ? 0 : 1),
-        bytesAndRegular: SIMD2(bytes, run.next.title < firstPremiere ? bytes : 0),
-        deliveredAndMediaS: run.isAbandoned ? .zero : SIMD2(bytes, countsMediaTime ? run.playback.step.seconds : 0))
-    }
-    cells.withUnsafeMutableBufferPointer { buffer in
-      let cells = buffer
-      // All segments are counted in the period of the last one, and those of longer runs are then moved.
-      let longer = [Int](indicesBelow: batch.runs.count) { index in
-        let run = batch.runs[index]
-        let last = periods.index(at: run.time(ofSegment: batch.counts[index] &- 1))
-        cells[last].own.add(segment(of: run), times: batch.counts[index])
-        return periods.index(at: run.time(ofSegment: 0)) < last
-      }
-      var pace = (step: SimDuration.zero, perPeriod: 0)
-      for index in longer {
-        let run = batch.runs[index]
-        let one = segment(of: run)
-        if run.playback.step != pace.step { pace = (run.playback.step, periods.wholeCount(of: run.playback.step)) }
-        let last = periods.index(at: run.time(ofSegment: batch.counts[index] &- 1))
-        var period = periods.index(at: run.time(ofSegment: 0))
-        var moved = 0
-        repeat {
-          let reached = run.count(before: periods.ends[period])
-          cells[period].own.add(one, times: reached &- moved)
-          moved = reached
-          period &+= 1
-        } while !(pace.perPeriod > 0 && run.isPaced(fromSegment: moved)) && period < last
-        cells[period].change.add(one, times: pace.perPeriod)
-        cells[last].change.add(one, times: 0 &- pace.perPeriod)
-        cells[last].own.add(one, times: (period &- last) &* pace.perPeriod &- moved)
-      }
-    }
+  private struct Cell {
+    let end: SimTime
+    /// What was counted in this period alone, and the change of what is counted in every period from here on.
+    var own = Sums()
+    var change = Sums()
   }
 
-  /// Adds the counts to the totals of each period, and starts again from zero.
-  mutating func move(to totals: inout [VisitTotals]) {
+  let periods: StepPeriods
+  private let cells: UnsafeMutableBufferPointer<Cell>
+
+  /// The end of the step.
+  var end: SimTime { cells[cells.count - 1].end }
+
+  /// Allocates the counts, which copies of this value share until `finish`.
+  init(ends: [SimTime]) {
+    periods = StepPeriods(ends: ends)
+    cells = .allocate(capacity: ends.count)
+    for period in ends.indices { cells.initializeElement(at: period, to: Cell(end: ends[period])) }
+  }
+
+  @inline(always)
+  func addArrival(at time: SimTime) { cells[periods.index(at: time)].own.mediaSAndArrivals.y += 1 }
+
+  /// Counts all segments of a run that ends within the step.
+  ///
+  /// - Parameters:
+  ///   - earliest: a period that is no later than that of its first request.
+  ///   - lastAt: the time of its last request.
+  @inline(always)
+  func add(_ segment: Sums, forEachOf run: VisitRun, notBefore earliest: Int, lastAt: SimTime) {
+    var period = earliest
+    var counted = 0
+    while cells[period].end <= lastAt {
+      let reached = run.count(before: cells[period].end)
+      cells[period].own.add(segment, times: reached &- counted)
+      counted = reached
+      period &+= 1
+      guard counted > 0, run.isPaced(fromSegment: counted), let perPeriod = periods.wholeCount(of: run.playback.step)
+      else { continue }
+      let last = periods.index(at: lastAt)
+      cells[period].change.add(segment, times: perPeriod)
+      cells[last].change.add(segment, times: 0 &- perPeriod)
+      counted &+= (last &- period) &* perPeriod
+      period = last
+    }
+    cells[period].own.add(segment, times: run.count &- counted)
+  }
+
+  /// Adds the counts to the totals of each period, and frees them.
+  func finish(into totals: inout [VisitTotals]) {
+    defer { cells.deallocate() }
     var paced = Sums()
     for (period, cell) in cells.enumerated() {
       paced.add(cell.change, times: 1)
       var sums = cell.own
       sums.add(paced, times: 1)
+      totals[period].arrivals += sums.mediaSAndArrivals.y
+      // Rounding must not leave media time in an empty period.
+      guard sums.segmentsAndAudio.x > 0 else { continue }
       totals[period].all.segments += Int64(sums.segmentsAndAudio.x)
       totals[period].all.audioSegments += Int64(sums.segmentsAndAudio.y)
       totals[period].all.bytes += Int64(sums.bytesAndRegular.x)
+      totals[period].deliveredBytes += Int64(sums.bytesAndRegular.x)
       totals[period].regularBytes += Int64(sums.bytesAndRegular.y)
-      totals[period].deliveredBytes += Int64(sums.deliveredAndMediaS.x)
-      // Rounding must not leave media time in an empty period.
-      if sums.deliveredAndMediaS.x > 0 { totals[period].mediaS += sums.deliveredAndMediaS.y }
+      totals[period].mediaS += sums.mediaSAndArrivals.x
     }
-    cells = []
   }
 }
 
 /// The periods of a step; all but the first and the last are equally long.
 struct StepPeriods: Sendable {
-  let ends: [SimTime]
   private let lengthNs: Divisor
   /// Where the first period would begin if it had that length.
   private let originNs: Int
   private let last: Int
 
   init(ends: [SimTime]) {
-    self.ends = ends
     lengthNs = Divisor(ends.count > 2 ? Int((ends[1] - ends[0]).nanoseconds) : 1)
     originNs = Int(ends[0].nanoseconds) - lengthNs.value
     last = ends.count - 1
@@ -108,9 +115,10 @@ struct StepPeriods: Sendable {
   @inline(always)
   func index(at time: SimTime) -> Int { min(last, lengthNs.divide(max(0, Int(time.nanoseconds) &- originNs)).quotient) }
 
-  /// How often a duration fits into an inner period; 0 unless it does so without a remainder.
-  fileprivate func wholeCount(of duration: SimDuration) -> Int {
-    let (count, remainder) = lengthNs.value.quotientAndRemainder(dividingBy: Int(duration.nanoseconds))
-    return remainder == 0 ? count : 0
+  /// How often a duration fits into an inner period; `nil` if it leaves a remainder.
+  @inline(always)
+  fileprivate func wholeCount(of duration: SimDuration) -> Int? {
+    let count = Int(Double(lengthNs.value) / Double(duration.nanoseconds))
+    return count &* Int(duration.nanoseconds) == lengthNs.value ? count : nil
   }
 }

@@ -40,6 +40,8 @@ final class RoutedVisits: @unchecked Sendable {
   /// The logs of providers follow those of the sites if they fetch from the shield; these are not in time order.
   private(set) var requested: [VisitLog] = []
   private(set) var served: [[LoggedRequest]] = []
+  /// For each of those logs, whether it is known to be sorted.
+  private(set) var isSorted: [Bool] = []
 
   /// Gets the CPU time of the visits.
   var phases: PhaseTimes?
@@ -116,6 +118,7 @@ final class RoutedVisits: @unchecked Sendable {
     let lost = plan.routing.lostPlaces(at: step.lowerBound)
     let providers = plan.scenario.cdn.shieldsProviders ? plan.topology.providers : 0..<0
     served = Array(repeating: [], count: sites.count + providers.count)
+    isSorted = served.map { _ in false }
     draw(step, ends: ends, without: lost, jobs: jobs, beside: otherWork)
     var routes = sites.map { _ in [VisitRouting.Route]() }
     for (number, end) in ends.enumerated() {
@@ -144,6 +147,7 @@ final class RoutedVisits: @unchecked Sendable {
         let isFirst = served[position].isEmpty
         served[position] = isFirst ? part : served[position] + part
         if !isFirst { served[position].sortByTime() }
+        isSorted[position] = !isFirst || part.count == requested[index].entries.count
       }
     }
     return served

@@ -90,12 +90,13 @@ struct VisitLog: VisitSink, Sendable {
   /// The periods of the edge, then those of each side's provider.
   private var allTotals: [VisitTotals]
   private var hotSets: HotSets?
-  private let sample: SegmentSample
+  let sample: SegmentSample
   private let start: SimTime
   private let periods: StepPeriods
-  private var ends: [SimTime] { periods.ends }
-  /// What whole batches have requested at the edge; `read` adds it to the totals.
-  private var counts: PeriodCounts
+  private let ends: [SimTime]
+  /// While it reads a stream: what a `VisitFinisher` has counted, and the runs that the stream has yet to take back.
+  private var counts: PeriodCounts?
+  var unfinished: [UnfinishedRun] = []
   /// `nil` if no cache counts sessions.
   private var starts: [LoggedRequest]?
 
@@ -103,7 +104,7 @@ struct VisitLog: VisitSink, Sendable {
   init(from start: SimTime, ends: [SimTime], _ sample: SegmentSample, withSessions: Bool) {
     self.start = start
     periods = StepPeriods(ends: ends)
-    counts = PeriodCounts(periods)
+    self.ends = ends
     self.sample = sample
     starts = withSessions ? [] : nil
     unservedLiveBytes = ends.map { _ in 0 }
@@ -125,8 +126,9 @@ struct VisitLog: VisitSink, Sendable {
   /// Takes the requests up to the end of the step, and puts them in time order.
   mutating func read(_ visits: VisitStream) {
     hotSets = visits.hotSets
+    counts = PeriodCounts(ends: ends)
     visits.advance(to: ends[ends.count - 1], &self)
-    counts.move(to: &allTotals)
+    counts.take()?.finish(into: &allTotals)
     entries.sortByTime(adding: starts.take() ?? [])
   }
 
@@ -150,12 +152,20 @@ struct VisitLog: VisitSink, Sendable {
       allTotals[period(at: arrival)].liveS -= aheadS * Double(session.weight)
     }
     guard let firstRun, offset > 0 || !isStranded || isLive(firstRun) else { return nil }
-    let watched = min(end, measured.upperBound) - max(arrival, measured.lowerBound)
-    measuredNs += Int128(max(0, watched.nanoseconds)) * Int128(session.weight)
-    if offset == 0, !isLive(firstRun) {
-      starts?.append(LoggedRequest(firstRun.next, .sessionStart, at: max(start, arrival)))
-    }
+    countWatchTime(from: arrival, to: end, viewers: session.weight)
+    if offset == 0, !isLive(firstRun) { logStart(with: firstRun.next, at: arrival) }
     return nil
+  }
+
+  @inline(always)
+  mutating func countWatchTime(from arrival: SimTime, to end: SimTime, viewers: Int32) {
+    let watched = min(end, measured.upperBound) - max(arrival, measured.lowerBound)
+    measuredNs += Int128(max(0, watched.nanoseconds)) &* Int128(viewers)
+  }
+
+  @inline(always)
+  mutating func logStart(with key: SegmentKey, at arrival: SimTime) {
+    starts?.append(LoggedRequest(key, .sessionStart, at: max(start, arrival)))
   }
 
   @inline(always)
@@ -220,40 +230,27 @@ struct VisitLog: VisitSink, Sendable {
     }
   }
 
-  /// Takes a batch of runs on demand at the edge in a few short loops, whose turns the processor can overlap.
-  mutating func request(_ batch: DueRuns) {
-    let runs = batch.runs
-    let firstLive = live?.programme.firstTitle ?? .max
-    let isPlain =
-      hotSets == nil && live == nil
-      || runs.indices.allSatisfy { runs[$0].sideOffEdge == nil && runs[$0].next.title < firstLive }
-    guard isPlain, prefetch == nil else { return requestEach(batch) }
-    let sample = sample
-    let sampled = [Int](indicesBelow: runs.count) {
-      sample.mayInclude(from: runs[$0].next, count: batch.counts[$0], audioFile: runs[$0].audioFile)
-    }
-    for index in sampled.reversed() where batch.counts[index] > 0 { logSamples(batch.counts[index], of: runs[index]) }
-    if needsSizes {
-      counts.add(batch, firstPremiere: firstPremiere, countsMediaTime: catalog != nil)
-      if !isStranded, ends[ends.count - 1] > measured.lowerBound, let catalog {
-        for index in runs.indices.reversed() { measure(batch.counts[index], of: runs[index], catalog) }
-      }
-    }
-    for index in runs.indices {
-      let count = batch.counts[index]
-      if count == runs[index].count { runs[index].count = 0 } else { runs[index].advance(by: count) }
-    }
-  }
-
   /// Counts the next segments of a run by rank and by opinion score, if they begin in the measured period.
   @inline(always)
   private mutating func measure(_ count: Int, of run: VisitRun, _ catalog: Catalog) {
     guard measured.contains(run.time(ofSegment: 0)) else { return }
-    titles.count(bytes: Int64(run.segmentBytes) * Int64(count), of: run.next.title)
-    guard !run.isAbandoned else { return }
-    let seconds = Double(count) * (run.playback.step.seconds * Double(run.weight))
-    measuredMediaS += seconds
-    measuredScores += seconds * catalog.score(of: run.next)
+    let seconds = run.isAbandoned ? 0 : Double(count) * (run.playback.step.seconds * Double(run.weight))
+    let bytes = Int64(run.segmentBytes) * Int64(count)
+    add(Measured(bytes: bytes, mediaS: seconds, scores: seconds * catalog.score(of: run.next)), of: run.next.title)
+  }
+
+  /// What was requested of a title in the measured period.
+  struct Measured {
+    var bytes: Int64 = 0
+    var mediaS = 0.0
+    var scores = 0.0
+  }
+
+  @inline(always)
+  mutating func add(_ part: Measured, of title: Int) {
+    titles.count(bytes: part.bytes, of: title)
+    measuredMediaS += part.mediaS
+    measuredScores += part.scores
   }
 
   mutating func request(_ count: Int, of run: inout VisitRun) {
@@ -274,7 +271,7 @@ struct VisitLog: VisitSink, Sendable {
       }
     } else {
       let isRegular = run.next.title < firstPremiere
-      allTotals.withUnsafeMutableBufferPointer { [run, ends] totals in
+      allTotals.withUnsafeMutableBufferPointer { [run] totals in
         run.divide(count, among: ends, from: first) { period, _, segments in
           totals[offset + period].add(Int64(segments), of: run, isRegular: isRegular)
           totals[offset + period].mediaS += Double(segments) * segmentS
@@ -301,5 +298,52 @@ struct VisitLog: VisitSink, Sendable {
       }
     }
     return parts
+  }
+}
+
+// MARK: - Visits that are finished at their arrival
+
+// Stored runs are requested from the last to the first, and that order decides between nearly simultaneous requests. To
+// get the same log, each finished run is logged backwards, and then the entries of the whole batch are reversed.
+extension VisitLog {
+  mutating func finish(_ sessions: UnsafeBufferPointer<VisitArrival>, of stream: VisitStream) -> Bool {
+    let firstLive = stream.firstLiveTitle
+    guard let counts, !isStranded, prefetch == nil, sessions.indices.allSatisfy({ sessions[$0].plan.title < firstLive })
+    else { return false }
+    let first = entries.count
+    withUnsafeMutablePointer(to: &self) { stream.finish(sessions, into: $0, counts) }
+    reverseEntries(from: first)
+    return true
+  }
+
+  /// Logs the samples of a whole run.
+  @inline(never)
+  mutating func logBackwards(_ run: VisitRun, withAudio: Bool) {
+    let first = entries.count
+    var run = run
+    if !withAudio { run.audioFile = nil }
+    logSamples(run.count, of: run)
+    reverseEntries(from: first)
+  }
+
+  /// Requests what is due of a new run, and adds the rest to `unfinished`.
+  @inline(never)
+  mutating func requestBackwards(_ run: VisitRun, number: Int, sizesFrom catalog: Catalog) {
+    let first = entries.count
+    var run = run
+    if needsSizes { run.setSize(from: catalog) }
+    let due = run.count(before: ends[ends.count - 1])
+    if due > 0 { request(due, of: &run) }
+    if run.count > 0 { unfinished.append(UnfinishedRun(run: run, number: number)) }
+    reverseEntries(from: first)
+  }
+
+  @inline(always)
+  private mutating func reverseEntries(from first: Int) {
+    let count = entries.count &- first
+    guard count > 1 else { return }
+    entries.withUnsafeMutableBufferPointer { entries in
+      for place in 0..<count / 2 { entries.swapAt(first &+ place, entries.count &- 1 &- place) }
+    }
   }
 }

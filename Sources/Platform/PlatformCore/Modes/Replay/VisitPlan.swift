@@ -45,7 +45,7 @@ final class VisitPlan: @unchecked Sendable {
       demand.sessions(ofSite: site, share: share) + generator.liveSessions(ofSite: site, share: share),
       isWeighted: true, hotSets: titleRouting?.hotSets[site], model: model)
     guard scenario.viewers.earlier > .zero else { return stream }
-    var earlier = EarlierViewers(demand, site: site, share: share, length: scenario.viewers.earlier)
+    var earlier = EarlierViewers(demand, site: site, share: share, length: scenario.viewers.earlier, arePlayed: false)
     while let visit = earlier.next() { stream.add(underway: visit, &log) }
     earlier.pausing.forEach(stream.add)
     return stream
