@@ -52,6 +52,20 @@ struct EarlierTests {
     #expect(abs(requests[0] / requests[1] - 1) < 0.15, "\(requests)")
   }
 
+  @Test("fast mode goes on with an origin link at 65 %, and not with one at 130 %")
+  func busyOrigin() throws {
+    let misses = [
+      "fidelity=fast", "viewers.earlier=1h", "duration=20s", "cdn.edge.prefill=empty", "cdn.edge.disk=1TB",
+      "catalog.titles=5000", "network.fetch_rate=1Gbit/s",
+    ]
+    let load = try run(misses + ["network.origin_link=100Gbit/s"]).value("origin_gbps")
+    let obstacles = try [0.65, 1.3].map {
+      try run(misses + ["network.origin_link=\(Int(1_000 * load / $0))Mbit/s"]).obstacle
+    }
+    #expect(obstacles[0] == nil)
+    #expect(obstacles[1] != nil)
+  }
+
   @Test("a history leaves in the caches what they would hold by then: the first minute hits as the last ones do")
   func history() throws {
     let small = ["viewers.memberships=1200", "cdn.edge.disk=20GB", "cdn.edge.prefill=empty", "viewers.earlier=3h"]

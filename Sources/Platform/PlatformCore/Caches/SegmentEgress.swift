@@ -143,14 +143,12 @@ struct SegmentEgress: ~Copyable {
 
   @inline(__always)
   private func add(_ transfer: PredictedTransfers.Transfer) {
-    load.add(transfer.rate, from: transfer.begins, to: transfer.ends)
+    load.addFetch(transfer.rate, from: transfer.begins, to: transfer.ends)
   }
 
   /// Validates a predicted window: checks whether the link had room for its transfers.
   mutating func endPredictedWindow() {
-    // Who was there before the run asks at its very beginning for what would have been under way.
-    let wait = load.longestWait(
-      capacity: min(leastCapacity, clock.link.capacity.bitsPerSecond), backlog: &backlog, from: .zero + .seconds(1))
+    let wait = load.longestWait(capacity: min(leastCapacity, clock.link.capacity.bitsPerSecond), backlog: &backlog)
     leastCapacity = .infinity
     isCrowded = wait > LinkLoad.leastNoticedAbove
     utilisation = Double(predicted.carriedBytes(by: predictedUntil) - before.carried) / max(1e-9, before.possible)

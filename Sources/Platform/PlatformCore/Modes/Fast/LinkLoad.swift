@@ -57,6 +57,16 @@ final class LinkLoad {
     if begin < end { steps.add(rate, from: begin.nanoseconds, to: finish.nanoseconds) }
   }
 
+  /// A transfer between two tiers, whose bits are spread over the steps that it touches, with a ninth more as a margin.
+  ///
+  /// Such a transfer takes about one step, so at its full rate it would count twice.
+  @inline(__always)
+  func addFetch(_ rate: Int64, from begin: SimTime, to finish: SimTime) {
+    let touched = finish.nanoseconds >> Self.stepBits - begin.nanoseconds >> Self.stepBits + 1
+    let busyShare = Double((finish - begin).nanoseconds) / Double(touched << Self.stepBits)
+    add(Int64(Double(rate) * min(1, busyShare / 0.9)), from: begin, to: finish)
+  }
+
   /// A transfer at the rate of an access line.
   @inline(__always)
   func add(_ line: borrowing LineRate, from begin: SimTime, to finish: SimTime) {
