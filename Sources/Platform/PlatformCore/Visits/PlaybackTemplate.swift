@@ -42,7 +42,7 @@ struct PlaybackTemplate: BitwiseCopyable {
   }
 
   /// The choice for a segment, counted from the start of the session.
-  @inline(__always)
+  @inline(always)
   func choice(ofSegment segment: Int) -> Choice {
     let half = choices.count / 2
     if settled.from <= min(segment, half) { return settled.choice }

@@ -21,13 +21,15 @@ struct VisitRun: BitwiseCopyable {
     /// Positive.
     let step: SimDuration
 
-    @inline(__always)
-    func time(ofSegment position: Int) -> SimTime { at + step * Int64(position) }
+    @inline(always)
+    func time(ofSegment position: Int) -> SimTime {
+      SimTime(nanoseconds: at.nanoseconds &+ step.nanoseconds &* Int64(position))
+    }
 
     /// The segments that are due before a time.
-    @inline(__always)
+    @inline(always)
     func count(before end: SimTime) -> Int {
-      at < end ? Int(Double((end - at).nanoseconds - 1) / Double(step.nanoseconds)) + 1 : 0
+      at < end ? Int(Double((end - at).nanoseconds &- 1) / Double(step.nanoseconds)) &+ 1 : 0
     }
   }
 
@@ -59,28 +61,49 @@ struct VisitRun: BitwiseCopyable {
   /// The bytes of all its segments, for all its viewers.
   @inline(__always) var bytes: Int64 { Int64(segmentBytes) * Int64(count) * Int64(weight) }
 
-  @inline(__always)
+  @inline(always)
   mutating func setSize(from catalog: borrowing Catalog) {
-    var bytes = catalog.bytes(from: next, count: count)
-    if let audioFile { bytes += catalog.bytes(from: next.inFile(audioFile), count: count) }
-    segmentBytes = Int32(min(Double(Int32.max), Double(bytes) / Double(count)))
+    let title = catalog.titles[next.title]
+    segmentBytes = meanBytes(of: title, in: catalog.tables + Int(title.encode))
+  }
+
+  /// The value for `segmentBytes`; video and audio are each rounded as in `Catalog.bytes(from:count:)`.
+  @inline(always)
+  func meanBytes(of title: CatalogTitle, in table: UnsafeMutablePointer<SizeTable>) -> Int32 {
+    let rows = table.pointee.span(position: Int(title.patternStart) &+ next.segment, count: count)
+    let segments = Double(count)
+    @inline(always)
+    func bytes(ofBits bits: Double) -> Double {
+      // Beside this term a Double has no room for fractions.
+      let rounded = (bits * (title.stretch / 8) + 0x1.8p52) - 0x1.8p52
+      return rounded > segments ? rounded : segments
+    }
+    var sum = bytes(ofBits: table.pointee.videoBits(file: next.representation, in: rows, scale: title.sizeScale))
+    if let audioFile { sum += bytes(ofBits: table.pointee.sum(ofColumn: Int(audioFile), in: rows)) }
+    return Int32(min(Double(Int32.max), sum / segments))
   }
 
   /// When a segment is requested, counted from the next one.
-  @inline(__always)
+  @inline(always)
   func time(ofSegment position: Int) -> SimTime {
     max(download.time(ofSegment: position), playback.time(ofSegment: position))
   }
 
   /// The segments that are requested before a time.
-  @inline(__always)
+  @inline(always)
   func count(before end: SimTime) -> Int {
     let paced = min(count, playback.count(before: end))
     return paced == 0 || download.time(ofSegment: paced - 1) < end ? paced : download.count(before: end)
   }
 
+  /// Whether playback alone decides the times of a segment and of all later ones.
+  @inline(always)
+  func isPaced(fromSegment position: Int) -> Bool {
+    download.step <= playback.step && download.time(ofSegment: position) <= playback.time(ofSegment: position)
+  }
+
   /// Divides the next segments among the periods with some ends; the last period takes the rest.
-  @inline(__always)
+  @inline(always)
   func divide(
     _ segments: Int, among ends: [SimTime], from first: Int,
     _ body: (_ period: Int, _ position: Int, _ count: Int) -> Void
@@ -96,9 +119,27 @@ struct VisitRun: BitwiseCopyable {
   }
 
   /// Moves on by so many segments.
-  @inline(__always)
+  @inline(always)
   mutating func advance(by segments: Int) {
     (next, count, entersFile) = (next.advanced(by: segments), count - segments, entersFile && segments == 0)
     (download.at, playback.at) = (download.time(ofSegment: segments), playback.time(ofSegment: segments))
   }
+}
+
+/// Takes the runs of a visit while `VisitPlayback` makes them.
+protocol RunSink {
+  /// Announces the requests up to the next seek, pause or departure; `add` then gets them file by file.
+  mutating func beginRuns(_ all: VisitRun, audioFile: UInt8?)
+  mutating func add(_ run: VisitRun)
+  /// Takes a run that may be abandoned, or that was not announced.
+  mutating func addIrregular(_ run: VisitRun)
+}
+
+extension [VisitRun]: RunSink {
+  func beginRuns(_ all: VisitRun, audioFile: UInt8?) {}
+
+  @inline(always)
+  mutating func add(_ run: VisitRun) { append(run) }
+
+  mutating func addIrregular(_ run: VisitRun) { append(run) }
 }

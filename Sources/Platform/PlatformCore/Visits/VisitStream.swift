@@ -30,9 +30,13 @@ protocol VisitSink {
   func goesOn(_ session: VisitRef) -> Bool
   /// Requests the next segments of a run, and advances it; those that it leaves are due again in the next step.
   mutating func request(_ count: Int, of run: inout VisitRun)
+  /// Takes a batch of new sessions through `VisitStream.finish` instead, if it can; returns whether it did.
+  mutating func finish(_ sessions: UnsafeBufferPointer<VisitArrival>, of stream: VisitStream) -> Bool
 }
 
 extension VisitSink {
+  func finish(_ sessions: UnsafeBufferPointer<VisitArrival>, of stream: VisitStream) -> Bool { false }
+
   mutating func admission(of plan: SessionPlan, at now: SimTime, _ stream: inout RandomStream) -> SessionStart {
     SessionStart(at: now, patience: plan.startupPatience)
   }
@@ -64,6 +68,8 @@ final class VisitStream: @unchecked Sendable {
 
   /// Sessions that are begun together.
   private static let sessionBatch = 24
+  /// Sessions that are planned together, which is a multiple of that.
+  private static let planBatch = 96
 
   let hotSets: HotSets?
   private let model: VisitModel
@@ -78,11 +84,7 @@ final class VisitStream: @unchecked Sendable {
   @exclusivity(unchecked) private var laterRuns = WaitingList<VisitRun>()
   private var lacksSizes = false
   /// Working memory.
-  @exclusivity(unchecked) private var coming: [(number: UInt64, at: SimTime, recorded: RecordedSession?)] = []
-  @exclusivity(unchecked) private var titleDraws: [PopularityTimeline.Draw] = []
-  @exclusivity(unchecked) private var titles: [Int] = []
   @exclusivity(unchecked) private var arrived: [VisitArrival] = []
-  @exclusivity(unchecked) private var starts: [Start] = []
 
   /// - Parameters:
   ///   - rate: the sampling rate of the viewers; `nil` if nobody is played.
@@ -153,13 +155,15 @@ final class VisitStream: @unchecked Sendable {
       at: session.at)
   }
 
+  var firstLiveTitle: Int { model.profile.catalog.firstLiveTitle }
+
   /// Takes back a run that a sink has kept for a while.
-  @inline(__always)
+  @inline(always)
   func resume(_ run: VisitRun) { runs.append(run) }
 
   /// Ends the visits on demand that the edge serves; a live visit goes on, because its viewer is replaced.
   func endVisits() {
-    let firstLive = model.profile.catalog.firstLiveTitle
+    let firstLive = firstLiveTitle
     runs.removeAll { $0.sideOffEdge == nil && $0.next.title < firstLive }
     laterRuns.removeAll { run, _ in run.sideOffEdge == nil && run.next.title < firstLive }
     episodes.removeAll { episode, time in
@@ -168,7 +172,7 @@ final class VisitStream: @unchecked Sendable {
   }
 
   /// Hands a new session to the sink, marks its runs, and plans its next episode.
-  @inline(__always)
+  @inline(always)
   private func announce(
     _ arrival: VisitArrival, _ outcome: VisitModel.Outcome, runsFrom first: Int, _ sink: inout some VisitSink
   ) {
@@ -183,7 +187,10 @@ final class VisitStream: @unchecked Sendable {
     }
     var outcome = outcome
     outcome.hasNextEpisode = true
-    let session = handOver(arrival, outcome, runsFrom: first, &sink)
+    schedule(next, after: arrival, session: handOver(arrival, outcome, runsFrom: first, &sink))
+  }
+
+  private func schedule(_ next: (plan: SessionPlan, at: SimTime), after arrival: VisitArrival, session: VisitRef?) {
     episodes.add(
       VisitArrival(
         plan: next.plan, at: next.at, process: arrival.process,
@@ -192,11 +199,13 @@ final class VisitStream: @unchecked Sendable {
       at: next.at)
   }
 
-  @inline(__always)
+  @inline(always)
   private func handOver(
     _ arrival: VisitArrival, _ outcome: VisitModel.Outcome, runsFrom first: Int, _ sink: inout some VisitSink
   ) -> VisitRef? {
-    let firstRun = (first..<runs.count).first { runs[$0].count > 0 }.map { runs[$0] }
+    var next = first
+    while next < runs.count, runs[next].count == 0 { next += 1 }
+    let firstRun = next < runs.count ? runs[next] : nil
     let session = sink.session(arrival, outcome, firstRun: firstRun)
     if let session { for index in first..<runs.count { runs[index].session = session } }
     return session
@@ -239,48 +248,43 @@ final class VisitStream: @unchecked Sendable {
   }
 
   private func arrive(_ process: inout Process, _ index: UInt8, before end: SimTime, _ sink: inout some VisitSink) {
-    guard process.nextArrival ?? end < end else { return }
-    // A copy of the planner would count references to all its tables.
-    let popularity = process.demand.planner.catalog.popularity
-    let ranks = popularity.ranks
-    let drawsTitles = process.demand.planner.fixedTitle == nil && process.demand.arrivals.recorded == nil
-    let timeline = drawsTitles ? popularity.timeline : nil
     while process.nextArrival ?? end < end {
-      coming.removeAll(keepingCapacity: true)
-      titleDraws.removeAll(keepingCapacity: true)
-      while arrived.count + coming.count < Self.sessionBatch, let at = process.nextArrival, at < end {
+      planArrivals(of: &process, index, before: end)
+      if arrived.count == Self.planBatch { beginArrived(before: end, &sink) }
+    }
+  }
+
+  /// Adds the next sessions of a process to `arrived`, until that holds a batch.
+  @inline(never)
+  private func planArrivals(of process: inout Process, _ index: UInt8, before end: SimTime) {
+    let room = Self.planBatch - arrived.count
+    let start = start
+    var recorded: [RecordedSession] = []
+    let coming = [SessionPlanner.Arrival](unsafeUninitializedCapacity: room) { coming, count in
+      while count < room, let at = process.nextArrival, at < end {
         let number = process.demand.arrivals.count
-        if process.played?.contains(number) != true { coming.append((number, at, process.demand.arrivals.session)) }
+        if process.played?.contains(number) != true {
+          coming.initializeElement(at: count, to: (number, at))
+          count += 1
+          if let session = process.demand.arrivals.session { recorded.append(session) }
+        }
         process.nextArrival = process.demand.arrivals.next().map { $0 + start }
       }
-      titles.removeAll(keepingCapacity: true)
-      if let timeline {
-        for (number, at, _) in coming {
-          titleDraws.append(
-            timeline.beginDraw(at: at, ranks: ranks, process.demand.planner.titleStream(arrival: number)))
-        }
-        titleDraws.withUnsafeMutableBufferPointer { draws in
-          for place in draws.indices { timeline.continueDraw(&draws[place], ranks: ranks) }
-        }
-        for draw in titleDraws {
-          titles.append(timeline.title(of: draw))
-          model.prefetch(title: titles[titles.count - 1])
-        }
-      }
-      for (place, (number, at, recorded)) in coming.enumerated() {
-        let title = timeline == nil ? nil : titles[place]
-        let plan = process.demand.planner.plan(arrival: number, at: at, recorded: recorded, drawn: title)
-        arrived.append(VisitArrival(plan: plan, at: at, process: index, number: number, weight: process.weight))
-      }
-      if arrived.count == Self.sessionBatch { beginArrived(before: end, &sink) }
     }
+    let weight = process.weight
+    let sessions = process.demand.planner.plan(coming, recorded: recorded, prefetch: { model.prefetch(title: $0) }) {
+      VisitArrival(plan: $0, at: $1.at, process: index, number: $1.number, weight: weight)
+    }
+    if arrived.isEmpty { arrived = sessions } else { arrived += sessions }
   }
 
   private func beginArrived(before end: SimTime, _ sink: inout some VisitSink) {
     arrived.withUnsafeBufferPointer { sessions in
       for next in stride(from: 0, to: sessions.count, by: Self.sessionBatch) {
+        let batch = UnsafeBufferPointer(rebasing: sessions[next...].prefix(Self.sessionBatch))
+        if hotSets == nil, !followsEverySwitch, sink.finish(batch, of: self) { continue }
         let first = runs.count
-        begin(UnsafeBufferPointer(rebasing: sessions[next...].prefix(Self.sessionBatch)), &sink)
+        begin(batch, &sink)
         if sink.needsSizes { model.setSizes(of: &runs, from: first) }
         request(from: first, before: end, &sink)
       }
@@ -288,10 +292,12 @@ final class VisitStream: @unchecked Sendable {
     arrived.removeAll(keepingCapacity: true)
   }
 
-  private func begin(_ sessions: UnsafeBufferPointer<VisitArrival>, _ sink: inout some VisitSink) {
-    starts.removeAll(keepingCapacity: true)
+  /// Draws the admissions and the templates of some sessions, and loads what their visits will read.
+  @inline(never)
+  private func starts(of sessions: UnsafeBufferPointer<VisitArrival>, _ sink: inout some VisitSink) -> [Start] {
+    let model = model
     for index in sessions.indices { model.preload(title: sessions[index].plan.title) }
-    for index in sessions.indices {
+    let starts = [Start](count: sessions.count) { index in
       var stream = RandomStream(sessions[index].plan.visit.key(.visit))
       var admission = sink.admission(of: sessions[index].plan, at: sessions[index].at, &stream)
       if let publications {
@@ -299,9 +305,64 @@ final class VisitStream: @unchecked Sendable {
         admission.at = max(admission.at, publications.start(of: plan.title, for: plan.visit))
       }
       let variants = model.drawVariants(for: sessions[index].plan, &stream)
-      starts.append(Start(stream: stream, admission: admission, variants: variants))
+      return Start(stream: stream, admission: admission, variants: variants)
     }
     for start in starts { model.preload(start.variants) }
+    return starts
+  }
+
+  /// Takes sessions on demand from their draws to their requests.
+  @inline(never)
+  func finish(
+    _ sessions: UnsafeBufferPointer<VisitArrival>, into log: UnsafeMutablePointer<VisitLog>, _ counts: PeriodCounts
+  ) {
+    let model = model
+    let catalog = model.profile.catalog
+    let starts = starts(of: sessions, &log.pointee)
+    var finisher = VisitFinisher(log, counts: counts, catalog: catalog)
+    for index in sessions.indices {
+      let title = sessions[index].plan.title
+      let arrivedAt = sessions[index].at
+      var stream = starts[index].stream
+      finisher.beginVisit(of: title, in: catalog)
+      let outcome = model.watch(
+        sessions[index].plan, starts[index].variants, arrivedAt: arrivedAt, admission: starts[index].admission,
+        followsEverySwitch: false, &stream, into: &finisher)
+      finisher.endVisit(of: title, arrivedAt: arrivedAt, leavesAt: outcome.leavesAt)
+      if model.mayContinue(title: title), let next = model.nextEpisode(after: sessions[index].plan, outcome) {
+        schedule(next, after: sessions[index], session: nil)
+      }
+    }
+    guard !log.pointee.unfinished.isEmpty else { return }
+    keep(log.pointee.unfinished, of: finisher.runCount)
+    log.pointee.unfinished.removeAll(keepingCapacity: true)
+  }
+
+  /// Keeps the unfinished ones of so many runs, in the order in which `request` would leave them.
+  ///
+  /// That order decides between requests at nearly the same time, so results do not depend on the path of a batch.
+  private func keep(_ unfinished: [UnfinishedRun], of count: Int) {
+    withUnsafeTemporaryAllocation(of: Int.self, capacity: count) { places in
+      places.initialize(repeating: -1)
+      for index in unfinished.indices.reversed() {
+        let rest = unfinished[index]
+        if rest.run.entersFile {
+          laterRuns.add(rest.run, at: rest.run.time(ofSegment: 0))
+        } else {
+          places[rest.number] = index
+        }
+      }
+      var kept = count
+      for place in (0..<count).reversed() where places[place] < 0 {
+        kept &-= 1
+        places[place] = places[kept]
+      }
+      for index in places[..<kept] { runs.append(unfinished[index].run) }
+    }
+  }
+
+  private func begin(_ sessions: UnsafeBufferPointer<VisitArrival>, _ sink: inout some VisitSink) {
+    let starts = starts(of: sessions, &sink)
     for index in sessions.indices {
       var start = starts[index]
       let first = runs.count
@@ -324,6 +385,6 @@ struct PlayedArrivals {
   }
 
   /// Whether a session is played; later episodes are if the first one is.
-  @inline(__always)
+  @inline(always)
   func contains(_ number: UInt64) -> Bool { EpisodeChains.number(number, episode: 0) % rate == remainder }
 }

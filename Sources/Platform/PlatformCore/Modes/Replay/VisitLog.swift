@@ -35,7 +35,7 @@ struct VisitTotals: Sendable {
   }
 
   /// Adds so many segments of a run.
-  @inline(__always)
+  @inline(always)
   mutating func add(_ segments: Int64, of run: VisitRun, isRegular: Bool) {
     let bytes = Int64(run.segmentBytes) * segments
     all.add(Transfers(segments: segments, bytes: bytes, audioSegments: run.audioFile == nil ? 0 : segments))
@@ -90,18 +90,21 @@ struct VisitLog: VisitSink, Sendable {
   /// The periods of the edge, then those of each side's provider.
   private var allTotals: [VisitTotals]
   private var hotSets: HotSets?
-  private let sample: SegmentSample
+  let sample: SegmentSample
   private let start: SimTime
+  private let periods: StepPeriods
   private let ends: [SimTime]
-  private let periodNs: Int64
+  /// While it reads a stream: what a `VisitFinisher` has counted, and the runs that the stream has yet to take back.
+  private var counts: PeriodCounts?
+  var unfinished: [UnfinishedRun] = []
   /// `nil` if no cache counts sessions.
   private var starts: [LoggedRequest]?
 
   /// - Parameter ends: those of the periods of the step; all but the last are equally far apart.
   init(from start: SimTime, ends: [SimTime], _ sample: SegmentSample, withSessions: Bool) {
     self.start = start
+    periods = StepPeriods(ends: ends)
     self.ends = ends
-    periodNs = ends.count > 2 ? (ends[1] - ends[0]).nanoseconds : .max
     self.sample = sample
     starts = withSessions ? [] : nil
     unservedLiveBytes = ends.map { _ in 0 }
@@ -114,7 +117,7 @@ struct VisitLog: VisitSink, Sendable {
   }
 
   /// Where the totals of a run begin in `allTotals`; 0 for the edge.
-  @inline(__always)
+  @inline(always)
   private mutating func offset(of side: TitleSide?) -> Int {
     guard let side, !failedSides.contains(side) else { return 0 }
     return (1 + side.rawValue) * ends.count
@@ -123,24 +126,22 @@ struct VisitLog: VisitSink, Sendable {
   /// Takes the requests up to the end of the step, and puts them in time order.
   mutating func read(_ visits: VisitStream) {
     hotSets = visits.hotSets
+    counts = PeriodCounts(ends: ends)
     visits.advance(to: ends[ends.count - 1], &self)
+    counts.take()?.finish(into: &allTotals)
     entries.sortByTime(adding: starts.take() ?? [])
   }
 
-  @inline(__always)
-  func period(at time: SimTime) -> Int {
-    guard time >= ends[0] else { return 0 }
-    // Doubles give the same quotient within a step, and older processors divide them several times faster.
-    return 1 + Int(min(Double(ends.count - 2), Double((time - ends[0]).nanoseconds) / Double(periodNs)))
-  }
+  @inline(always)
+  func period(at time: SimTime) -> Int { periods.index(at: time) }
 
-  @inline(__always)
+  @inline(always)
   mutating func session(_ session: VisitArrival, _ outcome: VisitModel.Outcome, firstRun: VisitRun?) -> VisitRef? {
     let (title, arrival, end) = (session.plan.title, session.at, outcome.leavesAt)
     let offset = offset(of: firstRun?.sideOffEdge)
     if arrival >= .zero {
       allTotals[offset + period(at: arrival)].arrivals += Double(session.weight)
-      if title >= live?.programme.firstTitle ?? .max {
+      if title >= firstPremiere, title >= live?.programme.firstTitle ?? .max {
         allTotals[offset + period(at: arrival)].liveArrivals += Double(session.weight)
       }
     }
@@ -151,15 +152,23 @@ struct VisitLog: VisitSink, Sendable {
       allTotals[period(at: arrival)].liveS -= aheadS * Double(session.weight)
     }
     guard let firstRun, offset > 0 || !isStranded || isLive(firstRun) else { return nil }
-    let watched = min(end, measured.upperBound) - max(arrival, measured.lowerBound)
-    measuredNs += Int128(max(0, watched.nanoseconds)) * Int128(session.weight)
-    if offset == 0, !isLive(firstRun) {
-      starts?.append(LoggedRequest(firstRun.next, .sessionStart, at: max(start, arrival)))
-    }
+    countWatchTime(from: arrival, to: end, viewers: session.weight)
+    if offset == 0, !isLive(firstRun) { logStart(with: firstRun.next, at: arrival) }
     return nil
   }
 
-  @inline(__always)
+  @inline(always)
+  mutating func countWatchTime(from arrival: SimTime, to end: SimTime, viewers: Int32) {
+    let watched = min(end, measured.upperBound) - max(arrival, measured.lowerBound)
+    measuredNs += Int128(max(0, watched.nanoseconds)) &* Int128(viewers)
+  }
+
+  @inline(always)
+  mutating func logStart(with key: SegmentKey, at arrival: SimTime) {
+    starts?.append(LoggedRequest(key, .sessionStart, at: max(start, arrival)))
+  }
+
+  @inline(always)
   private func isLive(_ run: VisitRun) -> Bool {
     run.next.title >= firstPremiere && live?.programme.holds(run.next) == true
   }
@@ -188,13 +197,13 @@ struct VisitLog: VisitSink, Sendable {
   }
 
   /// Logs the samples among the next segments of a run.
-  @inline(__always)
+  @inline(always)
   mutating func logSamples(_ count: Int, of run: VisitRun) {
     log(count, from: run.next, entersFile: run.entersFile, of: run)
     if let file = run.audioFile { log(count, from: run.next.inFile(file), entersFile: false, of: run) }
   }
 
-  @inline(__always)
+  @inline(always)
   private mutating func log(_ count: Int, from first: SegmentKey, entersFile: Bool, of run: VisitRun) {
     sample.forEach(from: first, count: count, entersFile: entersFile) { key, position in
       let time = max(start, run.time(ofSegment: position))
@@ -221,7 +230,29 @@ struct VisitLog: VisitSink, Sendable {
     }
   }
 
-  @inline(__always)
+  /// Counts the next segments of a run by rank and by opinion score, if they begin in the measured period.
+  @inline(always)
+  private mutating func measure(_ count: Int, of run: VisitRun, _ catalog: Catalog) {
+    guard measured.contains(run.time(ofSegment: 0)) else { return }
+    let seconds = run.isAbandoned ? 0 : Double(count) * (run.playback.step.seconds * Double(run.weight))
+    let bytes = Int64(run.segmentBytes) * Int64(count)
+    add(Measured(bytes: bytes, mediaS: seconds, scores: seconds * catalog.score(of: run.next)), of: run.next.title)
+  }
+
+  /// What was requested of a title in the measured period.
+  struct Measured {
+    var bytes: Int64 = 0
+    var mediaS = 0.0
+    var scores = 0.0
+  }
+
+  @inline(always)
+  mutating func add(_ part: Measured, of title: Int) {
+    titles.count(bytes: part.bytes, of: title)
+    measuredMediaS += part.mediaS
+    measuredScores += part.scores
+  }
+
   mutating func request(_ count: Int, of run: inout VisitRun) {
     let offset = offset(of: run.sideOffEdge)
     let isLive = isLive(run)
@@ -230,14 +261,7 @@ struct VisitLog: VisitSink, Sendable {
     if offset > 0, !entriesOffEdge.isEmpty, let side = run.sideOffEdge { logSamples(count, of: run, at: side) }
     guard needsSizes else { return run.advance(by: count) }
     let segmentS = run.isAbandoned || catalog == nil ? 0 : run.playback.step.seconds * Double(run.weight)
-    if measured.contains(run.time(ofSegment: 0)), offset > 0 || !isStranded, let catalog {
-      titles.count(bytes: Int64(run.segmentBytes) * Int64(count), of: run.next.title)
-      if !run.isAbandoned {
-        let seconds = Double(count) * segmentS
-        measuredMediaS += seconds
-        measuredScores += seconds * catalog.score(of: run.next)
-      }
-    }
+    if offset > 0 || !isStranded, let catalog { measure(count, of: run, catalog) }
     let first = period(at: run.time(ofSegment: 0))
     if isLive {
       run.divide(count, among: ends, from: first) { period, position, segments in
@@ -274,5 +298,52 @@ struct VisitLog: VisitSink, Sendable {
       }
     }
     return parts
+  }
+}
+
+// MARK: - Visits that are finished at their arrival
+
+// Stored runs are requested from the last to the first, and that order decides between nearly simultaneous requests. To
+// get the same log, each finished run is logged backwards, and then the entries of the whole batch are reversed.
+extension VisitLog {
+  mutating func finish(_ sessions: UnsafeBufferPointer<VisitArrival>, of stream: VisitStream) -> Bool {
+    let firstLive = stream.firstLiveTitle
+    guard let counts, !isStranded, prefetch == nil, sessions.indices.allSatisfy({ sessions[$0].plan.title < firstLive })
+    else { return false }
+    let first = entries.count
+    withUnsafeMutablePointer(to: &self) { stream.finish(sessions, into: $0, counts) }
+    reverseEntries(from: first)
+    return true
+  }
+
+  /// Logs the samples of a whole run.
+  @inline(never)
+  mutating func logBackwards(_ run: VisitRun, withAudio: Bool) {
+    let first = entries.count
+    var run = run
+    if !withAudio { run.audioFile = nil }
+    logSamples(run.count, of: run)
+    reverseEntries(from: first)
+  }
+
+  /// Requests what is due of a new run, and adds the rest to `unfinished`.
+  @inline(never)
+  mutating func requestBackwards(_ run: VisitRun, number: Int, sizesFrom catalog: Catalog) {
+    let first = entries.count
+    var run = run
+    if needsSizes { run.setSize(from: catalog) }
+    let due = run.count(before: ends[ends.count - 1])
+    if due > 0 { request(due, of: &run) }
+    if run.count > 0 { unfinished.append(UnfinishedRun(run: run, number: number)) }
+    reverseEntries(from: first)
+  }
+
+  @inline(always)
+  private mutating func reverseEntries(from first: Int) {
+    let count = entries.count &- first
+    guard count > 1 else { return }
+    entries.withUnsafeMutableBufferPointer { entries in
+      for place in 0..<count / 2 { entries.swapAt(first &+ place, entries.count &- 1 &- place) }
+    }
   }
 }
