@@ -41,35 +41,35 @@ struct PinnedRunTests {
   func plain() throws {
     let results = try run()
     #expect(results.value("exact_minutes") == 0)
-    #expect(Self.fingerprint(results) == "23d6797b8aeb5055 e6874f1157aa1626")
+    #expect(Self.fingerprint(results) == "5685618574b3f5ef 8c73a2738a2c345e")
   }
 
   @Test("sampled viewers, after a history")
   func sampledViewers() throws {
     let results = try run("viewers.sample_rate=5", "cdn.history=20min", "viewers.seeks={}")
     #expect(results.value("viewer_sampled_sites") == 2)
-    #expect(Self.fingerprint(results) == "220dc3623542352d 4c7d790767e5fe46")
+    #expect(Self.fingerprint(results) == "d8a969a093f06f1b 767311eac517b443")
   }
 
   @Test("a full edge link")
   func fullEdgeLink() throws {
     let results = try run("network.edge_link=1500Mbit/s")
     #expect(results.value("exact_minutes") > 0 && results.value("edge_full_s") > 0)
-    #expect(Self.fingerprint(results) == "1c5ed5fadfb2920f 25ad70d39086de47")
+    #expect(Self.fingerprint(results) == "9cb021f8ce5580c8 b37bd3fd2a89bc23")
   }
 
   @Test("a regional outage")
   func regionalOutage() throws {
     let results = try run(#"failures=[{"at": "20:03", "what": "regional-cache", "which": [0], "duration": "1min"}]"#)
     #expect(results.value("bypassed_fetches") > 0)
-    #expect(Self.fingerprint(results) == "eef378f86bd79400 194e9266af14f206")
+    #expect(Self.fingerprint(results) == "c4711a2149249101 7f853f4f3e296c1")
   }
 
   @Test("a live channel")
   func live() throws {
     let results = try run(#"live=[{"name": "news", "audience": {"viewers": 100}}]"#)
     #expect(results.observed.total.live.fetches > 0)
-    #expect(Self.fingerprint(results) == "9aeac00439ade6d5 822fe6d9689eed03")
+    #expect(Self.fingerprint(results) == "d82275ce733f9544 64e79f93357d33bb")
   }
 
   @Test("a cache run with placement and failed caches")
@@ -86,6 +86,6 @@ struct PinnedRunTests {
     ]
     let results = try TestPlatform.run(TestPlatform.scenario(base + placement + ["fidelity=caches"]))
     #expect(results.value("fill_bytes") > 0)
-    #expect(Self.fingerprint(results) == "b38d35208ef59e81 5235be51725ca88d")
+    #expect(Self.fingerprint(results) == "b38d35208ef59e81 42fbaba46f40fbe8")
   }
 }

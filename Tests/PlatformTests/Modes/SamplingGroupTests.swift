@@ -38,7 +38,9 @@ struct SamplingGroupTests {
     let incident = try rates(
       Self.failure, "cdn.edge.sites=[\(small.joined(separator: ","))]", "network.edge_link=9Tbit/s")
     #expect(Set(incident[..<5]).count == 1 && incident[0] < ample && Set(incident[5...]) == [ample], "\(incident)")
-    #expect(try rates("services={}").count { $0 < ample } == 8)
+    // As many sessions in a whole evening; a short run plays more at every site, to reach its least number.
+    let evening = try rates("services={}", "duration=4h", "viewers.sessions_per_day=1.667")
+    #expect(evening.count { $0 < evening.max() ?? 0 } == 8)
   }
 
   @Test("with two unlike groups and rates, the intervals contain the value with everyone played")

@@ -115,7 +115,7 @@ struct VisitTests {
     let later = VisitStream(world.demand.sessions(ofSite: 2, share: 1), model: world.visits)
     let log = CacheHistory.log(of: later, until: .seconds(600), caches.sample)
     let counts = [copied.part(sites: [2, 3]), replayed].map { hierarchy in
-      hierarchy.commit([log], until: .seconds(600), jobs: 1)
+      hierarchy.commit([log], upstreamLogs: [], until: .seconds(600), jobs: 1)
       return [hierarchy.edges[0], hierarchy.middle[0]].flatMap { cache in
         let seen = cache.observe(at: .seconds(600)).counted
         return seen.values.indices.map { seen.values[$0] }
