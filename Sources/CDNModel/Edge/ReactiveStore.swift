@@ -51,7 +51,7 @@ final class PolicyStore<Policy: EvictionPolicy & ~Copyable>: ReactiveStore, Pref
 {
   typealias Copy = @Sendable (inout Policy, borrowing Policy) -> Void
   typealias Demand = @Sendable (borrowing Policy) -> VideoDemand
-  /// Calls `serveEach`. The compiler specialises such a closure for the policy, but not the methods of a protocol.
+  /// Calls `serveEach`; the compiler specialises such a closure for the policy, but not the methods of a protocol.
   typealias Loop = @Sendable (PolicyStore, StoreLog, EdgeAdmission?) -> Void
 
   @exclusivity(unchecked) private var policy: Policy
