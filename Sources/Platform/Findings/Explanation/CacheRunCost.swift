@@ -20,8 +20,11 @@ struct CacheRunCost {
     let lookups: Double = work.requests * (scenario.cdn.regional == nil ? 0.06e-6 : 0.1e-6)
     let starts: Double = scenario.cdn.edge.cache.bytesPerCountedTitle > 0 ? work.sessions * 0.25e-6 : 0
     cacheSeconds = lookups + starts + work.siteWindows * 30e-6 + work.rankedFiles * 8e-9
+    // A seek adds a ramp of short runs, which costs about as much as two plain visits.
+    let seeks = (scenario.viewers.seeks?.perHour ?? 0) * segments * catalog.meanSegmentSeconds / 3_600
+    let visits = work.sessions * (seeks.isFinite ? 1 + 2 * seeks : 1)
     seconds =
-      (work.sessions + ViewerSample.expectedLive(scenario, asVisits: true).sessions) * RunTime.Cost.drawnVisit
+      (visits + ViewerSample.expectedLive(scenario, asVisits: true).sessions) * RunTime.Cost.drawnVisit
       + cacheSeconds
       + RunTime.ingest(in: scenario) + RunTime.Cost.run
     bytes = work.titles * 300 + work.placementBytes + work.cacheBytes + work.siteWindows * 2e3

@@ -76,16 +76,12 @@ final class LinkLoad {
 
   /// The longest that a link of a capacity would keep anything waiting.
   ///
-  /// - Parameters:
-  ///   - backlog: the bits that are queued, before the window and then after it.
-  ///   - time: the load before then is left out.
-  func longestWait(capacity: Double, backlog: inout Double, from time: SimTime = .zero) -> SimDuration {
+  /// - Parameter backlog: the bits that are queued, before the window and then after it.
+  func longestWait(capacity: Double, backlog: inout Double) -> SimDuration {
     let seconds = Double(Int64(1) << Self.stepBits) / 1e9
-    let firstCounted = Int(time.nanoseconds >> Self.stepBits - steps.first)
     var (load, most) = (Int64(0), 0.0)
     for index in 0...Int(steps.last - steps.first) {
       load += steps.changes[index]
-      guard index >= firstCounted else { continue }
       backlog = max(0, backlog + (Double(load) - capacity) * seconds)
       most = max(most, backlog)
     }
