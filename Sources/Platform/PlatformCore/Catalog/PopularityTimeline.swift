@@ -145,7 +145,9 @@ final class PopularityTimeline: Sendable {
   }
 
   @inline(always)
-  private func knownHour(at time: SimTime) -> Int { min(hours.upperBound, max(hours.lowerBound, Self.hour(of: time))) }
+  private func knownHour(at time: SimTime) -> Int {
+    min(hours.upperBound, max(hours.lowerBound, PopularityTimeline.hour(of: time)))
+  }
 
   private func releases(in hour: Int) -> Range<Int> {
     firstReleases[hour + Self.lead]..<firstReleases[hour + Self.lead + 1]
@@ -207,7 +209,9 @@ final class PopularityTimeline: Sendable {
     let sums = boostSums[hour - hours.lowerBound]
     let draw = stream.uniform()
     let target = draw * boostTotals[hour - hours.lowerBound]
-    var place = Int(guides[(hour - hours.lowerBound) * Self.guideSize + Int(draw * Double(Self.guideSize))])
+    var place = Int(
+      guides[
+        (hour - hours.lowerBound) * PopularityTimeline.guideSize + Int(draw * Double(PopularityTimeline.guideSize))])
     while place < sums.count, sums[place] <= target { place += 1 }
     guard place < sums.count else { return nil }
     let age = sums.count - 1 - place

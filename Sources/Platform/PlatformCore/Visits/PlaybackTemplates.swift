@@ -166,14 +166,14 @@ final class PlaybackTemplates: @unchecked Sendable {
   /// - Parameter draw: a random number.
   @inline(always)
   func variants(for plan: borrowing SessionPlan, draw: Int) -> Variants {
-    let (titles, part) = Int(places[plan.title]).quotientAndRemainder(dividingBy: Self.parts)
+    let (titles, part) = Int(places[plan.title]).quotientAndRemainder(dividingBy: PlaybackTemplates.parts)
     let line = plan.accessClass * limits + Int(plan.qualities ?? 0)
     // The players of live channels follow those of titles on demand, in the same order.
     let player = plan.player < players ? plan.player : plan.player % players
     let number = ((line * devices + plan.device) * players + player) * classCount + titles
     let group = groups[number]
     let mask = group.isDrawn ? Int(group.count - 1) : 0
-    let member = group.isDrawn ? draw & mask : part * Int(group.count) / Self.parts
+    let member = group.isDrawn ? draw & mask : part * Int(group.count) / PlaybackTemplates.parts
     prefetch_line(slots.baseAddress?.advanced(by: Int(group.firstSlot) + member))
     return Variants(group: number, firstSlot: Int(group.firstSlot), member: member, mask: mask)
   }

@@ -192,7 +192,7 @@ final class VisitModel: Sendable {
       } else if listed == nil, let seeks, playback.now < seeksUntil, !plan.visit.watchesHighlights,
         plan.title < catalog.firstLiveTitle
       {
-        wait += Self.timeToSeek(meanS: 3_600 / seeks.perHour, limit: playback.remaining, &stream)
+        wait += VisitModel.timeToSeek(meanS: 3_600 / seeks.perHour, limit: playback.remaining, &stream)
       } else {
         wait = playback.remaining
       }
