@@ -54,10 +54,11 @@ struct LiveRateTests {
     let platform =
       LiveVisitTests.final + [
         "live.0.audience.viewers=2000", "viewers.memberships=1000", "viewers.earlier=1h",
-        "network.edge_link=2500Mbit/s",
+        "network.edge_link=2500Mbit/s", "network.origin_link=100Gbit/s",
       ]
     let bytes = try [1, 10].map { rate in
       let results = try TestPlatform.run(platform + ["viewers.sample_rate=\(rate)"])
+      #expect(results.isComplete)
       let places = Array(results.topology.places)
       return results.accounts.peak(.sent, of: places) - results.accounts.peak(.live, of: places)
     }
