@@ -5,7 +5,9 @@ final class PromoteAdmission: PredictableAdmission {
     source: "Apache Traffic Server 9.2, the plugin cache_promote",
     parameters: [
       PolicyParameter("hits", .integer(2...255), default: "3", "the miss at which an object is stored"),
-      PolicyParameter("buckets", .integer(10...2_000_000_000), default: "4000", "names in the list"),
+      PolicyParameter(
+        "buckets", .integer(10...2_000_000_000), default: "",
+        "names in the list; if omitted, one for each MB of disk, and at least 4000"),
     ])
 
   private let hits: Int
@@ -19,7 +21,14 @@ final class PromoteAdmission: PredictableAdmission {
   init(_ setup: AdmissionSetup) throws(PolicyFailure) {
     hits = setup.arguments.integer("hits")
     sample = setup.sample
-    buckets = Int64((Double(setup.arguments.integer("buckets")) / sample.rate).rounded())
+    let listed = Self.buckets(setup.arguments, diskBytes: Double(setup.capacity) * sample.rate)
+    buckets = Int64((Double(listed) / sample.rate).rounded())
+  }
+
+  /// A list with about as many names as the disk has segments remembers a miss as long as the disk would keep it.
+  fileprivate static func buckets(_ arguments: PolicyArguments, diskBytes: Double) -> Int {
+    if arguments.isGiven("buckets") { return arguments.integer("buckets") }
+    return Int(min(2e9, max(4_000, (diskBytes / 1e6).rounded())))
   }
 
   private func key(of request: CacheRequest) -> SegmentKey { SegmentKey(rawValue: request.key & (1 << 58 - 1)) }
@@ -44,5 +53,12 @@ final class PromoteAdmission: PredictableAdmission {
   func wouldAdmit(_ request: CacheRequest, earlierMisses: Int) -> Bool {
     let known = numbers.find(key(of: request))
     return (known < 0 ? 0 : Int(records[known].marks)) + earlierMisses + 1 >= hits
+  }
+}
+
+extension AdmissionChoice {
+  /// The length of the list of `promote` on a server with a disk, whether it is given or not.
+  package func promotionBuckets(diskBytes: Int64) -> Int {
+    PromoteAdmission.buckets(arguments, diskBytes: Double(diskBytes))
   }
 }

@@ -85,6 +85,7 @@ public struct EdgeCache: ~Copyable, Sendable {
   /// The reactive share where it is not the built-in LRU.
   @usableFromInline let other: (any ReactiveStore)?
   @usableFromInline let admission: EdgeAdmission?
+  @usableFromInline let prefilled: PrefillLedger
   /// The placed titles; the owner fills and changes them.
   public var placed: PlacedTitles
   /// The first segments of files that are kept for good; the owner fills it.
@@ -150,6 +151,8 @@ public struct EdgeCache: ~Copyable, Sendable {
     } else {
       store = makeLRU(reactiveBytes)
     }
+    let ledger = try PrefillLedger(policy, capacity: reactiveBytes, load: load, seed: seed)
+    prefilled = ledger
     self.policy = policy
     self.tracksMissCauses = tracksMissCauses
     sampleRate = Int64(load.sampleRate)
@@ -186,6 +189,7 @@ public struct EdgeCache: ~Copyable, Sendable {
     let (key, name) = (dense(key), name(of: key))
     let hit = other?.lookup(name, bytes: bytes, now: now) ?? reactive.lookup(key)
     if let admission { admission.observe(key, bytes: bytes, hit: hit) }
+    prefilled.note(key, bytes: bytes, isHit: hit)
     return hit ? .reactiveHit : cause(ofMissing: key, bytes: bytes)
   }
 
@@ -235,7 +239,7 @@ public struct EdgeCache: ~Copyable, Sendable {
   package mutating func prefill(_ key: SegmentKey, bytes: Int64) {
     let nginx = nginx
     nginx?.setPrefilling(true)
-    _ = offer(key, bytes: bytes, through: nil, now: 0)
+    if offer(key, bytes: bytes, through: nil, now: 0) { prefilled.add(dense(key)) }
     nginx?.setPrefilling(false)
   }
 
@@ -341,6 +345,7 @@ public struct EdgeCache: ~Copyable, Sendable {
   mutating func copyState(of original: borrowing EdgeCache) {
     reactive.copyState(of: original.reactive)
     seen.copyState(of: original.seen)
+    prefilled.copyState(of: original.prefilled)
     if let store = original.other { (other as? any CopyableStore)?.copyState(of: store) }
     (placed, prefixes, counters, written) = (original.placed, original.prefixes, original.counters, original.written)
   }

@@ -1,6 +1,6 @@
 /// How many names an nginx keeps in its `keys_zone`, and which limit has evicted them.
 package struct KeyZoneUse: Sendable, Equatable {
-  /// The most names that one server has held, or will hold once it begins to evict.
+  /// The most names that one server has held, or will hold in the steady state.
   package var names = 0.0
   var (byDisk, byInactive, byZone) = (0, 0, 0)
 

@@ -49,6 +49,8 @@ struct NginxPolicy: CopyablePolicy, ~Copyable {
   private var evictions = KeyZoneUse()
   /// Whether `admit` gets initial content, which `min-uses` does not apply to.
   var isPrefilling = false
+  /// The bytes of prefilled files with fewer than `min-uses` requests, and the names of those without any.
+  private var prefill = (bytes: Int64(0), names: 0)
   private var storedCount = 0
   /// When the manager wakes, in microseconds; nil before the first request.
   private var wake: Int64?
@@ -90,6 +92,11 @@ struct NginxPolicy: CopyablePolicy, ~Copyable {
     objects[request.id].bytes = size
     queue.bytes += size
     storedCount += 1
+    if isPrefilling {
+      objects[request.id].marks = 0
+      prefill.bytes += size
+      prefill.names += Int(lastUse[request.id].names)
+    }
     return true
   }
 
@@ -99,11 +106,13 @@ struct NginxPolicy: CopyablePolicy, ~Copyable {
   }
 
   var keyZoneUse: KeyZoneUse {
-    // Until something is evicted, the names grow with the stored bytes and with the time, or more slowly.
+    // Until requests have filled the disk, their names grow with the stored bytes and with the time, or more slowly.
     let elapsed = Double(max(Self.second, wake ?? 0)) / Double(Self.second)
-    let growth = min(Double(maxSize) / Double(max(1, queue.bytes)), Double(inactive) / elapsed)
+    let growth = min(Double(maxSize) / Double(max(1, queue.bytes - prefill.bytes)), Double(inactive) / elapsed)
+    let isSteady = evictions.evictions > 0 && prefill.bytes == 0
+    let steadyNames = isSteady ? 0 : Double(names - prefill.names) * growth
     var use = evictions
-    use.names = Double(mostNames) * sample.rate * (use.evictions > 0 ? 1 : max(1, growth))
+    use.names = max(Double(mostNames), steadyNames) * sample.rate
     return use
   }
 
@@ -112,6 +121,10 @@ struct NginxPolicy: CopyablePolicy, ~Copyable {
     let id = request.id
     if remembers(id) {
       queue.renew(id, in: objects)
+      if prefill.bytes > 0, objects[id].marks < minUses, objects[id].bytes > 0 {
+        if objects[id].marks == 0 { prefill.names -= Int(lastUse[id].names) }
+        if objects[id].marks + 1 == minUses { prefill.bytes -= objects[id].bytes }
+      }
       if objects[id].marks < .max { objects[id].marks += 1 }
     } else {
       let added = sample.names(of: request)
@@ -171,6 +184,8 @@ struct NginxPolicy: CopyablePolicy, ~Copyable {
   private mutating func dropOldest() -> Int {
     let id = queue.oldest
     if objects[id].bytes > 0 { storedCount -= 1 }
+    if objects[id].marks < minUses { prefill.bytes -= objects[id].bytes }
+    if objects[id].marks == 0 { prefill.names -= Int(lastUse[id].names) }
     queue.remove(id, in: objects)
     names -= Int(lastUse[id].names)
     return Int(lastUse[id].names)
@@ -201,6 +216,7 @@ struct NginxPolicy: CopyablePolicy, ~Copyable {
   mutating func copyState(of other: borrowing Self) {
     objects = other.objects.copy()
     lastUse = other.lastUse.copy()
+    prefill = other.prefill
     (queue, storedCount, wake, loadsAt) = (other.queue, other.storedCount, other.wake, other.loadsAt)
     (names, mostNames, watermark, evictions) = (other.names, other.mostNames, other.watermark, other.evictions)
   }

@@ -151,7 +151,9 @@ enum FitVerb {
       throw invocation.error(option, "it applies to logs and exports, and \(paths[0]) is a scenario")
     }
     let scheduler = RunScheduler(jobs: try ScenarioOptions.jobs(invocation), isQuiet: false)
-    let fit = try TodayFit(path: paths[0], writing: output, on: scheduler)
+    let fit = try TodayFit(path: paths[0], writing: output, on: scheduler) {
+      complain(SummaryOption.wrapped("simrun: \($0)"))
+    }
     printText(fit.screen().text, terminator: "")
     return .success
   }

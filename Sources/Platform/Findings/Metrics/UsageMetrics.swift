@@ -42,7 +42,7 @@ package struct TodayMetrics: MetricGroup {
 extension PlatformResults {
   /// Rows of summary.csv.
   var usageRows: [MetricRow] {
-    Metrics.usage.rows(of: monthUsage, in: .summary)
+    Metrics.usage.rows(of: monthUsage, in: .summary) + monthCacheRows
       + Metrics.today.rows(of: scenario.today ?? TodaySettings(), in: .summary)
   }
 

@@ -28,7 +28,7 @@ final class CacheContent: @unchecked Sendable {
   /// At the edge they are misses instead.
   let isBypassable: Bool
 
-  let faults: CacheFaults
+  var faults: CacheFaults
   let controls: CacheControls
   /// The periods in which the origin answers nothing.
   @exclusivity(unchecked) var originOutages: [Range<SimTime>] = []
@@ -70,6 +70,7 @@ final class CacheContent: @unchecked Sendable {
   /// How often each server has lost its content.
   private var contentLosses: [UInt16]
   private var writtenBeforeStart: Int64 = 0
+  private var prefillHitsBeforeStart = PrefillHits()
   /// Objects offered to the policy after a fetch, and the probes and audio among them.
   @exclusivity(unchecked) var offered = (all: 0, uncounted: 0)
 
@@ -220,6 +221,7 @@ final class CacheContent: @unchecked Sendable {
   func restartCounters() {
     servers.restartCounters()
     writtenBeforeStart = servers.reactiveWrittenBytes
+    prefillHitsBeforeStart = servers.prefillHits
     tally = CacheTally()
     offered = (0, 0)
     ofVisits = (0, 0)
@@ -262,6 +264,8 @@ final class CacheContent: @unchecked Sendable {
     observation.hitsByRank = hitsByRank
     observation.version = version
     observation.keyZoneUse = servers.keyZoneUse
+    observation.prefillHits.add(servers.prefillHits, times: Double(sample.rate))
+    observation.prefillHits.add(prefillHitsBeforeStart, times: -Double(sample.rate))
     observation.counted.add(sampled, times: Int64(sample.rate))
     if servers.count > 1 {
       observation.serverBytes = allServers.map { servers.requestedBytes(of: $0) * Int64(sample.rate) }

@@ -100,7 +100,9 @@ package struct SegmentSample: Sendable {
     let edges = (0..<max(1, cdn.edge.listed.count)).map { cdn.edge.cache(ofSite: $0) }
     let caches = edges + [cdn.regional?.tier.cache, cdn.shield?.cache].compactMap(\.self)
     let smallest = caches.map { $0.reactiveBytes > 0 ? $0.reactiveBytes : $0.diskBytes }.filter { $0 > 0 }.min() ?? .max
-    return min(Double(smallest) / catalog.meanSegmentBytes, Double(catalog.segmentCount))
+    // A premiere must not change the sample of the ordinary days.
+    let ofPremieres = catalog.countSegments(of: catalog.regularCount..<catalog.firstLiveTitle)
+    return min(Double(smallest) / catalog.meanSegmentBytes, Double(catalog.segmentCount - ofPremieres))
   }
 
   /// The samples that all simulated caches hold when they are full.

@@ -191,9 +191,9 @@ extension Catalog {
 
   package var meanSegmentBytes: Double { max(1, meanBytes.video + meanBytes.audio) }
 
-  /// The segments of all video files on demand.
-  func countSegments() -> Int {
-    (0..<firstLiveTitle).reduce(0) { sum, title in
+  /// The segments of all video files of some titles.
+  func countSegments(of titles: Range<Int>) -> Int {
+    titles.reduce(0) { sum, title in
       let codecs = codecRates.indices.count { isEncoded(title: title, codec: $0) }
       return sum + segments(ofTitle: title) * renditionCount(ofTitle: title) * codecs
     }

@@ -121,7 +121,7 @@ package final class Catalog: Sendable {
     renditionCount = encodes.reduce(0) { max($0, $1.renditionCount) }
     representationCount = renditionCount * codecRates.count
     fileCount = representationCount + (encodes.map(\.trackShares.count).max() ?? 0)
-    segmentCount = countSegments()
+    segmentCount = countSegments(of: 0..<firstLiveTitle)
   }
 
   deinit { tables.deallocate() }

@@ -87,6 +87,8 @@ struct ArrivalProcess {
   /// If above 1, only one arrival in so many is drawn, at a random place among those that it stands for.
   var stride = 1.0
   private var lastPlace = 1.0
+  /// Fixes the number of arrivals, unless `stride` does.
+  var quota: ArrivalQuota?
 
   /// A process that starts at the later of the first knot and time zero.
   init(rate: PiecewiseLinearRate, stream: RandomStream) {
@@ -112,7 +114,7 @@ struct ArrivalProcess {
       return .seconds(next.arrivedS)
     }
     guard recorded == nil else { return nil }
-    var remaining = stride > 1 ? nextStride() : stream.exponential(mean: 1)
+    var remaining = stride > 1 ? nextStride() : quota?.nextGap(&stream) ?? stream.exponential(mean: 1)
     while segment + 1 < rate.knots.count {
       let from = rate.knots[segment]
       let to = rate.knots[segment + 1]

@@ -19,6 +19,7 @@ final class LiveCrowd: Sendable {
   private let latency: SimDuration
   /// The viewers that one visit stands for.
   let weight: Int
+  let isEvent: Bool
 
   /// Time within which those leave who leave at half-time.
   private static let leaving = SimDuration.seconds(120)
@@ -27,7 +28,7 @@ final class LiveCrowd: Sendable {
 
   private init(
     stream: LiveStream, ends: SimTime, firstPlayer: Int, audience: LiveAudienceSettings, whistle: SimTime?,
-    curve: CurveAudience?, latency: SimDuration, weight: Int
+    curve: CurveAudience?, latency: SimDuration, weight: Int, isEvent: Bool
   ) {
     self.stream = stream
     self.ends = ends
@@ -37,6 +38,7 @@ final class LiveCrowd: Sendable {
     self.curve = curve
     self.latency = latency
     self.weight = weight
+    self.isEvent = isEvent
   }
 
   /// The arrival processes of one site for all channels.
@@ -48,6 +50,9 @@ final class LiveCrowd: Sendable {
   ) -> [SiteDemand] {
     var processes: [SiteDemand] = []
     let weights = scenario.visitWeights
+    let shares = scenario.cdn.edge.siteShares
+    let sum = shares.reduce(0, +)
+    let partOfSite = shares[..<site].reduce(0, +) / sum..<shares[...site].reduce(0, +) / sum
     for (number, (channel, stream)) in zip(scenario.live, scenario.liveStreams).enumerated() {
       let wishes = channel.audience
       guard wishes.viewers > 0 else { continue }
@@ -73,11 +78,14 @@ final class LiveCrowd: Sendable {
         )
         planner.live = LiveCrowd(
           stream: stream, ends: ends, firstPlayer: firstPlayer, audience: wishes, whistle: whistle, curve: curve,
-          latency: channel.latency, weight: weight)
-        processes.append(
-          SiteDemand(
-            arrivals: ArrivalProcess(
-              rate: rate, stream: RandomStream(identity.key(entity: entity, purpose: "arrivals"))), planner: planner))
+          latency: channel.latency, weight: weight, isEvent: channel.isEvent)
+        var arrivals = ArrivalProcess(
+          rate: rate, stream: RandomStream(identity.key(entity: entity, purpose: "arrivals")))
+        // A curve states the audience at each of its points, and a wave only its total.
+        arrivals.quota = ArrivalQuota(
+          rate, strataEndingAt: curve == nil ? [.infinity] : rate.knots.map(\.timeS), part: partOfSite,
+          key: identity.key(entity: "viewers/\(name)", purpose: "quota"))
+        processes.append(SiteDemand(arrivals: arrivals, planner: planner))
       }
       if let curve {
         add("live/\(channel.name)", curve.arrivals(share: part))

@@ -37,6 +37,8 @@ package struct MonthAccounts: Sendable {
   package private(set) var played: TrafficAccounts
   /// The largest share of an event's demand that full links hold back; `nil` if there is none, or only players were run.
   package let throttledShare: Double?
+  /// The effect of `events` on the ordinary days.
+  private let billedEvents: TrafficAccounts
   /// The later occurrences, and how often the month has each of their periods and of the ordinary ones.
   private var repeats: TrafficAccounts
   private var repeatWeights: [Double] = []
@@ -61,6 +63,7 @@ package struct MonthAccounts: Sendable {
     }
     self.ordinary = ordinary
     events = all[0].billed
+    billedEvents = parts.onOrdinaryDays(all[0])
     throttledShare = all.compactMap(\.throttledShare).max()
     (played, repeats) = (none, none)
     loads = Loads(measured: parts.measured, firstEvents: none, laterEvents: none, throttled: none)
@@ -89,7 +92,7 @@ package struct MonthAccounts: Sendable {
   /// The month of a run that did not get to simulate it, from that run alone.
   package init(roughly record: RunRecord) {
     let plan = MonthPlan(record.scenario, purpose: RunPurpose(isCutShort: true))
-    self.init(MonthParts(record, plan: plan, days: nil, events: nil)) { _, _ in nil }
+    self.init(MonthParts(record, plan: plan, eventFree: nil, days: nil, events: nil)) { _, _ in nil }
   }
 
   /// All periods whose traffic the links carry, or would carry if they were large enough.
@@ -132,7 +135,7 @@ package struct MonthAccounts: Sendable {
       let all = periods.reduce(0) { $0 + weights[$1] }
       for index in periods where all > 0 { weights[index] *= max(0, all - Double(30 - days)) / all }
     }
-    return [(ordinary.cycle, weights), (events, events.periods.map { _ in 1 }), (repeats, repeatWeights)]
+    return [(ordinary.cycle, weights), (billedEvents, events.periods.map { _ in 1 }), (repeats, repeatWeights)]
   }
 }
 

@@ -11,19 +11,27 @@ struct MonthParts {
   var audiences: [EventAudience] = []
   /// The accounts of the plan's `eventRun`.
   private let events: TrafficAccounts?
+  /// Those of the run and of the `eventRun` without their events, as far as they were simulated.
+  private let eventFree: (own: TrafficAccounts?, later: TrafficAccounts?)
   let measuredFrom: SimTime
 
   private var scenario: Scenario { record.scenario }
   private var topology: Topology { own.topology }
 
   /// - Parameter days: the traffic of the history or of the separate run that the plan names.
-  init(_ record: RunRecord, plan: MonthPlan, days: PlatformTraffic?, events: TrafficAccounts?) {
+  init(
+    _ record: RunRecord, plan: MonthPlan, eventFree: TrafficAccounts?, days: PlatformTraffic?, events: PlatformTraffic?
+  ) {
     let moments = record.counters.moments
     let grid = ObservationGrid(moments, of: record.scenario)
     let own = record.accounts(in: grid)
-    (self.record, self.plan, self.own, self.events) = (record, plan, own, events)
+    self.record = record
+    self.plan = plan
+    self.own = own
+    self.events = events?.accounts
+    self.eventFree = (eventFree?.resampled(to: own.periods), events?.eventFree?.accounts)
     measuredFrom = grid.measured.start.map { moments[$0] } ?? .zero
-    ordinary = OrdinaryDays(record, own: own, from: plan.days, other: days)
+    ordinary = OrdinaryDays(record, own: own, eventFree: self.eventFree.own, from: plan.days, other: days)
   }
 
   /// The measured period; a cache run of a record also has the demand of its warm-up, which may hold the peak.
@@ -35,15 +43,45 @@ struct MonthParts {
     return all.withShareOfLiveFetches(scenario)
   }
 
+  /// The periods of a run that its events change.
+  private func prepared(_ all: TrafficAccounts, isDemand: Bool) -> TrafficAccounts {
+    let isEarly = isDemand && plan.eventTimes.contains { $0.lowerBound < measuredFrom }
+    let warm = isEarly ? all.warmed(before: measuredFrom) : all
+    var part = warm.filter { plan.eventTimes.contains(where: $0.overlaps) }.withShareOfLiveFetches(scenario)
+    part.scale(fills: scenario.scale.viewers, misses: 1)
+    return part
+  }
+
+  /// The first occurrences as the month counts them: the ordinary traffic that they replace, plus their effect.
+  ///
+  /// The day of an event may have other viewers and warmer caches than an ordinary one, which is no effect of the event.
+  func onOrdinaryDays(_ first: EventPeriods) -> TrafficAccounts {
+    var billed = first.billed
+    guard ordinary.basis != .dailyCurve else { return billed }
+    let isPlayed = record.cacheRun == nil
+    var without = eventFree.own.map { prepared($0, isDemand: !isPlayed) } ?? own[[]]
+    if let later = eventFree.later {
+      without.append(prepared(later, isDemand: isPlayed).filter { $0.lowerBound >= record.reached })
+    }
+    let playedCrowds = Set(first.played)
+    for (period, row) in zip(without.periods, without.rows) {
+      let index = billed.periods.partitioningIndex { $0.lowerBound >= period.lowerBound }
+      guard index < billed.periods.count, billed.periods[index] == period, !playedCrowds.contains(index) else {
+        continue
+      }
+      for (link, usual) in ordinary.traffic(in: period).enumerated() {
+        // A loss is taken as a share, so that a failed link still carries nothing.
+        billed.rows[index][link].combine(row[link], usual) { withEvent, withoutEvent, usual in
+          withEvent < withoutEvent && withoutEvent > 0
+            ? usual * withEvent / withoutEvent : usual + (withEvent - withoutEvent)
+        }
+      }
+    }
+    return billed
+  }
+
   /// The first occurrences of all events, in the run and beyond it.
   var firstEvents: EventPeriods {
-    func prepared(_ all: TrafficAccounts, isDemand: Bool) -> TrafficAccounts {
-      let isEarly = isDemand && plan.eventTimes.contains { $0.lowerBound < measuredFrom }
-      let warm = isEarly ? all.warmed(before: measuredFrom) : all
-      var part = warm.filter { plan.eventTimes.contains(where: $0.overlaps) }.withShareOfLiveFetches(scenario)
-      part.scale(fills: scenario.scale.viewers, misses: 1)
-      return part
-    }
     let isPlayed = record.cacheRun == nil
     let visits = events.map { prepared($0, isDemand: isPlayed) }
     var billed = prepared(own, isDemand: !isPlayed)

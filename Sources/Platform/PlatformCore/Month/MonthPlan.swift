@@ -5,13 +5,18 @@ import SimEngine
 ///
 ///     Scenario -> EventCalendar -> MonthPlan -> MonthRunner -> MonthAccounts -> bill, limits, headroom, objections
 ///
-/// Ordinary days fill the month, so that each weekday counts 30/7 times. The first occurrence of every event is simulated
+/// Ordinary days are those of the scenario without its events.
+/// They fill the month, so that each weekday counts 30/7 times. The first occurrence of every event is simulated
 /// with all other traffic, and replaces the same hours of its weekday once. A later occurrence of a live event replaces
 /// the hours of its own weekday with their ordinary traffic plus its audience.
 struct MonthPlan {
   /// Where the ordinary days come from.
   enum Days {
     case own(Range<SimTime>)
+    /// The same days of the run without its events.
+    case eventFree(Range<SimTime>)
+    /// The days of the run that was asked for, which events have moved to other weekdays or given another warm-up.
+    case requested(Scenario, Range<SimTime>)
     case history
     /// A cache run without events; all of its accounts are used unless a period is given.
     case separate(Scenario, Range<SimTime>?)
@@ -44,7 +49,7 @@ struct MonthPlan {
     let occurrences = scenario.occurrences
     firstOccurrences = occurrences
     playsEvents = !purpose.isCutShort && !purpose.needsOnlyDemand
-    days = Self.days(of: scenario, isCutShort: purpose.isCutShort)
+    days = Self.days(of: scenario, purpose: purpose)
     var times = scenario.failureSpans.map { $0.during.lowerBound..<$0.during.upperBound + .day }
     for occurrence in occurrences where occurrence.event.kind != .failure {
       let end = occurrence.span.upperBound + (occurrence.event.kind == .live ? TrafficAccounts.interval : .day)
@@ -65,16 +70,30 @@ struct MonthPlan {
     }
   }
 
-  private static func days(of scenario: Scenario, isCutShort: Bool) -> Days {
-    if let own = scenario.billedDaysOfRun { return .own(own) }
+  private static func days(of scenario: Scenario, purpose: RunPurpose) -> Days {
+    var ordinary = scenario.withoutEvents
+    if let period = purpose.requestedPeriod, period.duration <= scenario.duration { ordinary.period = period }
+    if let days = ordinary.billedDaysOfRun {
+      if ordinary.weekday != scenario.weekday || ordinary.warmup != scenario.warmup {
+        return .requested(ordinary, days)
+      }
+      return scenario.hasEventInRun ? .eventFree(days) : .own(days)
+    }
     // The history has no live viewers, and forecasters other than the nightly one make no fills in it.
     let refills = scenario.cdn.edge.placesFiles && scenario.cdn.edge.forecasterKind == .periodic
     if scenario.billedDaysOfHistory > 0, !refills, !scenario.hasContinuousChannel { return .history }
-    guard !isCutShort else { return .dailyCurve }
-    let isLong = scenario.hasEventsAmongItsDays
-    let length = max(isLong ? scenario.duration - scenario.warmup : .day, .day * Int64(scenario.liveCycleDays))
-    let run = scenario.cacheRun(measuring: length, after: scenario.warmup, events: .none)
-    return .separate(run, isLong || scenario.liveCycleDays > 1 ? run.billedDaysOfRun : nil)
+    guard !purpose.isCutShort else { return .dailyCurve }
+    let run = ordinary.cacheRun(
+      measuring: .day * Int64(max(1, ordinary.liveCycleDays)), after: ordinary.warmup, events: .none)
+    return .separate(run, ordinary.liveCycleDays > 1 ? run.billedDaysOfRun : nil)
+  }
+
+  /// Whether a cache run of this month is also simulated without its events.
+  ///
+  /// Where the ordinary days do not need that, it removes the noise of other viewers, which a large audience does not have.
+  func branches(_ run: Scenario) -> Bool {
+    if case .eventFree = days { return run.hasEventInRun }
+    return playsEvents && run.hasEventInRun && run.sessionsPerDay < 1e6
   }
 
   // MARK: - Recurring events

@@ -24,9 +24,14 @@ struct MonthRunner {
       return !isStopped
     }
     let plans = records.map { MonthPlan($0.scenario, purpose: $0.purpose) }
-    let separate = plans.map { plan -> Scenario? in if case .separate(let run, _) = plan.days { run } else { nil } }
-    let days = simulate(separate, beside: &records, keepsGoing: goesOn)
-    let events = simulate(plans.map(\.eventRun), beside: &records, keepsGoing: goesOn)
+    let separate = zip(plans, records).map { ordinaryRun(of: $0, beside: $1.scenario) }
+    let eventRuns = zip(plans, records).map { plan, record in plan.eventRun.map { coarse($0, beside: record.scenario) }
+    }
+    var skipsEqualGroups = true
+    if case .requested = plans[0].days { skipsEqualGroups = false }
+    let days = simulate(
+      separate, of: plans[0], skipsEqualGroups: skipsEqualGroups, beside: &records, keepsGoing: goesOn)
+    let events = simulate(eventRuns, of: plans[0], skipsEqualGroups: true, beside: &records, keepsGoing: goesOn)
     let runner = EventRunner(world: world, jobs: jobs, continuation: continuation)
     for (index, plan) in plans.enumerated() where !isStopped {
       let record = records[index]
@@ -35,7 +40,11 @@ struct MonthRunner {
         histories[index]?.finish()
         ordinary = histories[index]
       }
-      var parts = MonthParts(record, plan: plan, days: ordinary, events: events[index]?.accounts)
+      var eventFree = record.cacheRun?.eventFree
+      if case .eventFree = plan.days, record.cacheRun == nil {
+        eventFree = playWithoutEvents(record, keepsGoing: goesOn)
+      }
+      var parts = MonthParts(record, plan: plan, eventFree: eventFree, days: ordinary, events: events[index])
       for first in plan.firstOccurrences where first.event.every != nil {
         parts.audiences += [runner.audience(of: first, in: record.scenario, keepsGoing: goesOn)].compactMap(\.self)
       }
@@ -49,23 +58,53 @@ struct MonthRunner {
     }
   }
 
+  /// The cache run that has the ordinary days, if the run itself and its history do not.
+  private func ordinaryRun(of plan: MonthPlan, beside scenario: Scenario) -> Scenario? {
+    if case .separate(let run, _) = plan.days { return coarse(run, beside: scenario.withoutEvents) }
+    guard case .requested(var run, _) = plan.days else { return nil }
+    run.cdn.chosenSampleRate = SegmentSample.rate(scenario: scenario, catalog: world.catalog)
+    return run
+  }
+
+  /// A cache run with a coarser sample and fewer refills, so that it takes little time beside a short run.
+  private func coarse(_ run: Scenario, beside scenario: Scenario) -> Scenario {
+    var run = run
+    run.cdn.edge.refillInterval = scenario.refillIntervalOfBilledDay ?? run.cdn.edge.refillInterval
+    run.cdn.chosenSampleRate = sampleRate(of: run, beside: scenario)
+    return run
+  }
+
+  /// Players cannot be copied, so a played run of whole days is played again.
+  private func playWithoutEvents(_ record: RunRecord, keepsGoing: () -> Bool) -> TrafficAccounts? {
+    let scenario = record.scenario.withoutEvents
+    let platform = try? World(
+      scenario: scenario, pattern: world.pattern, edgeTrace: world.edgeTrace, identity: world.identity)
+    guard let played = platform?.run(RunOptions(jobs: jobs), keepsGoing: { _ in keepsGoing() }),
+      played.reached == record.reached
+    else { return nil }
+    return played.accounts(in: ObservationGrid(played.counters.moments, of: played.scenario))
+  }
+
   /// The traffic of a cache run for each record that needs one; runs with the same sampling rate share their visits.
-  private func simulate(_ runs: [Scenario?], beside records: inout [RunRecord], keepsGoing: () -> Bool)
+  private func simulate(
+    _ runs: [Scenario?], of plan: MonthPlan, skipsEqualGroups: Bool, beside records: inout [RunRecord],
+    keepsGoing: () -> Bool
+  )
     -> [PlatformTraffic?]
   {
     var found = [PlatformTraffic?](repeating: nil, count: runs.count)
     var batches: [Int: [(index: Int, run: Scenario)]] = [:]
-    for case (let index, var run?) in runs.enumerated() {
-      let scenario = records[index].scenario
-      run.cdn.edge.refillInterval = scenario.refillIntervalOfBilledDay ?? run.cdn.edge.refillInterval
-      run.cdn.chosenSampleRate = sampleRate(of: run, beside: scenario)
+    for case (let index, let run?) in runs.enumerated() {
       batches[run.cdn.chosenSampleRate, default: []].append((index, run))
     }
     for batch in batches.keys.sorted().compactMap({ batches[$0] }) {
       do throws(PolicyFailure) {
         let run = try CacheRun(
           batch.map(\.run), pattern: world.pattern, edgeTrace: world.edgeTrace, identity: world.identity)
-        let traffic = run.traffic(skipsEqualGroups: batch[0].run.failures.isEmpty, jobs: jobs) { _ in keepsGoing() }
+        let traffic = run.traffic(
+          skipsEqualGroups: skipsEqualGroups && batch[0].run.failures.isEmpty,
+          branches: plan.branches(run.world.scenario), jobs: jobs
+        ) { _ in keepsGoing() }
         for (member, own) in zip(batch, traffic ?? []) { found[member.index] = own.traffic }
         for (member, plan) in zip(batch, run.batches.plans) {
           records[member.index].pluginFailure = records[member.index].pluginFailure ?? plan.pluginFailure.value
@@ -98,7 +137,8 @@ extension CacheRun {
   ///
   /// - Parameter keepsGoing: receives the share of the work that is done.
   package func run(for purpose: RunPurpose = RunPurpose(), jobs: Int, keepsGoing: (Double) -> Bool) -> [RunRecord]? {
-    guard var records = records(jobs: jobs, keepsGoing: keepsGoing) else { return nil }
+    let branches = MonthPlan(world.scenario, purpose: purpose).branches(world.scenario)
+    guard var records = records(branches: branches, jobs: jobs, keepsGoing: keepsGoing) else { return nil }
     for index in records.indices { records[index].purpose = purpose }
     MonthRunner(world: world, jobs: jobs).complete(&records, histories: batches.plans.map(\.historyTraffic)) {
       keepsGoing(1)

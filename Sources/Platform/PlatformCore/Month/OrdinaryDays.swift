@@ -28,17 +28,29 @@ package struct OrdinaryDays: Sendable {
 
   /// - Parameters:
   ///   - own: the accounts of the record.
+  ///   - eventFree: those of the same run without its events.
   ///   - other: the traffic of its history or of a separate run, if the plan needs that.
-  init(_ record: RunRecord, own: TrafficAccounts, from source: MonthPlan.Days, other: PlatformTraffic?) {
-    let scenario = record.scenario
+  init(
+    _ record: RunRecord, own: TrafficAccounts, eventFree: TrafficAccounts?, from source: MonthPlan.Days,
+    other: PlatformTraffic?
+  ) {
+    var scenario = record.scenario
+    scenario.weekday = other?.scenario.weekday ?? scenario.weekday
     var days = own.filter { _ in false }
     cycle = days
     var simulated = other?.accounts
     if case .separate(_, let period?) = source { simulated = simulated?.filter(period.overlaps) }
-    if case .own(let period) = source, period.upperBound <= record.reached {
+    let measured: (accounts: TrafficAccounts, period: Range<SimTime>)? =
+      switch source {
+      case .own(let period): (own, period)
+      case .eventFree(let period): eventFree.map { ($0, period) }
+      case .requested(_, let period): simulated.map { ($0, period) }
+      case .history, .separate, .dailyCurve: nil
+      }
+    if let (accounts, period) = measured, period.upperBound <= record.reached {
       basis = .run
       simulatedDays = Int((period.seconds / 86_400).rounded())
-      days = own.resampled(to: TrafficAccounts.periods(from: period.lowerBound, days: simulatedDays))
+      days = accounts.resampled(to: TrafficAccounts.periods(from: period.lowerBound, days: simulatedDays))
     } else if let simulated, let start = simulated.periods.first?.lowerBound {
       basis = start < .zero ? .history : .separateDay
       simulatedDays = simulated.periods.count / TrafficAccounts.periodsPerDay
@@ -60,6 +72,9 @@ package struct OrdinaryDays: Sendable {
       let isWholeWeeks = simulatedDays.isMultiple(of: 7) || simulatedDays > 7 || !scenario.hasUnlikeWeekdays
       cycle = isWholeWeeks ? days : days.week(by: curves, VisitRouting(scenario))
     }
+    // The days of a run that began on another weekday get the times at which this one has their weekdays.
+    let shift = SimDuration.day * Int64(scenario.weekday.number - record.scenario.weekday.number)
+    cycle.periods = cycle.periods.map { $0.later(by: shift.remainder(of: .week)) }
     hasWeekdays =
       count.isMultiple(of: 7)
       && (scenario.hasUnlikeWeekdays || scenario.liveCycleDays > 1 || scenario.viewers.recording != nil)
@@ -81,6 +96,20 @@ package struct OrdinaryDays: Sendable {
       let part = hasWeekdays ? (day % 7 == weekday ? 7 : 0) : overlap
       return part > 0 ? (day * perDay + time, Double(part) / Double(count)) : nil
     }
+  }
+
+  /// The ordinary traffic that a period of the run replaces in the month.
+  func traffic(in period: Range<SimTime>) -> [LinkTraffic] {
+    var row = cycle.topology.links.map { _ in LinkTraffic() }
+    var time = period.lowerBound
+    for end in period.ends(every: TrafficAccounts.interval) {
+      for (index, share) in periods(in: slot(of: time)) {
+        let weight = share * ((end - time) / TrafficAccounts.interval)
+        for link in row.indices { row[link].add(cycle.rows[index][link], times: weight) }
+      }
+      time = end
+    }
+    return row
   }
 
   private mutating func extend(_ measured: TrafficAccounts, of scenario: Scenario, by curves: DemandCurves) {

@@ -2,23 +2,19 @@ package import Scenarios
 package import SimEngine
 
 extension Scenario {
-  /// Whether a run of several days has events before its last two, and so too few ordinary days of its own.
-  var hasEventsAmongItsDays: Bool { duration - warmup >= .day * 2 && firstEvent < .zero + duration - .day * 2 }
+  var hasEventInRun: Bool { firstEvent < .zero + duration }
 
-  /// The whole days before the first event that the bill of a long run rests on; whole weeks if the weekdays differ.
-  ///
-  /// They are as many as are measured, and so may begin in the last day of the warm-up.
+  /// The last whole days after the warm-up, on which the bill of a long run rests; whole weeks if the weekdays differ.
   var billedDaysOfRun: Range<SimTime>? {
-    guard duration >= .day, !hasEventsAmongItsDays else { return nil }
-    let end = firstEvent.next(TrafficAccounts.interval) - TrafficAccounts.interval
-    var days = Int64(min(max(1, (duration - warmup) / .day), end.sinceStart / .day))
+    let end = SimTime.zero + duration - duration.remainder(of: TrafficAccounts.interval)
+    var days = Int64((end.sinceStart - warmup) / .day)
     days -= days % Int64(liveCycleDays == 1 && days > 7 && hasUnlikeWeekdays ? 7 : liveCycleDays)
     return days > 0 ? end - .day * days..<end : nil
   }
 
   /// The last days of the history that the bill of a shorter run rests on: a third of them, and never the first.
   var billedDaysOfHistory: Int {
-    guard cdn.history >= .day * 2, billedDaysOfRun == nil, !hasEventsAmongItsDays else { return 0 }
+    guard cdn.history >= .day * 2, billedDaysOfRun == nil else { return 0 }
     return max(1, min(7, Int(cdn.history / .day) / 3))
   }
 

@@ -41,6 +41,11 @@ private struct SnapshotCounters: RunCounters {
   private let tiers: [RegionalResults]
   private let atOrigin: [OriginSnapshot]
   private let measuredPeriod: ObservationGrid.Span
+  /// The sites that send every playlist request upstream, and those of them that ask the origin.
+  ///
+  /// Only the first request for each version of a playlist is simulated there, and the others are added here.
+  private let passingSites: Range<Int>
+  private let passingToOrigin: [Int]
 
   init(_ record: RunRecord) {
     places = record.sites + record.providers
@@ -48,9 +53,18 @@ private struct SnapshotCounters: RunCounters {
     atOrigin = record.origin.snapshots
     moments = atOrigin.map(\.at)
     measuredPeriod = (moments.endOfWarmup(record.scenario.warmup), moments.count - 1)
+    passingSites = record.scenario.cdn.edge.passesPlaylists ? record.sites.indices : 0..<0
+    passingToOrigin =
+      passingSites.isEmpty ? [] : Topology(record.scenario).sitesPassingPlaylistsToOrigin(in: record.scenario)
   }
 
   func place(_ link: Int, in span: ObservationGrid.Span) -> SiteCounters {
+    var counters = simulated(at: link, in: span)
+    if passingSites.contains(link) { counters.live.manifestFetches = counters.live.manifests }
+    return counters
+  }
+
+  private func simulated(at link: Int, in span: ObservationGrid.Span) -> SiteCounters {
     let snapshots = places[link].snapshots
     return snapshots[span.end].totals - (span.start.map { snapshots[$0].totals } ?? SiteCounters())
   }
@@ -69,7 +83,12 @@ private struct SnapshotCounters: RunCounters {
   }
 
   func origin(in span: ObservationGrid.Span) -> OriginCounters {
-    atOrigin[span.end].totals - (span.start.map { atOrigin[$0].totals } ?? OriginCounters())
+    var counters = atOrigin[span.end].totals - (span.start.map { atOrigin[$0].totals } ?? OriginCounters())
+    for site in passingToOrigin {
+      let live = simulated(at: site, in: span).live
+      counters.manifestRequests += live.manifests - live.manifestFetches
+    }
+    return counters
   }
 
   func measured(place link: Int) -> SiteCounters { place(link, in: measuredPeriod) }

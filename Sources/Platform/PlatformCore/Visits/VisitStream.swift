@@ -171,6 +171,14 @@ final class VisitStream: @unchecked Sendable {
     }
   }
 
+  /// Lets nobody else arrive for a premiere or a live event.
+  func cancelEvents() {
+    for index in processes.indices {
+      let planner = processes[index].demand.planner
+      if planner.live?.isEvent ?? (planner.fixedTitle != nil) { processes[index].nextArrival = nil }
+    }
+  }
+
   /// Hands a new session to the sink, marks its runs, and plans its next episode.
   @inline(always)
   private func announce(

@@ -39,6 +39,12 @@ public struct PriceSettings: SettingsGroup, Equatable {
     owned?.pricesDelivery == true ? 0 : DeliveryPrices()[keyPath: price]
   }
 
+  /// The keys that are not stated, and whose defaults depend on `owned`.
+  package var keysWithDependentDefaults: [String] {
+    let prices = [("egress_per_gb", statedEgress), ("midgress_per_gb", statedMidgress), ("fill_per_gb", statedFill)]
+    return prices.filter { $0.1 == nil }.map(\.0)
+  }
+
   /// Compares the prices in force, whether they are stated or not.
   public static func == (one: PriceSettings, other: PriceSettings) -> Bool {
     let prices: [KeyPath<PriceSettings, Double>] = [

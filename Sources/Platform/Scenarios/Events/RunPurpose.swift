@@ -1,3 +1,5 @@
+package import SimEngine
+
 /// What a run is made for, where that changes how much of the month is simulated beside it.
 package struct RunPurpose: Sendable, Equatable {
   /// `--until` has shortened it, so its month is a rough estimate from what has been simulated.
@@ -6,9 +8,29 @@ package struct RunPurpose: Sendable, Equatable {
   package var needsOnlyDemand = false
   /// It is the cache run that stands for a played run in `compare --shadow`.
   package var isShadow = false
+  /// The period that was asked for, if events have extended or moved it; it has the ordinary days of the bill.
+  package var requestedPeriod: RunPeriod?
 
   package init(isCutShort: Bool = false, needsOnlyDemand: Bool = false) {
     self.isCutShort = isCutShort
     self.needsOnlyDemand = needsOnlyDemand
+  }
+}
+
+/// The days that a run covers.
+package struct RunPeriod: Sendable, Equatable {
+  package var duration: SimDuration
+  package var warmup: SimDuration
+  package var weekday: Weekday
+}
+
+extension Scenario {
+  package var period: RunPeriod {
+    get { RunPeriod(duration: duration, warmup: warmup, weekday: weekday) }
+    set {
+      duration = newValue.duration
+      warmup = newValue.warmup
+      weekday = newValue.weekday
+    }
   }
 }

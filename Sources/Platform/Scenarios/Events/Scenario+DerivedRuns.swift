@@ -29,9 +29,7 @@ extension Scenario {
     }
     switch choice {
     case .none:
-      run.failures = []
-      run.live.removeAll(where: \.isEvent)
-      run.removePremieres()
+      run = run.withoutEvents
     case .unmoved(let withFailures):
       if !withFailures { run.failures = [] }
       run.keepTimesOfEvents(in: self)
@@ -39,6 +37,23 @@ extension Scenario {
       if !withFailures { run.failures = [] }
       run = run.measuringEvents(of: self)
     }
+    return run
+  }
+
+  /// The same run without failures, premieres and live events.
+  package var withoutEvents: Scenario {
+    var run = self
+    run.failures = []
+    run.live.removeAll(where: \.isEvent)
+    run.removePremieres()
+    return run
+  }
+
+  /// The same run, in which nothing fails and the other events keep their times.
+  package var withoutFailures: Scenario {
+    var run = self
+    run.failures = []
+    run.keepTimesOfEvents(in: self)
     return run
   }
 

@@ -33,11 +33,16 @@ public struct LiveEdgeSettings: SettingsGroup, Equatable {
       )
       .duration(
         "playlist_ttl", \.playlistLife.nanoseconds, 0...3_600_000_000_000,
-        "TTL of playlists; players may get a stale one."
+        "TTL of playlists; players may get a stale one. At 0, coalescing locked and none send every request upstream."
       )
       .duration(
         "not_found_ttl", \.notFoundLife.nanoseconds, 0...3_600_000_000_000,
         "TTL of 404 responses for segments that do not exist yet (negative caching)."
       )
   }
+}
+
+extension EdgeSettings {
+  /// Whether every playlist request goes upstream, because nginx shares only the responses that it may cache.
+  package var passesPlaylists: Bool { live.playlistLife == .zero && (live.coalescing != .streamed || !cache.coalesces) }
 }

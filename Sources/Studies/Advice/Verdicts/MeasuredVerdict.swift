@@ -68,7 +68,7 @@ package struct MeasuredVerdict: Sendable {
   }
 
   private static func difference(_ row: Row) -> String {
-    if row.stated != nil, row.key == ResultFolder.Key(Metrics.edge.byteHitRatio) {
+    if row.stated != nil, row.key == ResultFolder.Key(StatedFigure.Kind.byteHitRatio.metric) {
       return "\(row.difference > 0 ? "+" : "")\(DisplayNumber.fixed(100 * row.difference, decimals: 1)) points"
     }
     return row.relativeDifference.map { "\($0 > 0 ? "+" : "")\(DisplayNumber.percent($0, digits: 2))" } ?? ""

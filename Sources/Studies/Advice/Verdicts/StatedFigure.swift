@@ -12,7 +12,7 @@ package struct StatedFigure: Sendable {
       case .traffic: Metrics.usage.traffic
       case .peakTraffic: Metrics.usage.peakTraffic
       case .peakViewers: Metrics.usage.peakViewers
-      case .byteHitRatio: Metrics.edge.byteHitRatio
+      case .byteHitRatio: Metrics.monthCaches.byteHitRatio
       case .bill: Metrics.monthlyCost.total
       }
     }

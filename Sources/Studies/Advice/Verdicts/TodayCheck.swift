@@ -14,7 +14,22 @@ package struct TodayCheck {
         StatedFigure(kind, $0, tolerance: kind.tolerance * (kind == .byteHitRatio ? 1 : $0))
       }
     }
-    verdict = MeasuredVerdict(stated: stated) { figures.mean($0.metric) }
+    verdict = MeasuredVerdict(stated: stated) {
+      $0 == .byteHitRatio ? Self.byteHitRatio(in: figures) : figures.mean($0.metric)
+    }
+  }
+
+  /// `nil` for a played run whose month rests on other days, because these are not the days that `fit` matches.
+  private static func byteHitRatio(in figures: MetricSummary) -> Double? {
+    // The results of earlier releases have only the ratio of the measured period.
+    guard let ofMonth = figures.mean(Metrics.monthCaches.byteHitRatio) else {
+      return figures.mean(Metrics.edge.byteHitRatio)
+    }
+    let isPlayed = figures.mean(Metrics.viewers.leftAtStartup) != nil || figures.mean(Metrics.engine.shadow) == 1
+    let hasOtherDays = [Metrics.monthlyCost.usesOtherDays, Metrics.monthlyCost.isExtrapolated].contains {
+      figures.mean($0) == 1
+    }
+    return isPlayed && hasOtherDays ? nil : ofMonth
   }
 
   package init(_ runs: [Replication]) { self.init(MetricSummary(runs)) }
@@ -27,7 +42,8 @@ package struct TodayCheck {
     let names = stated.map(\.kind).filter(meets).map(\.name)
     if verdict.hasDifferences { return [Fact("Today", "\(subject) differs: \(verdict.differences)")] }
     guard !names.isEmpty else { return [] }
-    let what = names.count > 2 ? "all \(names.count) stated figures" : "the stated " + names.joined(separator: " and ")
+    let all = "all \(names.count) \(names.count == stated.count ? "stated" : "checked") figures"
+    let what = names.count > 2 ? all : "the stated " + names.joined(separator: " and ")
     return [Fact("Today", "\(subject) matches \(what)")]
   }
 }

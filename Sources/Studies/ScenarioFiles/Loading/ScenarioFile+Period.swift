@@ -30,6 +30,16 @@ extension ScenarioFile {
   ///
   /// A `duration` that the file states is extended only if it has a day or more, and would not measure an event at all.
   var withEventsInPlace: ScenarioFile {
+    var requested = scenario.period
+    if case .commonDuration(let own)? = overrides.last(where: { $0.path == "duration" })?.cause {
+      requested.duration = own
+    }
+    var file = measuringEvents
+    if file.scenario.period != requested { file.purpose.requestedPeriod = requested }
+    return file
+  }
+
+  private var measuringEvents: ScenarioFile {
     guard scenario.runsCachesOnly else { return self }
     var written = scenario
     written.mode = writtenPeriod?.mode ?? .caches
@@ -44,11 +54,7 @@ extension ScenarioFile {
     guard !events.isEmpty, writtenPeriod != nil || scenario.duration >= .day && missesEvent else { return self }
     let run = written.cacheRun(
       measuring: scenario.duration - warmup, after: warmup, events: .measured(withFailures: true))
-    var file = changed {
-      $0.duration = run.duration
-      $0.warmup = run.warmup
-      $0.weekday = run.weekday
-    }
+    var file = changed { $0.period = run.period }
     guard run.duration > scenario.duration || run.warmup < warmup else { return file }
     func text(_ length: SimDuration) -> String { DisplayNumber.duration(length.seconds) }
     let change =

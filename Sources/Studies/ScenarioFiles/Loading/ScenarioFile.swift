@@ -251,9 +251,18 @@ extension ScenarioFile {
     for file in openedFiles { hash.update(" \(file.checksum)".utf8) }
     hash.update(sizeHashes.joined().utf8)
     if let keyframes = pattern.keyframes { hash.update("\(keyframes)".utf8) }
+    if let period = purpose.requestedPeriod {
+      hash.update(" \(period.duration.nanoseconds) \(period.warmup.nanoseconds) \(period.weekday.rawValue)".utf8)
+    }
     return hash.hexadecimal()
   }
 
   /// The scenario with all its defaults, as JSON that decodes to the same scenario.
-  package var resolvedText: String { Scenario.settings.resolved(scenario).text(indented: true) }
+  ///
+  /// It leaves out the omitted prices whose defaults depend on other keys, so that an edit has the same effect on both.
+  package var resolvedText: String {
+    var resolved = Scenario.settings.resolved(scenario)
+    for key in scenario.cdn.prices.keysWithDependentDefaults { resolved["cdn"]?["prices"]?[key] = nil }
+    return resolved.text(indented: true)
+  }
 }

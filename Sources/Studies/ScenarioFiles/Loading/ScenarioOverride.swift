@@ -1,14 +1,17 @@
 import Reporting
 import Scenarios
+package import SimEngine
 import TextFormats
 
 /// A value of a scenario replaced from outside.
 package struct ScenarioOverride: Sendable, Equatable {
   /// What has asked for it, where that changes how it is applied.
-  package enum Cause: Sendable {
+  package enum Cause: Sendable, Equatable {
     case days, shadow, vary
     /// A long comparison has widened the output interval.
     case interval
+    /// A comparison has extended the run from a duration to that of its longest design.
+    case commonDuration(from: SimDuration)
     case other
   }
 

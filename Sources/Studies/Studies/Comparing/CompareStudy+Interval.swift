@@ -40,7 +40,10 @@ extension CompareStudy {
     guard Set(files.map { $0.extended?.from ?? $0.scenario.duration }).count == 1,
       let longest = files.map(\.scenario.duration).max()
     else { return configurations }
-    let common = ScenarioOverride(path: "duration", value: "\(Int64(longest.seconds))s", origin: "the longest design")
+    let requested = files[0].extended?.from ?? files[0].scenario.duration
+    let common = ScenarioOverride(
+      path: "duration", value: "\(Int64(longest.seconds))s", origin: "the longest design",
+      cause: .commonDuration(from: requested))
     return try configurations.map { $0.file.scenario.duration < longest ? $0.with(try $0.file.with([common])) : $0 }
   }
 }

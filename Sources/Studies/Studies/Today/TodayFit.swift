@@ -19,6 +19,19 @@ package struct TodayFit {
   private var shapes: [MatchedShape?] = []
   private(set) var runCount = 0
   private let isUnchanged: Bool
+  private let earlyWarnings: [RunWarning]
+
+  /// The warnings that something other than the disk evicts.
+  private static let codesOfOtherEvictions = ["nginx-inactive", "nginx-keys-zone"]
+
+  /// What makes a played scenario the cache run of a `compare` without options.
+  private static func comparedDays(of file: ScenarioFile) -> [ScenarioOverride] {
+    guard PolicyComparison(file) != nil else { return [.shadow] }
+    guard file.scenario.cdn.history > .zero else {
+      return ScenarioOverride.cacheRun(days: PolicyComparison.days(for: file))
+    }
+    return [ScenarioOverride(path: "fidelity", value: "caches", origin: "--set fidelity=caches")]
+  }
 
   /// Whether a file is meant as a scenario, even a faulty one, and not as a log or an export.
   package static func isScenario(_ path: String) -> Bool {
@@ -32,28 +45,37 @@ package struct TodayFit {
       || head.contains(#/"(?:memberships|warmup)"\s*:/#)
   }
 
+  /// - Parameter warn: receives the warnings of the first run that would make the search worthless.
   /// - Throws: `InputError` for figures that cannot hold together; nothing is written then.
-  package init(path: String, writing output: String, on scheduler: RunScheduler) throws {
+  package init(path: String, writing output: String, on scheduler: RunScheduler, warn: (String) -> Void) throws {
     let inputs = InputCache()
     let file = try ScenarioFile(ScenarioFile.document(at: path), overrides: [], inputs: inputs)
     let original = ScenarioText(bytes: try InputFile.text(path, limit: InputLimits.scenarioBytes))
     try OpenedFiles.checkWritable(output)
     let targets = try TodayTargets(file)
     var count = 0
-    func run(_ file: ScenarioFile) throws -> TodayRun {
+    func run(_ file: ScenarioFile, onDaysOf other: ScenarioFile? = nil) throws -> TodayRun {
       defer { count += 1 }
-      let cacheRun = file.scenario.runsCachesOnly ? file : try file.with([.shadow])
+      let cacheRun = file.scenario.runsCachesOnly ? file : try file.with(Self.comparedDays(of: other ?? file))
       let results = try scheduler.results(of: cacheRun, title: "matching today, run \(count + 1)")
       return TodayRun(file: file, usage: results.monthUsage, replication: Replication(results))
     }
     (self.targets, self.output, before) = (targets, output, try run(file))
+    earlyWarnings = before.replication.warnings.filter { Self.codesOfOtherEvictions.contains($0.code) }
+    for line in earlyWarnings.lines() {
+      warn(
+        line
+          + (targets.ofExponent == nil
+            ? "" : "; unless your server does the same, the fitted popularity will be too steep"))
+    }
     var search = TodaySearch(from: .init(text: original, run: before), to: targets)
     matched = try search.solve {
       try run(ScenarioFile(JSONText(lenient: $0.bytes, source: path), overrides: [], inputs: inputs))
     }
     var text = matched.text
     for shape in PopularityShape.allCases where targets.ofExponent != nil {
-      let solved = try shape.solve(like: matched.run, run: run)
+      let base = matched.run
+      let solved = try shape.solve(like: base) { try run($0, onDaysOf: base.file) }
       shapes.append(solved)
       guard solved != shape.stored(in: file.scenario) else { continue }
       text.set("today.\(shape.rawValue)", to: solved.map(MatchedShape.settings.resolved) ?? .null)
@@ -91,10 +113,13 @@ package struct TodayFit {
     screen.gap()
     for remark in remarks(check) { screen.paragraph(remark, hanging: 2) }
     if !scenario.runsCachesOnly {
-      screen.paragraph("These are cache runs of the scenario's period; played viewers may differ a little.")
+      let days = Self.comparedDays(of: matched.run.file).first { $0.cause == .days }
+      let period = days.map { "with \($0.origin), as in compare" } ?? "of the scenario's period"
+      screen.paragraph("These are cache runs \(period); played viewers may differ a little.")
     }
     let warnings = ResultFiles.Configuration(matched.run.file, replications: [matched.run.replication]).warnings
-    for line in warnings.lines() { screen.paragraph(line, hanging: 2) }
+    let said = earlyWarnings.map(\.code)
+    for line in warnings.filter({ !said.contains($0.code) }).lines() { screen.paragraph(line, hanging: 2) }
     screen.paragraph("Made \(runCount) run\(runCount == 1 ? "" : "s"). Next: simrun \(output)")
     return screen
   }

@@ -215,9 +215,9 @@ package struct FileRanking {
     _ sample: SegmentSample
   ) {
     let placed = cache.placed
-    let chosen = choose(from: wanted, room: whole ? capacityBytes : capacityBytes * Int64(share.count)) {
-      !placed.contains($0) && (!whole || share.holds($0))
-    }
+    func belongsHere(_ file: SegmentKey) -> Bool { !placed.contains(file) && (!whole || share.holds(file)) }
+    let room = whole ? capacityBytes : capacityBytes * Int64(share.count)
+    let chosen = choose(from: wanted, room: room, where: belongsHere)
     func forEachObject(_ body: (SegmentKey, _ bytes: Int64) -> Void) {
       for index in chosen.reversed() {
         let file = candidates[index].file
@@ -232,5 +232,6 @@ package struct FileRanking {
       cache.expect(coming, isPrefill: true)
     }
     forEachObject { cache.prefill($0, bytes: $1) }
+    if choose(from: wanted, room: .max, where: belongsHere).count == chosen.count { cache.notePrefillOfWholeCatalog() }
   }
 }

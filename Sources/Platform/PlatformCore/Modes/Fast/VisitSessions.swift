@@ -208,13 +208,31 @@ struct VisitSessions {
 
   /// Lets another viewer take over a vacant session, some time after its place has recovered.
   private mutating func replaceViewer(in slot: Int) {
-    let session = sessions[slot]
+    var session = sessions[slot]
     let draw = steering.draw(session, .givesUp, StreamKey.mixed(UInt64(window.lowerBound.nanoseconds)))
     guard !places[Int(session.place)].keepsViewersAway, draw < window.seconds / Replacements.meanDelay.seconds else {
       return hasVacancies = true
     }
-    sessions[slot].isVacant = false
+    session.isVacant = false
+    session.goesTo = Viewer.stays
     batches[batch(for: Int(session.place))].counters.arrivals += Int64(session.viewers)
+    let delay = min(window.seconds, 2 * Replacements.meanDelay.seconds) * steering.draw(session, .givesUp)
+    route(&session, displacedFrom: Viewer.stays, at: window.lowerBound + .seconds(delay))
+    sessions[slot] = session
+  }
+
+  /// Sends a new session to the place that steering names.
+  ///
+  /// - Parameter start: when it began, if that was before the run.
+  @inline(__always)
+  private mutating func route(
+    _ session: inout Session, displacedFrom: UInt16, at now: SimTime, since start: SimTime? = nil
+  ) {
+    guard steering.movesViewers else { return }
+    steering.route(newSession: &session, at: Int(session.place), displacedFrom: displacedFrom, now, since: start)
+    if session.goesTo != Viewer.stays { move(&session, to: Int(session.goesTo)) }
+    if !places.isEmpty { failOverOrReturn(&session) }
+    if session.displacedFrom != Viewer.stays { hasDisplaced = true }
   }
 
   /// The players at a failed place show only a window later who has given up there, and so has never moved.
@@ -340,13 +358,8 @@ extension VisitSessions: VisitSink {
       }
     }
     if !session.isVacant { count(arrival, at: Int(session.place)) }
-    if steering.movesViewers, firstRun != nil, !session.isVacant {
-      steering.route(
-        newSession: &session, at: Int(session.place), displacedFrom: displacedFrom, now,
-        since: arrival.at < .zero ? arrival.at : nil)
-      if session.goesTo != Viewer.stays { move(&session, to: Int(session.goesTo)) }
-      if !places.isEmpty { failOverOrReturn(&session) }
-      if session.displacedFrom != Viewer.stays { hasDisplaced = true }
+    if firstRun != nil, !session.isVacant {
+      route(&session, displacedFrom: displacedFrom, at: now, since: arrival.at < .zero ? arrival.at : nil)
     }
     if let firstRun, plan.title < profile.catalog.firstLiveTitle {
       batches[batch(for: Int(session.place))].sessionStarts.append(

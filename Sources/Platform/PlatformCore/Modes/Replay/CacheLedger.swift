@@ -24,7 +24,7 @@ final class CacheLedger: @unchecked Sendable {
   private let schedule: CacheRunWindows
   @exclusivity(unchecked) private var windows: [Window]
   /// At the start, and at each snapshot with the counts since the start.
-  private let first: CacheObservation
+  private var first: CacheObservation
   private var observations: [CacheObservation] = []
   private var version: UInt8
   /// The invariants that the cache has broken at a snapshot.
@@ -37,6 +37,18 @@ final class CacheLedger: @unchecked Sendable {
     failedShares = schedule.ends.map { _ in 0 }
     first = cache.observe(at: schedule.start)
     version = cache.version
+  }
+
+  /// Continues the ledger of another cache from the time at which a cache has copied its content.
+  convenience init(_ cache: CacheContent, continuing original: CacheLedger, at now: SimTime) {
+    self.init(cache, original.schedule)
+    windows = original.windows
+    observations = original.observations
+    // The copy counts from zero, so its start lies back by what the original has counted.
+    let reached = original.cache.observe(at: now)
+    first = original.first
+    first.counted.subtract(reached.counted)
+    first.prefillHits.add(reached.prefillHits, times: -1)
   }
 
   /// Counts what the cache has asked upstream in a step, during which it neither fails nor returns.
@@ -77,6 +89,7 @@ final class CacheLedger: @unchecked Sendable {
   func snapshot(at now: SimTime) {
     var observation = cache.observe(at: now)
     observation.counted.subtract(first.counted)
+    observation.prefillHits.add(first.prefillHits, times: -1)
     observations.append(observation)
     if violations.isEmpty, let overfull = cache.overfullDisk { violations.append("by \(now) \(overfull)") }
   }

@@ -41,6 +41,13 @@ final class CacheReplay: @unchecked Sendable {
     ledgers = hierarchies.map { $0.all.map { CacheLedger($0, windows) } }
   }
 
+  /// Goes on with the ledgers of the hierarchies that these are copies of.
+  func observe(continuing originals: [[CacheLedger]]) {
+    ledgers = zip(hierarchies, originals).map { hierarchy, ledgers in
+      zip(hierarchy.all, ledgers).map { CacheLedger($0, continuing: $1, at: now) }
+    }
+  }
+
   /// Takes all counters of the observed caches, and checks their invariants.
   func snapshot() { for ledger in ledgers.joined() { ledger.snapshot(at: now) } }
 

@@ -55,8 +55,8 @@ package struct CacheRun {
   /// The record of each scenario, without its month; `nil` if the run was stopped.
   ///
   /// - Parameter keepsGoing: told the share of the work that is done.
-  func records(jobs: Int, keepsGoing: (Double) -> Bool) -> [RunRecord]? {
-    traffic(estimatesSpills: true, jobs: jobs, keepsGoing: keepsGoing).map { found in
+  func records(branches: Bool, jobs: Int, keepsGoing: (Double) -> Bool) -> [RunRecord]? {
+    traffic(estimatesSpills: true, branches: branches, jobs: jobs, keepsGoing: keepsGoing).map { found in
       found.indices.map { record(of: $0, found[$0]) }
     }
   }
@@ -95,21 +95,29 @@ package struct CacheRun {
 
   /// The traffic of each scenario; `nil` if the run was stopped.
   ///
-  /// - Parameter skipsEqualGroups: whether equal groups of sites copy the traffic of the first, as they do in the history.
-  func traffic(skipsEqualGroups: Bool = false, estimatesSpills: Bool = false, jobs: Int, keepsGoing: (Double) -> Bool)
-    -> [Findings]?
-  {
-    let windows = CacheRunWindows(world.scenario, until: .zero + world.scenario.duration)
+  /// - Parameters:
+  ///   - skipsEqualGroups: whether equal groups of sites copy the traffic of the first, as they do in the history.
+  ///   - branches: whether the traffic without the events is simulated too.
+  func traffic(
+    in given: CacheRunWindows? = nil, skipsEqualGroups: Bool = false, estimatesSpills: Bool = false,
+    branches: Bool = false,
+    jobs: Int, keepsGoing: (Double) -> Bool
+  ) -> [Findings]? {
+    let windows = given ?? CacheRunWindows(world.scenario, until: .zero + world.scenario.duration)
+    let branch = branches ? EventFreeBranch(of: self, windows: windows) : nil
     var found: [Findings] = batches.plans.map { (PlatformTraffic($0.scenario, world.visitPlan, windows: windows), nil) }
     let isComplete = try? batches.forEach(skipsEqualGroups: skipsEqualGroups, jobs: jobs, keepsGoing: keepsGoing) {
       batch in
       if estimatesSpills { startSpillEstimates(of: batch, windows) }
-      return run(batch, windows, into: &found, jobs: jobs, keepsGoing: keepsGoing)
+      return run(batch, windows, branch, into: &found, jobs: jobs, keepsGoing: keepsGoing)
     }
     guard let isComplete else { preconditionFailure("the caches were checked") }
     guard isComplete else { return nil }
     for (traffic, _) in found { traffic.finish() }
-    return found
+    let hasBranched = branch?.complete(found.map(\.traffic), skipsEqualGroups: skipsEqualGroups, jobs: jobs) {
+      keepsGoing(1)
+    }
+    return hasBranched == false ? nil : found
   }
 
   private func startSpillEstimates(of batch: CacheBatches.Batch, _ windows: CacheRunWindows) {
@@ -118,10 +126,15 @@ package struct CacheRun {
   }
 
   /// The replay of some visits from a time of the run on.
-  func replay(_ visits: RoutedVisits, through hierarchies: [CacheHierarchy], from start: SimTime = .zero, jobs: Int)
+  ///
+  /// - Parameter variant: the scenario whose events apply, if it is not that of the run.
+  func replay(
+    _ visits: RoutedVisits, through hierarchies: [CacheHierarchy], from start: SimTime = .zero,
+    of variant: Scenario? = nil, jobs: Int
+  )
     -> CacheReplay
   {
-    let scenario = world.scenario
+    let scenario = variant ?? world.scenario
     let replay = CacheReplay(visits, through: hierarchies, from: start, longestStep: Self.longestStep, jobs: jobs)
     replay.originDowntimes = scenario.originDowntimes
     // Ledgers count failures by step, and a live segment is fetched in the step of its first request.
@@ -135,7 +148,8 @@ package struct CacheRun {
   }
 
   private func run(
-    _ batch: CacheBatches.Batch, _ windows: CacheRunWindows, into found: inout [Findings], jobs: Int,
+    _ batch: CacheBatches.Batch, _ windows: CacheRunWindows, _ branch: EventFreeBranch?, into found: inout [Findings],
+    jobs: Int,
     keepsGoing: (Double) -> Bool
   ) -> Bool {
     let sites = batch.hierarchies[0].sites
@@ -144,13 +158,23 @@ package struct CacheRun {
     visits.phases = phases
     let replay = replay(visits, through: batch.hierarchies, jobs: jobs)
     replay.observe(in: windows)
+    func goesOn() -> Bool { keepsGoing(batch.progress(replay.now.sinceStart / world.scenario.duration)) }
+    func advance(through ends: [SimTime]) -> Bool {
+      replay.advance(through: ends) {
+        if !bounded.isEmpty { Array(zip(bounded, visits.served)).each(jobs: jobs) { $0.consume($1) } }
+        return goesOn()
+      }
+    }
+    let branchTime = branch?.start(in: replay) ?? .distantFuture
     for span in windows.spans {
       if replay.now == checkpoint?.time { checkpoint?.save(batch.hierarchies[0], visits, of: self) }
-      let isReached = replay.advance(through: Array(windows.ends[span])) {
-        if !bounded.isEmpty { Array(zip(bounded, visits.served)).each(jobs: jobs) { $0.consume($1) } }
-        return keepsGoing(batch.progress(replay.now.sinceStart / world.scenario.duration))
+      let ends = Array(windows.ends[span])
+      if let branch, (replay.now..<ends[ends.count - 1]).contains(branchTime) {
+        guard advance(through: ends.filter { $0 <= branchTime }),
+          branch.finish(batch, from: replay, visits, into: found.map(\.traffic), jobs: jobs, keepsGoing: goesOn)
+        else { return false }
       }
-      guard isReached else { return false }
+      guard advance(through: ends) else { return false }
       replay.snapshot()
     }
     bounds?.end(bounded)

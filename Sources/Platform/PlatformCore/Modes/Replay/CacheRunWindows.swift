@@ -23,7 +23,7 @@ struct CacheRunWindows: Sendable {
   /// Those of a cache run.
   init(_ scenario: Scenario, until end: SimTime) {
     let cut = SimTime.zero + scenario.warmup
-    let detailedFrom = min(cut, scenario.billedDaysOfRun?.lowerBound ?? scenario.firstEvent)
+    let detailedFrom = min(cut, scenario.firstEvent)
     let accountsFrom = scenario.viewers.recording == nil ? detailedFrom : .zero
     let count = scenario.warmup / TrafficAccounts.interval * Double(scenario.simulatedEdgeSites)
     self.init(

@@ -60,6 +60,7 @@ final class RoutedVisits: @unchecked Sendable {
   private let streamOfSite: [Int]
   private var links: [CapacitySchedule]
   private var strandedFor: [SimDuration]
+  private var omitsEvents = false
 
   /// - Parameters:
   ///   - hierarchies: the caches of the same sites in some configurations.
@@ -105,6 +106,13 @@ final class RoutedVisits: @unchecked Sendable {
       guard !each.isEmpty else { return }
       (streams, fetchedLive) = (each.map { VisitStream(copying: $0.stream) }, each.map(\.fetchedLive))
     }
+  }
+
+  /// Goes on from where the visits of the same sites are before their first event, without the viewers of events.
+  func continueWithoutEvents(_ original: RoutedVisits) {
+    progress = original.progress
+    totals = original.totals
+    omitsEvents = true
   }
 
   /// The next moment at which a step has to end.
@@ -212,6 +220,7 @@ final class RoutedVisits: @unchecked Sendable {
       let stream =
         !streams.isEmpty
         ? streams[index] : isHistory ? plan.historyVisits(ofSite: site) : plan.runVisits(ofSite: site, &log)
+      if omitsEvents { stream.cancelEvents() }
       if let phases { phases.measureOnThisThread(.visits) { log.read(stream) } } else { log.read(stream) }
       return (stream: stream, log: log)
     }.compactMap(\.self)

@@ -7,6 +7,9 @@ package import SimEngine
 package struct CacheRunAccounts: Sendable {
   /// The part that bills, limits and peaks read.
   let traffic: TrafficAccounts
+  /// That of the same viewers without the events, if it was simulated.
+  let eventFree: TrafficAccounts?
+  private let sitesPassingPlaylists: [Int]
   /// The share of the origin's traffic that is missing because no request spills to another server.
   package let missingSpillShare: Double
   private let windows: CacheRunWindows
@@ -32,6 +35,8 @@ package struct CacheRunAccounts: Sendable {
     precondition(visits.count == topology.places.count && caches.count == topology.origin, "a link has no traffic")
     possibleBytes = visits.map(\.possibleBytes) + (visits.count...topology.origin).map(finished.possibleBytes)
     endOfWarmup = windows.snapshotTimes.endOfWarmup(finished.scenario.warmup)
+    eventFree = finished.eventFree?.accounts
+    sitesPassingPlaylists = topology.sitesPassingPlaylistsToOrigin(in: finished.scenario)
     missingSpillShare = finished.missingSpillShare
     hasRecord = finished.scenario.viewers.recording != nil
     hasRecordedContent = finished.scenario.startsWithRecordedContent
@@ -128,6 +133,7 @@ extension CacheRunAccounts: RunCounters {
     var counters = OriginCounters()
     for window in windowNumbers(in: span) {
       counters.revalidations += atOrigin.revalidations[window]
+      for site in sitesPassingPlaylists { counters.manifestRequests += Int64(visits[site].served[window].manifests) }
       counters.link.add(egress(atOrigin.transfers[window], of: topology.origin, in: window))
     }
     return counters

@@ -1,3 +1,5 @@
+import CDNModel
+
 /// The requests for titles on demand and for live channels, with their manifests and playlists.
 package struct RequestCounts: Sendable {
   package var onDemand = 0.0
@@ -41,6 +43,9 @@ package struct LinkTraffic: Sendable {
   package var upstreamRequests = RequestCounts()
   /// What viewers watch of the bytes that a place sends.
   package var watched = WatchTime()
+  /// The playlist requests of viewers that a site sends upstream one by one; `upstreamRequests` does not have them.
+  var passedPlaylists = 0.0
+  var prefillHits = PrefillHits()
 
   /// Of the titles on demand.
   package var missRatio: Double { sent > live ? (fetched - liveFetched) / (sent - live) : 0 }
@@ -48,23 +53,34 @@ package struct LinkTraffic: Sendable {
   package var utilisation: Double { possible > 0 ? sent / possible : 0 }
 
   mutating func add(_ other: LinkTraffic, times factor: Double) {
-    demand += other.demand * factor
-    unserved += other.unserved * factor
-    throttled += other.throttled * factor
-    sent += other.sent * factor
-    possible += other.possible * factor
-    cross += other.cross * factor
-    fetched += other.fetched * factor
-    stored += other.stored * factor
-    filled += other.filled * factor
-    live += other.live * factor
-    liveFetched += other.liveFetched * factor
-    requests.onDemand += other.requests.onDemand * factor
-    requests.live += other.requests.live * factor
-    upstreamRequests.onDemand += other.upstreamRequests.onDemand * factor
-    upstreamRequests.live += other.upstreamRequests.live * factor
-    watched.onDemand += other.watched.onDemand * factor
-    watched.live += other.watched.live * factor
+    combine(other, other) { own, added, _ in own + added * factor }
+  }
+
+  /// Replaces each quantity by a function of itself and of the same quantity in two other entries.
+  @inline(always)
+  mutating func combine(_ one: LinkTraffic, _ other: LinkTraffic, by value: (Double, Double, Double) -> Double) {
+    demand = value(demand, one.demand, other.demand)
+    unserved = value(unserved, one.unserved, other.unserved)
+    throttled = value(throttled, one.throttled, other.throttled)
+    sent = value(sent, one.sent, other.sent)
+    possible = value(possible, one.possible, other.possible)
+    cross = value(cross, one.cross, other.cross)
+    fetched = value(fetched, one.fetched, other.fetched)
+    stored = value(stored, one.stored, other.stored)
+    filled = value(filled, one.filled, other.filled)
+    live = value(live, one.live, other.live)
+    liveFetched = value(liveFetched, one.liveFetched, other.liveFetched)
+    requests.onDemand = value(requests.onDemand, one.requests.onDemand, other.requests.onDemand)
+    requests.live = value(requests.live, one.requests.live, other.requests.live)
+    upstreamRequests.onDemand = value(
+      upstreamRequests.onDemand, one.upstreamRequests.onDemand, other.upstreamRequests.onDemand)
+    upstreamRequests.live = value(upstreamRequests.live, one.upstreamRequests.live, other.upstreamRequests.live)
+    watched.onDemand = value(watched.onDemand, one.watched.onDemand, other.watched.onDemand)
+    watched.live = value(watched.live, one.watched.live, other.watched.live)
+    passedPlaylists = value(passedPlaylists, one.passedPlaylists, other.passedPlaylists)
+    prefillHits.bytes = value(prefillHits.bytes, one.prefillHits.bytes, other.prefillHits.bytes)
+    prefillHits.refusedBytes = value(
+      prefillHits.refusedBytes, one.prefillHits.refusedBytes, other.prefillHits.refusedBytes)
   }
 
   /// Changes the fills, and their requests in proportion.

@@ -16,6 +16,8 @@ final class PlatformTraffic {
   private(set) var atOrigin = UpstreamRequests(windows: 0)
   /// The sum of the caches' `SpillEstimate`s.
   var spilledBytes: Int64 = 0
+  /// The same run without its events, if that was simulated.
+  var eventFree: PlatformTraffic?
   private let groups: SiteGroups
   private let requestsPerAudioObject: Double
 
@@ -175,6 +177,8 @@ final class PlatformTraffic {
       let flow = caches[link]
       let possible = site?.possibleBytes.map { $0 * factor } ?? possibleBytes(of: link)
       let storedShares = flow?.storedShares(in: windows) ?? []
+      let prefillHits = flow?.prefillHits(in: windows)
+      let passesPlaylists = topology.sites.contains(link) && scenario.cdn.edge.passesPlaylists
       return detailed.map { window in
         let traffic = flow?.windows[window] ?? CacheTraffic(requested: atOrigin.transfers[window])
         var entry = LinkTraffic(possible: possible[window])
@@ -193,10 +197,12 @@ final class PlatformTraffic {
             live: requests(served.live) + (served.manifests + served.liveArrivals) * factor)
           entry.watched = WatchTime(
             onDemand: deliveredOnDemand(served) * watchedPerDelivered * factor, live: served.liveS * factor)
+          if passesPlaylists { entry.passedPlaylists = served.manifests * factor }
         }
         entry.upstreamRequests = RequestCounts(
           onDemand: requests(traffic.fetched - traffic.live.fetched) + requests(traffic.filled),
-          live: requests(traffic.live.fetched) * (1 + playlists))
+          live: requests(traffic.live.fetched) * (passesPlaylists ? 1 : 1 + playlists))
+        if let prefillHits { entry.prefillHits.add(prefillHits[window], times: factor) }
         entry.stored = flow == nil ? 0 : (entry.fetched - entry.liveFetched) * storedShares[window]
         return entry
       }

@@ -22,6 +22,7 @@ extension RunRecord {
       grid.accounts.map { span in
         var entry = totals(of: link, at: span.end)
         if let start = span.start { entry.add(totals(of: link, at: start), times: -1) }
+        if topology.places.contains(link) { entry.live = entry.sent * liveShare(ofPlace: link, in: span) }
         return entry
       }
     }
@@ -48,6 +49,18 @@ extension RunRecord {
       }
     }
     return accounts
+  }
+
+  /// The live share of the bytes that a place delivers; viewers request more than that if they abandon downloads.
+  private func liveShare(ofPlace link: Int, in span: ObservationGrid.Span) -> Double {
+    guard scenario.hasLiveViewers else { return 0 }
+    let place = link < sites.count ? sites[link] : providers[link - sites.count]
+    func bytes(_ total: (Int) -> Int64) -> Double { Double(total(span.end) - (span.start.map(total) ?? 0)) }
+    let requested = bytes { place.observations[$0].live.requestedBytes }
+    let live = max(0, requested - bytes { place.snapshots[$0].totals.live.abandonedSegmentBytes })
+    let onDemand = bytes { place.snapshots[$0].totals.cache.requestedBytes } - requested
+    guard onDemand > 0 else { return bytes { Int64(place.snapshots[$0].totals.live.watchedS) } + requested > 0 ? 1 : 0 }
+    return live / (live + onDemand)
   }
 
   /// What does not balance in the run's own accounts, in its counts by home site, or in its month.
@@ -88,10 +101,13 @@ extension RunRecord {
     var cache = CacheTally()
     var live: CacheTally?
     let number = link - sites.count - providers.count
+    let passesPlaylists = link < sites.count && scenario.cdn.edge.passesPlaylists
     if number < 0 {
       let place = link < sites.count ? sites[link] : providers[link - sites.count]
       let totals = place.snapshots[index].totals
       live = place.observations[index].live
+      entry.prefillHits = place.observations[index].prefillHits
+      if passesPlaylists { entry.passedPlaylists = Double(totals.live.manifests) }
       entry.sent = Double(totals.carriedBytes)
       entry.possible = totals.possibleBytes
       entry.filled = Double(totals.fills.bytes)
@@ -106,6 +122,7 @@ extension RunRecord {
       let results = number < regionals.count ? regionals[number] : number == regionals.count ? shield : nil
       let tier = results?.snapshots
       live = results?.observations[index].live
+      entry.prefillHits = results?.observations[index].prefillHits ?? PrefillHits()
       let egress = tier?[index].totals.link ?? origin.snapshots[index].totals.link
       entry.sent = Double(egress.carriedBytes)
       entry.possible = egress.possibleBytes
@@ -113,11 +130,11 @@ extension RunRecord {
     }
     entry.fetched = Double(cache[.fetchedBytes])
     entry.stored = Double(cache[.writtenBytes])
-    entry.live = Double(live?.requestedBytes ?? 0) * (number < 0 ? topology.wireFactor : 1)
+    entry.live = Double(live?.requestedBytes ?? 0)
     entry.liveFetched = Double(live?[.fetchedBytes] ?? 0)
     let liveFetches = Double(live?[.fetched] ?? 0)
     entry.upstreamRequests.onDemand += Double(cache[.fetched]) - liveFetches + Double(cache[.audioMisses]) * perAudio
-    entry.upstreamRequests.live = liveFetches * (1 + playlists)
+    entry.upstreamRequests.live = liveFetches * (passesPlaylists ? 1 : 1 + playlists)
     return entry
   }
 

@@ -1,8 +1,15 @@
 // What one period of the accounts becomes with other routes or miss ratios.
 
+import Scenarios
+
 extension Topology {
   func sumSharedLinks(in row: inout [LinkTraffic]) {
     for link in origin + 1..<links.count { row[link].sent = links[link].members.reduce(0) { $0 + row[$1].sent } }
+  }
+
+  /// The sites that send every playlist request to the origin.
+  func sitesPassingPlaylistsToOrigin(in scenario: Scenario) -> [Int] {
+    sites.filter { scenario.cdn.edge.passesPlaylists && links[$0].parent == origin }
   }
 
   /// The sum of all places.
@@ -51,6 +58,11 @@ extension Topology {
     func requests(_ count: Double, for bytes: Double, were earlier: Double, else usual: Double) -> Double {
       bytes * (earlier >= 1 ? count / earlier : usual)
     }
+    // Viewers also watch from their buffers, in a period without any bytes.
+    func watched(_ time: (WatchTime) -> Double, of bytes: Double, among total: Double, at place: Int) -> Double {
+      total >= 1 ? bytes * time(all.watched) / total : time(row[place].watched)
+    }
+    let liveAtSites = sites.reduce(0) { $0 + row[$1].live }
     for link in 0...origin {
       result[link].sent = link < served.count ? served[link] : 0
       let share = row[link].sent > 0 ? min(1, row[link].live / row[link].sent) : liveShare
@@ -72,8 +84,9 @@ extension Topology {
           old.requests.onDemand, for: new.sent - new.live, were: old.sent - old.live, else: perByte.onDemand),
         live: requests(old.requests.live, for: new.live, were: old.live, else: perByte.live))
       result[place].watched = WatchTime(
-        onDemand: (new.sent - new.live) * all.watched.onDemand / max(1, all.sent - all.live),
-        live: new.live * all.watched.live / max(1, all.live))
+        onDemand: watched(\.onDemand, of: new.sent - new.live, among: all.sent - all.live, at: place),
+        live: watched(\.live, of: new.live, among: all.live, at: place))
+      if sites.contains(place) { result[place].passedPlaylists = new.live * all.passedPlaylists / max(1, liveAtSites) }
     }
     for link in 0..<origin {
       let parent = links[link].parent ?? origin

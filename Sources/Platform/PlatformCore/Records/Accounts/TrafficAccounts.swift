@@ -51,7 +51,7 @@ package struct TrafficAccounts: Sendable {
       topology.links[$0].parent == topology.origin && !topology.pricedOriginDelivery.contains($0)
     }
     let askers = flow == .transit ? belowOrigin : links
-    return rows.map { row in askers.reduce(0) { $0 + row[$1].upstreamRequests.total } }
+    return rows.map { row in askers.reduce(0) { $0 + row[$1].upstreamRequests.total + row[$1].passedPlaylists } }
   }
 
   /// The highest of the rates; 0 without periods.

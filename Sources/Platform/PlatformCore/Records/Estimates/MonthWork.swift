@@ -12,6 +12,7 @@ package struct MonthWork {
   package init(scenario: Scenario, catalog: Catalog, purpose: RunPurpose) {
     let plan = MonthPlan(scenario, purpose: purpose)
     if case .separate(let run, _) = plan.days { cacheRuns.append(run) }
+    if case .requested(let run, _) = plan.days { cacheRuns.append(run) }
     cacheRuns += [plan.eventRun].compactMap(\.self)
     let topology = Topology(scenario)
     let limit = min(1, scenario.cdn.overflow?.above ?? 1, scenario.cdn.steering?.above ?? 1)
