@@ -1,15 +1,11 @@
 import PlatformCore
 import Scenarios
-import SimEngine
 
 /// What the caches do in the month of the bill.
 package struct MonthCaches: Sendable {
   let byteHitRatio: Double
   /// `nil` if no cache is prefilled.
   let prefill: [PrefillUse]?
-
-  /// A prefill that saves a smaller share of the upstream traffic has worn off.
-  package static let negligiblePrefillShare = 0.01
 }
 
 package struct MonthCacheMetrics: MetricGroup {
@@ -29,11 +25,7 @@ package struct MonthCacheMetrics: MetricGroup {
   package let prefillDays = Measure<MonthCaches>(
     "prefill_needed_days", "estimate of the warm-up after which the prefill has worn off", unit: "d",
     when: { $0.prefill != nil }
-  ) { $0.prefill?.map(\.neededDays).max() ?? 0 }
-}
-
-extension PrefillUse {
-  fileprivate var neededDays: Double { turnoverDays }
+  ) { $0.prefill?.filter { $0.share > PrefillUse.negligibleShare }.map(\.neededDays).max() ?? 0 }
 }
 
 extension PlatformResults {

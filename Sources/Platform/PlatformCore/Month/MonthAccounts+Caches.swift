@@ -7,10 +7,11 @@ package struct PrefillUse: Sendable {
   /// The hits on prefilled objects as a share of what the tier would fetch without them, and the same for refused objects.
   package let share: Double
   package let refusedShare: Double
-  /// The time from the prefill to the middle of those days.
-  package let ageDays: Double
-  /// The time in which the slowest cache that still has such hits misses as many bytes as its disk holds.
-  package let turnoverDays: Double
+  /// An estimate of the warm-up after which these hits are negligible.
+  package let neededDays: Double
+
+  /// A prefill that saves a smaller share of the upstream traffic has worn off.
+  package static let negligibleShare = 0.02
 }
 
 extension MonthAccounts {
@@ -29,12 +30,16 @@ extension MonthAccounts {
     let age = scenario.cdn.history / .day + start + Double(ordinary.simulatedDays) / 2
     return [topology.sites, topology.regionals, topology.regionals.upperBound..<topology.origin].compactMap { tier in
       var all = LinkTraffic()
-      var turnover = 0.0
+      var needed = 2 * age
       for link in tier {
         let own = days.rows.reduce(into: LinkTraffic()) { $0.add($1[link], times: 1 / Double(ordinary.count)) }
         all.add(own, times: 1)
         guard own.prefillHits.bytes > 0, let cache = topology.links[link].cache else { continue }
-        turnover = max(turnover, Double(cache.reactiveBytes) / max(1, own.fetched - own.liveFetched))
+        // A prefill lasts for one disk of misses in an LRU, and for up to four in policies that count requests.
+        // Behind an admission rule, only what is stored displaces it.
+        let misses = (own.fetched - own.liveFetched) / 4
+        let displaced = cache.admission == "none" ? misses : min(misses, own.stored / 1.5)
+        needed = max(needed, Double(cache.reactiveBytes) / max(1, displaced))
       }
       guard all.prefillHits.bytes > 0 else { return nil }
       let upstream = all.fetched + all.filled
@@ -42,7 +47,7 @@ extension MonthAccounts {
       return PrefillUse(
         share: hits.bytes / (hits.bytes + upstream),
         refusedShare: hits.refusedBytes / max(1, hits.refusedBytes + upstream),
-        ageDays: age, turnoverDays: turnover)
+        neededDays: min(365, needed.rounded(.up)))
     }
   }
 }

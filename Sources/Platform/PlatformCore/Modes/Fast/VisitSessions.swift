@@ -209,16 +209,28 @@ struct VisitSessions {
   /// Lets another viewer take over a vacant session, some time after its place has recovered.
   private mutating func replaceViewer(in slot: Int) {
     var session = sessions[slot]
-    let draw = steering.draw(session, .givesUp, StreamKey.mixed(UInt64(window.lowerBound.nanoseconds)))
-    guard !places[Int(session.place)].keepsViewersAway, draw < window.seconds / Replacements.meanDelay.seconds else {
+    guard !places[Int(session.place)].keepsViewersAway, let arrival = arrivalOfReplacement(of: session) else {
       return hasVacancies = true
     }
     session.isVacant = false
     session.goesTo = Viewer.stays
     batches[batch(for: Int(session.place))].counters.arrivals += Int64(session.viewers)
-    let delay = min(window.seconds, 2 * Replacements.meanDelay.seconds) * steering.draw(session, .givesUp)
-    route(&session, displacedFrom: Viewer.stays, at: window.lowerBound + .seconds(delay))
+    route(&session, displacedFrom: Viewer.stays, at: arrival)
     sessions[slot] = session
+  }
+
+  /// `nil` if nobody comes in this window; after an outage, the delay is that of a played replacement.
+  private func arrivalOfReplacement(of session: Session) -> SimTime? {
+    let start = window.lowerBound
+    let longestDelay = Replacements.meanDelay * 2
+    let recoveries = steering.outages[Int(session.place)].map(\.upperBound)
+    if let recovery = recoveries.last(where: { $0 <= start }), start <= recovery + Replacements.pause + longestDelay {
+      let delay = SimDuration.seconds(longestDelay.seconds * steering.draw(session, .givesUp))
+      let arrival = max(start, recovery + Replacements.pause + delay)
+      return arrival < window.upperBound ? arrival : nil
+    }
+    let draw = steering.draw(session, .givesUp, StreamKey.mixed(UInt64(start.nanoseconds)))
+    return draw < window.seconds / Replacements.meanDelay.seconds ? start : nil
   }
 
   /// Sends a new session to the place that steering names.
