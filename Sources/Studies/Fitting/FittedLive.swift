@@ -216,7 +216,7 @@ struct FittedLive {
       ([(high, share)] + (low.map { [($0, 1 - share)] } ?? [])).map { rung, share in
         [
           "name": .text("up to \(rung.height)p"), "share": .number((share * 1_000).rounded() / 1_000),
-          "height": .integer(rung.height),
+          "height": .integer(rung.height), "codecs": [.text(DeviceSettings.everyCodec)],
         ]
       })
   }

@@ -165,7 +165,7 @@ struct FittedScenario {
       [
         "name": .text("up to \(catalog.ladder[rung].name)"),
         "share": .number(rounded(Double(known.count { $0 == rung }) / Double(max(1, known.count)))),
-        "height": .integer(heights[rung]),
+        "height": .integer(heights[rung]), "codecs": [.text(DeviceSettings.everyCodec)],
       ]
     }
     var edge: JSONValue = [

@@ -74,6 +74,8 @@ public struct JSONText: Sendable {
   }
 
   /// The same for a text of settings, where the path may lead through a default list or the short form of a group.
+  ///
+  /// The position after the last item of a list appends one: a whole item, or one that begins with its name or kind.
   package mutating func set(path: String, to text: String, origin: String, guide: SettingsGuide?) throws(InputError) {
     let place = InputPlace(source: origin, path: path)
     let steps = try Self.steps(of: path, place: place)
@@ -88,7 +90,9 @@ public struct JSONText: Sendable {
       value = JSONNode(.text(text), at: place)
     }
     let expansion = guide.flatMap { self.expansion(along: steps, $0, origin: origin) }
-    guard let expansion else { return try Self.set(value, at: steps[...], in: &root, origin: origin) }
+    guard let expansion else {
+      return try Self.set(value, at: steps[...], in: &root, origin: origin, appends: guide != nil)
+    }
     try Self.set(expansion.node, at: steps[..<expansion.depth], in: &root, origin: origin)
     try set(path: path, to: text, origin: origin, guide: guide)
   }
@@ -155,7 +159,7 @@ public struct JSONText: Sendable {
   }
 
   private static func set(
-    _ value: JSONNode, at steps: ArraySlice<String>, in node: inout JSONNode, origin: String
+    _ value: JSONNode, at steps: ArraySlice<String>, in node: inout JSONNode, origin: String, appends: Bool = false
   ) throws(InputError) {
     guard let step = steps.first else {
       node = value
@@ -180,15 +184,21 @@ public struct JSONText: Sendable {
         members.append(JSONMember(key: step, keyPlace: position, value: JSONNode(.object([]), at: position)))
         index = members.count - 1
       }
-      try set(value, at: rest, in: &members[index].value, origin: origin)
+      try set(value, at: rest, in: &members[index].value, origin: origin, appends: appends)
     case .array(var items):
+      // Any other key of a missing item is more likely a miscounted position.
+      if appends, Int(step) == items.count, [[], ["name"], ["what"]].contains(rest) {
+        items.append(JSONNode(.null, at: position))
+      }
       guard let index = Int(step), items.indices.contains(index) else {
         let range = items.isEmpty ? "the array is empty" : "its items are 0 to \(items.count - 1)"
-        throw InputError(position, "\(here ?? "the text") has no item '\(step.shortened(to: 40))': \(range)")
+        throw InputError(
+          position, "\(here ?? "the text") has no item '\(step.shortened(to: 40))': \(range)",
+          suggestion: appends ? "to add one, set \(joined(here, "\(items.count)")) to the whole item" : nil)
       }
       node.content = .null
       defer { node.content = .array(items) }
-      try set(value, at: rest, in: &items[index], origin: origin)
+      try set(value, at: rest, in: &items[index], origin: origin, appends: appends)
     case .flag, .number, .text:
       throw InputError(
         position,

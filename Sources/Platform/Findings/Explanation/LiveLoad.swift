@@ -20,7 +20,7 @@ struct LiveLoad {
         caution: "players choose lower bit rates on full links"),
       ExplanationRow("live_edge_use", "", egress / links, "live egress / all edge links"),
     ]
-    let renditions = Double(pattern.videoBytes.count)
+    let renditions = Double(pattern.keptRungs(in: scenario.catalog))
     for channel in scenario.live {
       let (name, delivery) = (channel.name, channel.isLowLatency ? "chunk" : "segment")
       rows += [

@@ -1,5 +1,5 @@
 import PlayerModel
-import Scenarios
+package import Scenarios
 import SimEngine
 
 /// The media that one or many titles are made of: a packaged ladder, with the rates, codecs and audio of a scenario.
@@ -18,6 +18,8 @@ package final class Encode: Sendable {
   let sizeSequence: SizeSequence
   /// The video renditions of one codec.
   var renditionCount: Int { meanRates.count }
+  /// Those renditions, and the ones that `catalog.max_rate` drops.
+  let packagedRenditionCount: Int
 
   /// The audio track for the viewers of each language, and the share of the viewers of each track; both empty if the audio
   /// has no files of its own.
@@ -35,7 +37,7 @@ package final class Encode: Sendable {
   static func all(_ media: SegmentPattern, _ settings: CatalogSettings) -> [Encode] {
     let patterns = [media] + media.others
     let isMultilingual = patterns.areMultilingual
-    let columns = patterns.reduce(0) { max($0, $1.videoBytes.count) }
+    let columns = patterns.reduce(0) { max($0, $1.keptRungs(in: settings)) }
     // Primes above every automatic sampling rate; one encode alone needs hours of scenes.
     let sceneRows = patterns.count <= 16 ? 4_093 : 1_009
     return patterns.enumerated().map { number, pattern in
@@ -54,14 +56,17 @@ package final class Encode: Sendable {
     let seconds = media.segmentDuration.seconds
     let rungs = settings.rungsBitsPerSecond
     let ownRates = media.meanRates
-    let means = rungs.isEmpty ? ownRates : rungs.map { Double($0) }
-    let pictures = Self.pictures(of: media, heights: settings.heights)
+    let kept = media.keptRungs(in: settings)
+    func adjusted(_ rates: [Double]) -> [Double] { rates.prefix(kept).map { $0 * settings.rateFactor } }
+    let means = media.meanRates(in: settings)
+    let pictures = Array(Self.pictures(of: media, heights: settings.heights).prefix(kept))
     meanRates = means
-    nominalRates = media.nominalRates(rungs: rungs)
-    averageRates = media.averageRates(rungs: rungs)
+    nominalRates = adjusted(media.nominalRates(rungs: rungs))
+    averageRates = adjusted(media.averageRates(rungs: rungs))
+    packagedRenditionCount = ownRates.count
     self.pictures = pictures
     packaging = media.packaging
-    firstVariant = media.firstVariant
+    firstVariant = media.firstVariant.map { min($0, kept - 1) }
     sizeSequence = SizeSequence(media, hasScenes: scenes != nil)
 
     let (tracks, numbers) = Self.audioTracks(of: media, settings.audio, isMultilingual: isMultilingual)
@@ -94,7 +99,7 @@ package final class Encode: Sendable {
       audioKbps: ratesIncludeAudio ? 0 : audioKbps, scores: scores,
       segmentDuration: media.segmentDuration)
     let factors = sizeSequence == .generated ? scenes?.factors : nil
-    let reordered = sizeSequence == .reordered ? scenes?.sequence(ofSizes: media.videoBytes[means.count - 1]) : nil
+    let reordered = sizeSequence == .reordered ? scenes?.sequence(ofSizes: media.videoBytes[ownRates.count - 1]) : nil
     let sequence = reordered ?? Array(0..<(factors?.count ?? media.patternLength))
     let bytes = means.indices.map { rung -> [Double] in
       if let factors { return factors.map { $0 * means[rung] * seconds / 8 } }
@@ -147,6 +152,19 @@ package final class Encode: Sendable {
       let shape = size.height > 0 ? Double(size.width) / Double(size.height) : 16 / 9
       return PictureSize(width: Int((Double(height) * shape).rounded()), height: height)
     }
+  }
+}
+
+extension SegmentPattern {
+  /// The number of its rungs that a catalog uses.
+  package func keptRungs(in settings: CatalogSettings) -> Int {
+    settings.keptRungs(of: nominalRates(rungs: settings.rungsBitsPerSecond))
+  }
+
+  /// The mean bit rates of those rungs in the catalog.
+  package func meanRates(in settings: CatalogSettings) -> [Double] {
+    let rates = settings.rungs.isEmpty ? meanRates : settings.rungsBitsPerSecond.map { Double($0) }
+    return rates.prefix(keptRungs(in: settings)).map { $0 * settings.rateFactor }
   }
 }
 

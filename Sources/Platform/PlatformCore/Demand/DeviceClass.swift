@@ -27,16 +27,14 @@ struct DeviceClass: Sendable {
     if given.isEmpty {
       var any = DeviceSettings()
       any.name = "any"
-      any.codecs = catalog.codecRates.enumerated().sorted { ($0.1, $0.0) < ($1.1, $1.0) }.map {
-        catalog.codecNames[$0.0]
-      }
+      any.codecs = [DeviceSettings.everyCodec]
       any.height = .max
       given = [any]
     }
     return given.map { device in
       DeviceClass(
         name: device.name,
-        codecs: device.codecs.map { name in
+        codecs: device.preferredCodecs(among: catalog.codecNames, rates: catalog.codecRates).map { name in
           guard let codec = catalog.codecNames.firstIndex(of: name) else {
             preconditionFailure("a checked scenario has no device with an unknown codec: '\(name)'")
           }

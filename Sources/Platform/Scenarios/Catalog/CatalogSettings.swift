@@ -24,6 +24,10 @@ public struct CatalogSettings: SettingsGroup, Equatable {
   public var rungs: [RungSettings] = []
   /// Lines of each video rendition, lowest first; empty keeps the files' own resolutions.
   public var heights: [Int] = []
+  /// A factor on the video rates of every ladder.
+  package var rateFactor = 1.0
+  /// The rungs above this rate are dropped from every ladder.
+  package var maxBitsPerSecond: Int64?
   /// What the placement plan calls the video renditions, lowest first, and then the audio languages.
   package var renditionNames: [String] = []
   /// Codecs that titles are encoded with; empty for H.264 alone.
@@ -49,6 +53,12 @@ public struct CatalogSettings: SettingsGroup, Equatable {
 
   /// Whether a file gives the segment sizes.
   package var hasManifest: Bool { manifest != "none" || !manifests.isEmpty }
+
+  /// How many rungs `max_rate` leaves of a ladder with these declared rates.
+  package func keptRungs(of rates: [Double]) -> Int {
+    guard let limit = maxBitsPerSecond else { return rates.count }
+    return max(1, rates.count { ($0 * rateFactor).rounded() <= Double(limit) })
+  }
 
   /// 1000 titles with the ladder's own rates.
   public init() {}
@@ -100,6 +110,17 @@ public struct CatalogSettings: SettingsGroup, Equatable {
         "Height in pixels of each video rendition, lowest first; if omitted, the manifest's heights apply."
       )
       .marked(.choice)
+      .number(
+        "rate_factor", \.rateFactor, 0.05...10,
+        "Factor on the video bit rates of every title and live channel. Heights and stated qualities stay."
+      )
+      .marked(.choice, .called("bit rate factor"))
+      .value(
+        "max_rate", \.maxBitsPerSecond, .optional(RungSettings.rate, initial: 4_000_000),
+        "Drops from every ladder the rungs whose declared bit rate, times 'rate_factor', is higher; the lowest rung "
+          + "stays. Recorded sessions take the highest rung that is left."
+      )
+      .marked(.choice, .called("highest bit rate"))
       .texts(
         "rendition_names", \.renditionNames, 0...64,
         "Names in placement.csv: the video renditions, lowest first, and then the audio languages. If omitted, bit rates "

@@ -24,12 +24,27 @@ public struct DeviceSettings: SettingsGroup, Equatable {
   /// A device that decodes H.264 at any resolution.
   public init() {}
 
+  /// The entry of `codecs` that stands for all those of the catalog.
+  package static let everyCodec = "*"
+
+  package func plays(_ codec: String) -> Bool { codecs.contains(codec) || codecs.contains(Self.everyCodec) }
+
+  /// Its `codecs`, in which `everyCodec` is replaced by those of a catalog, the lowest rate first.
+  package func preferredCodecs(among names: [String], rates: [Double]) -> [String] {
+    let all = rates.indices.sorted { (rates[$0], $0) < (rates[$1], $1) }.map { names[$0] }
+    return codecs.flatMap { $0 == Self.everyCodec ? all : [$0] }
+  }
+
   /// The table of an element of `viewers.devices`.
   public static var settings: SettingsTable<DeviceSettings> {
     SettingsTable<DeviceSettings>("One class of devices.")
       .text("name", \.name, "Name in the results.")
       .number("share", \.share, 0...1_000_000, "Weight of the class; the weights need not add up to 1.")
-      .texts("codecs", \.codecs, 1...8, "Codecs that it decodes, in order of preference, named as in catalog.codecs.")
+      .texts(
+        "codecs", \.codecs, 1...8,
+        "Codecs that it decodes, in order of preference, named as in catalog.codecs. "
+          + "\"*\" stands for all, the lowest rate first."
+      )
       .integer(
         "height", \.height, 1...100_000,
         "Largest video height that it requests, in pixels. It needs heights from the manifest or from catalog.heights."
@@ -95,12 +110,13 @@ extension Scenario {
     }
     for (index, device) in viewers.devices.enumerated() {
       let key = "viewers.devices[\(index)]"
-      for codec in device.codecs where !codecs.contains(where: { $0.name == codec }) {
+      for codec in device.codecs
+      where codec != DeviceSettings.everyCodec && !codecs.contains(where: { $0.name == codec }) {
         object(
           "\(key).codecs", "no title is encoded with '\(codec)'",
           NameSuggestion.phrase(for: codec, in: codecs.map(\.name)) ?? "add it to 'catalog.codecs'")
       }
-      if !device.codecs.contains(codecs[0].name) {
+      if !device.plays(codecs[0].name) {
         object(
           "\(key).codecs", "'\(device.name)' cannot play titles that are available only in '\(codecs[0].name)'",
           "add \"\(codecs[0].name)\"")

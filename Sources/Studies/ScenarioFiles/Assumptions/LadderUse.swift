@@ -14,7 +14,9 @@ package struct LadderUse {
   package init(_ file: ScenarioFile) {
     let catalog = file.scenario.catalog
     let known = catalog.heights.isEmpty ? file.pattern.pictures.map(\.height) : catalog.heights
-    rungs = catalog.rungs.isEmpty ? file.pattern.meanRates : catalog.rungsBitsPerSecond.map { Double($0) }
+    let kept = file.pattern.meanRates(in: catalog)
+    // A dropped rung keeps its place and its height, and has the highest rate that is left.
+    rungs = file.pattern.videoBytes.indices.map { kept[min($0, kept.count - 1)] }
     heights = known.contains(0) ? nil : known
     viewers = file.scenario.viewers
   }

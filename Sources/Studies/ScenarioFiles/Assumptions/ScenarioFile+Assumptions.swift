@@ -15,6 +15,7 @@ extension ScenarioFile {
     all.removeAll {
       $0.key == AssumedDefault.playerKey && (scenario.viewers.recording != nil || !LadderUse(self).dependsOnPlayer)
     }
+    if let inventedDevices { all.insert(inventedDevices, at: 0) }
     guard scenario.kind == .platform, scenario.hasZipfPopularity, scenario.has(.caches) else { return all }
     let hasShapes = PopularityShape.allCases.allSatisfy { $0.stored(in: scenario) != nil }
     if !all.contains(where: { $0.key == AssumedDefault.exponentKey }) {
@@ -30,6 +31,22 @@ extension ScenarioFile {
       all.append(AssumedDefault(key: AssumedDefault.shapeKey, words: "one shape of popularity", topics: [.cacheChoice]))
     }
     return all
+  }
+
+  /// The devices that `fit` adds to match a mean bit rate, which it names after their height.
+  private var inventedDevices: AssumedDefault? {
+    let devices = scenario.viewers.devices
+    let invented = devices.filter { device in
+      let height = "\(device.height)p"
+      // The devices of an access log are measured, and named after its renditions.
+      let isOfLiveExport = device.name == "up to \(height)" && scenario.catalog.renditionNames.isEmpty
+      return device.share > 0 && (isOfLiveExport || scenario.today != nil && device.name.hasSuffix("-\(height)"))
+    }
+    guard let height = invented.map(\.height).min() else { return nil }
+    let capped = devices.filter { $0.height == height }.reduce(0) { $0 + $1.share }
+    let share = DisplayNumber.percent(capped / devices.reduce(0) { $0 + $1.share }, digits: 2)
+    return AssumedDefault(
+      key: "viewers.devices", words: "fitted devices, \(share) of them capped at \(height)p", topics: [.ladderChoice])
   }
 }
 

@@ -95,6 +95,16 @@ extension CatalogMedia {
     if settings.hasScenes, !titles.contains(where: \.pattern.isShortSample) {
       InputWarnings.post(place(of: "scenes"), "has no effect, because all media last ten minutes or more")
     }
+    if let limit = settings.maxBitsPerSecond {
+      let tooHigh = titles.filter {
+        ($0.pattern.nominalRates(rungs: settings.rungsBitsPerSecond)[0] * settings.rateFactor).rounded() > Double(limit)
+      }
+      if !tooHigh.isEmpty {
+        InputWarnings.post(place(of: "max_rate"), "is below the lowest rung of \(names(of: tooHigh)), which stays")
+      } else if titles.allSatisfy({ $0.pattern.keptRungs(in: settings) == $0.rungCount }) {
+        InputWarnings.post(place(of: "max_rate"), "has no effect, because no rung is higher")
+      }
+    }
     if audioFiles == 0, settings.audio != AudioSettings() {
       InputWarnings.post(place(of: "audio"), "has no effect, because the media have no separate audio; 'rate' adds it")
     } else if settings.audio.channels != AudioSettings().channels, settings.audio.bitsPerSecond != nil {
@@ -105,8 +115,7 @@ extension CatalogMedia {
         place(of: "titles"), "only the first \(settings.titles) of \(sharedCount) manifests have a title")
     }
     let devices = scenario.viewers.devices
-    for codec in settings.codecs where !devices.isEmpty && !devices.contains(where: { $0.codecs.contains(codec.name) })
-    {
+    for codec in settings.codecs where !devices.isEmpty && !devices.contains(where: { $0.plays(codec.name) }) {
       InputWarnings.post(place(of: "codecs"), "nobody plays the codec '\(codec.name)', because no device lists it")
     }
     let unknown = titles.filter { !$0.hasHeights }

@@ -91,7 +91,7 @@ extension ScenarioFile {
     // The root mean square, because the long waits do the harm.
     let cv = store?.cv ?? cdn.origin.serviceCV
     let firstByte = (store?.mean ?? cdn.origin.service).seconds * (1 + cv * cv).squareRoot()
-    let topRate: Double = scenario.catalog.rungsBitsPerSecond.max().map { Double($0) } ?? pattern.meanRates.max() ?? 0
+    let topRate = pattern.meanRates(in: scenario.catalog).max() ?? 0
     let bits = topRate * pattern.segmentDuration.seconds
     let transfers =
       bits / scenario.originFetchRate.bitsPerSecond

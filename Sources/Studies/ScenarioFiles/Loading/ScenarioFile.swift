@@ -24,7 +24,7 @@ package struct ScenarioFile: Sendable {
   /// The capacity trace that edge links follow, if it names one.
   package let edgeTrace: CapacityTrace?
   /// How its traces and tables of viewers were read, for the user.
-  package let notes: [String]
+  package private(set) var notes: [String]
   /// Every file that was opened to make it, apart from the scenario itself.
   private(set) var openedFiles: [OpenedFile] = []
   /// The checksum of the scenario's own text, before any override.
@@ -86,6 +86,11 @@ package struct ScenarioFile: Sendable {
     return shortened
   }
 
+  /// The scenario of an edited copy of its text, as if that were the file.
+  package func reloaded(from text: JSONText, _ overrides: [ScenarioOverride] = []) throws -> ScenarioFile {
+    try ScenarioFile(text, overrides: overrides, inputs: inputCache)
+  }
+
   private static func load(
     _ text: JSONText, _ overrides: [ScenarioOverride], variantOf base: ScenarioFile?, inputs: InputCache
   ) throws -> ScenarioFile {
@@ -94,7 +99,15 @@ package struct ScenarioFile: Sendable {
       OpenedFiles.note(base?.openedFiles ?? [])
       var document = text
       try document.apply(overrides, scenarioAt: text.source, inputs: inputs)
-      return try ScenarioFile(path: text.source, document: document, inputs: inputs)
+      do {
+        return try ScenarioFile(path: text.source, document: document, inputs: inputs)
+      } catch let refusal as InputError {
+        guard let shares = try document.balanceVendorShares(after: (base?.overrides ?? []) + overrides),
+          var balanced = try? ScenarioFile(path: text.source, document: document, inputs: inputs)
+        else { throw refusal }
+        balanced.notes.append("so that the vendors' shares add up, \(shares)")
+        return balanced
+      }
     }
     var file = loaded.value
     file.openedFiles = loaded.files
@@ -165,7 +178,8 @@ package struct ScenarioFile: Sendable {
     media.reportNotes()
     try media.checkLanguages()
     try media.checkLadders(of: scenario.catalog)
-    try checkRules(of: scenario, media.document, path: path, qualities: media.mostRungs)
+    let qualities = media.titles.reduce(0) { max($0, $1.pattern.keptRungs(in: scenario.catalog)) }
+    try checkRules(of: scenario, media.document, path: path, qualities: qualities)
     media.warnOfUnusedSettings(in: scenario)
   }
 

@@ -68,6 +68,29 @@ extension JSONText {
     try set(path: "player.mix", to: "[]", origin: abr.origin)
   }
 
+  /// Scales the vendors' shares that no override has set, so that all add up to 1.
+  ///
+  /// - Returns: the new shares in words; `nil` if no share was set, or none can make up for it.
+  mutating func balanceVendorShares(after overrides: [ScenarioOverride]) throws -> String? {
+    guard case .array(let vendors)? = root["cdn"]?["providers"]?.content else { return nil }
+    func share(_ group: JSONNode?) -> Double? {
+      group?["share"].flatMap { try? Quantity.number($0.value.plainText, .fraction) }
+    }
+    func sum(_ numbers: [Int]) -> Double { numbers.compactMap { share(vendors[$0]) }.reduce(0, +) }
+    let origins = overrides.filter { $0.path.hasSuffix(".share") }.map(\.origin)
+    let stated = vendors.indices.filter { share(vendors[$0]) != nil }
+    let fixed = stated.filter { origins.contains(vendors[$0]["share"]?.place.source ?? "") }
+    let others = stated.filter { !fixed.contains($0) }
+    let rest = 1 - sum(fixed) - (share(root["cdn"]?["overflow"]) ?? 0)
+    guard !fixed.isEmpty, !others.isEmpty, rest > -1e-9 else { return nil }
+    return try others.map { number in
+      let part = sum(others) > 0 ? sum([number]) / sum(others) : 1 / Double(others.count)
+      let new = (max(0, rest) * part).rounded(toDigits: 12)
+      try set(path: "cdn.providers.\(number).share", to: "\(new)", origin: source)
+      return "\(vendors[number]["name"]?.value.plainText ?? "") gets \(DisplayNumber.percent(new))"
+    }.joined(separator: ", ")
+  }
+
   private var rungRates: [Double] {
     guard case .array(let rungs)? = root["catalog"]?["rungs"]?.value else { return [] }
     return rungs.compactMap { try? Double(Quantity.baseUnits(($0["rate"] ?? $0).plainText, .bitRate)) }
@@ -87,11 +110,12 @@ extension JSONText {
     try set(path: "catalog.heights", to: JSONValue.array(nearest).text(), origin: source)
   }
 
-  /// Replaces the name of a vendor or a channel by its number.
+  /// Replaces the name of a vendor, a channel or a codec by its number.
   private func numberingItem(in path: String, origin: String) throws -> String {
     let lists = [
       ("cdn.providers", root["cdn"]?["providers"], "vendor", "share", ProviderSettings().name),
       ("live", root["live"], "channel", "audience.viewers", LiveChannelSettings().name),
+      ("catalog.codecs", root["catalog"]?["codecs"], "codec", "titles", CodecSettings().name),
     ]
     for (list, node, noun, key, unnamed) in lists where path.hasPrefix(list + ".") {
       guard case .array(let items)? = node?.content else { continue }

@@ -31,9 +31,7 @@ struct MeanBitRate {
       }
     }
     if devices.isEmpty {
-      let codecs = scenario.catalog.codecs.sorted { $0.rate < $1.rate }.map { JSONValue.text($0.name) }
-      let any: JSONValue = ["name": "any", "share": 1]
-      devices = [(1, heights.count - 1, codecs.isEmpty ? any : any.setting("codecs", .array(codecs)))]
+      devices = [(1, heights.count - 1, ["name": "any", "share": 1, "codecs": [.text(DeviceSettings.everyCodec)]])]
     }
     (self.heights, self.devices) = (heights, devices)
     caps = (0..<(devices.map(\.topRung).max() ?? 0)).filter { heights[$0] < heights[$0 + 1] }.reversed()

@@ -36,10 +36,11 @@ struct BitrateSessions: Sendable {
   init(_ file: ScenarioFile, segments: Int = 40, seed: UInt64) {
     let pattern = file.pattern
     let own = pattern.meanRates
-    let rungs = file.scenario.catalog.rungsBitsPerSecond
-    let rates = rungs.isEmpty ? own : rungs.map { Double($0) }
+    let catalog = file.scenario.catalog
+    let rates = pattern.meanRates(in: catalog)
+    let declared = pattern.nominalRates(rungs: catalog.rungsBitsPerSecond).prefix(rates.count)
     ladder = QualityLadder(
-      bitratesKbps: pattern.nominalRates(rungs: rungs).map { $0 / 1000 }, segmentDuration: pattern.segmentDuration)
+      bitratesKbps: declared.map { $0 * catalog.rateFactor / 1000 }, segmentDuration: pattern.segmentDuration)
     rows = pattern.patternLength
     var bits: [Double] = []
     for position in 0..<rows {

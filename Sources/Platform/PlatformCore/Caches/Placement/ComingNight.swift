@@ -84,7 +84,8 @@ package struct ComingNight {
     let (encode, names) = (catalog.encode(ofTitle: file.title), scenario.catalog.renditionNames)
     if catalog.isAudio(file) {
       let language = encode.trackOfLanguage.firstIndex(of: file.representation - catalog.representationCount) ?? 0
-      return names.dropFirst(catalog.renditionCount + language).first
+      let videoNames = catalog.encodes.reduce(0) { max($0, $1.packagedRenditionCount) }
+      return names.dropFirst(videoNames + language).first
         ?? scenario.catalog.audio.languages.dropFirst(language).first.map { "audio-\($0.name)" } ?? "audio"
     }
     let (codec, rung) = file.representation.quotientAndRemainder(dividingBy: catalog.renditionCount)

@@ -13,6 +13,9 @@ final class ListedTerms: Sendable {
   private let exactAccesses: [Int]
   /// By encode and rung: the device class that stops there, else the next better one, else the best.
   private let deviceOfRung: [[Int]]
+  /// By device class: all classes of its height, if they differ in their codecs. A table cannot tell these apart.
+  private let codecVariants: [[Int]]
+  private let deviceKey = StreamKey(seed: 0, replication: 0, entity: "viewers", purpose: "listed-device")
   /// The media that a player requests beyond what is watched.
   let aheadS: Double
 
@@ -24,6 +27,12 @@ final class ListedTerms: Sendable {
     accessMbps = access.map { Double($0.bitsPerSecond) / 1e6 }
     exactAccesses = access.indices.filter { access[$0].hasOneRate }
     aheadS = scenario.player.bufferTarget.seconds
+    codecVariants = devices.map { device in
+      let peers = devices.indices.filter {
+        devices[$0].settings.height == device.settings.height && devices[$0].settings.share > 0
+      }
+      return peers.contains { devices[$0].codecs != device.codecs } ? peers : []
+    }
     deviceOfRung = catalog.encodes.enumerated().map { number, encode in
       let limits = devices.map { $0.qualitiesByEncode[number] }
       return (0..<encode.renditionCount).map { rung in
@@ -39,7 +48,21 @@ final class ListedTerms: Sendable {
   }
 
   func device(of session: RecordedSession) -> Int? {
-    qualities(of: session).map { deviceOfRung[Int(catalog.titles[Int(session.title)].encode)][$0 - 1] }
+    guard let qualities = qualities(of: session) else { return nil }
+    let device = deviceOfRung[Int(catalog.titles[Int(session.title)].encode)][qualities - 1]
+    return codecVariants[device].isEmpty ? device : draw(among: codecVariants[device], for: session)
+  }
+
+  /// Draws one of some device classes by their shares; a session always gets the same.
+  private func draw(among classes: [Int], for session: RecordedSession) -> Int {
+    let key = deviceKey.child(session.arrivedS.bitPattern).child(session.watchS.bitPattern)
+    var stream = RandomStream(key.child(UInt64(session.title)))
+    var rest = stream.uniform() * classes.reduce(0) { $0 + devices[$1].settings.share }
+    for device in classes.dropLast() {
+      rest -= devices[device].settings.share
+      if rest < 0 { return device }
+    }
+    return classes[classes.count - 1]
   }
 
   /// The access class whose rate is nearest by ratio; `nil` where the rate is not known.
