@@ -148,6 +148,16 @@ def test_whole_scenarios_are_compared_and_stressed(tmp_path: Path) -> None:
         simrun.compare([])
 
 
+def test_what_if_gives_the_difference_and_a_scenario_to_keep() -> None:
+    small = {"viewers.memberships": 300}
+    result = simrun.what_if(simrun.example("smoke"), {"cdn.edge.policy": "sieve"}, growth=2, both=small, days=2)
+    hours = result.difference.query("metric == 'month_viewing_hours'").iloc[0]
+    assert hours["changed"] / hours["today"] == pytest.approx(3, rel=0.2)
+    assert "200 % more viewers" in result.answer
+    kept = simrun.run(result.scenario).summary.query("metric == 'month_viewing_hours'")
+    assert kept["value"].iloc[0] == hours["changed"]
+
+
 def test_the_advice_of_headroom_can_be_applied() -> None:
     smoke, steering = simrun.example("smoke"), {"cdn.steering": {}}
     advice = simrun.headroom(smoke, steering, target=0.5)

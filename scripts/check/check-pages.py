@@ -1,9 +1,13 @@
 """Checks report pages in Chromium: nothing is cut off, the console is clean, and tables and menus work.
 
 usage: check-pages.py PAGE...
+
+A page of what-if needs the same question with other prices in a folder FOLDER-repriced.
 """
 
+import csv
 import itertools
+import re
 import shutil
 import sys
 from pathlib import Path
@@ -66,6 +70,31 @@ def check_menu(page: Page) -> list[str]:
     return problems
 
 
+def differences(folder: Path, metric: str) -> dict[str, list[float]]:
+    """Both values of a metric in difference.csv, by entity."""
+    with (folder / "difference.csv").open(newline="", encoding="utf-8") as file:
+        rows = [row for row in csv.DictReader(file) if row["metric"] == metric]
+    return {row["entity"]: [float(row[side] or 0) for side in ("today", "changed")] for row in rows}
+
+
+def check_bills(page: Page, folder: Path) -> list[str]:
+    """Compares the totals of the page with the bills in a folder."""
+    shown = [float(re.sub(r"[^0-9.]", "", text)) for text in page.locator(".prices tfoot .number").all_inner_texts()[:2]]
+    billed = differences(folder, "cost_per_month")["all"]
+    agree = all(abs(value - bill) <= 0.005 * bill for value, bill in zip(shown, billed, strict=True))
+    return [] if agree else [f"the page has the bills {shown}, and {folder.name} has {billed}"]
+
+
+def check_prices(page: Page, folder: Path) -> list[str]:
+    """Types in the prices of the repriced run."""
+    repriced = folder.with_name(f"{folder.name}-repriced")
+    new = differences(repriced, "price")
+    for name, old in differences(folder, "price").items():
+        if new[name] != old:
+            page.locator(f'.prices input[value="{max(old):g}"]').fill(str(max(new[name])))
+    return check_bills(page, repriced)
+
+
 def check(browser: Browser, file: Path, width: int, scripts: bool) -> list[str]:
     page = browser.new_page(viewport={"width": width, "height": 900}, java_script_enabled=scripts)
     problems: list[str] = []
@@ -79,6 +108,9 @@ def check(browser: Browser, file: Path, width: int, scripts: bool) -> list[str]:
         problems.append("the menu of places must be shown with scripts, and only then")
     elif scripts and page.locator(".places").count():
         problems += check_menu(page)
+    if page.locator(".prices").count():
+        problems += check_bills(page, file.parent)
+        problems += check_prices(page, file.parent) if scripts else []
     page.close()
     return [f"{file.parent.name} at {width} px, scripts {'on' if scripts else 'off'}: {text}" for text in problems]
 

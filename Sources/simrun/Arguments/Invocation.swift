@@ -10,7 +10,7 @@ import TextFormats
 struct Invocation: Sendable {
   /// Path of the verb: `["cluster", "plan", "create"]`.
   let verb: [String]
-  private let options: [Option]
+  private var options: [Option]
   /// The names of the flags on the command line.
   let givenFlags: Set<String>
   private var values: [String: [String]]
@@ -34,6 +34,13 @@ struct Invocation: Sendable {
     var longer = self
     longer.values[option(name).name, default: []].append(value)
     return longer
+  }
+
+  /// The same command line for shared code that also reads some options which this verb does not have.
+  func omitting(_ absent: [Option]) -> Invocation {
+    var wider = self
+    wider.options += absent
+    return wider
   }
 
   // MARK: Presence and text

@@ -29,17 +29,25 @@ struct ImpliedOptions {
         suggestion: "vary something else: \(examples.joined(separator: ", or "))")
     }
     variations = comparison.variations
-    let keys = try given.assignments("set").map(\.path)
-    if !scenario.runsCachesOnly, !given.flag("exact"), !given.flag("shadow"), !keys.contains("fidelity") {
-      let keepsPeriod = scenario.cdn.history > .zero || given.isGiven("until") || keys.contains("duration")
-      if keepsPeriod { add("set", "fidelity=caches") } else { add("days", "\(PolicyComparison.days(for: file))") }
-    }
+    if let option = try Self.cacheRunOption(for: file, given) { add(option.name, option.value) }
     for setting in comparison.settings { add("set", setting) }
     if !added.isEmpty { file = try read(invocation) }
     // A policy that --set gives is today's.
     file = file.allowingVariation(of: variations.map(\.path))
     hasOneCatalog = !given.isGiven("replications") && PolicyComparison.isLarge(file)
     if hasOneCatalog { add("replications", "1") }
+  }
+
+  /// The option that makes a played scenario a cache run, unless the command line chooses the mode.
+  static func cacheRunOption(for file: ScenarioFile, _ given: Invocation) throws -> (name: String, value: String)? {
+    let keys = try given.assignments("set").map(\.path)
+    guard !file.scenario.runsCachesOnly, given.givenFlags.isDisjoint(with: ["exact", "shadow"]),
+      !keys.contains("fidelity")
+    else {
+      return nil
+    }
+    let keepsPeriod = file.scenario.cdn.history > .zero || given.isGiven("until") || keys.contains("duration")
+    return keepsPeriod ? ("set", "fidelity=caches") : ("days", "\(PolicyComparison.days(for: file))")
   }
 
   private mutating func add(_ option: String, _ value: String) {

@@ -29,7 +29,8 @@ enum InitVerb {
       guard examples.installedFolder != nil else {
         throw FileError(
           .find, path: examples.expectedFolder,
-          reason: "the examples are not installed; only 'simrun init service' works without them")
+          reason:
+            "the examples are not installed; only 'simrun init service', 'broadcaster' and 'buyer' work without them")
       }
       throw invocation.error(
         "there is no example '\(given)'",
@@ -54,11 +55,14 @@ enum InitVerb {
       printText("  which disks?  simrun compare \(file) --vary cdn.edge.disk_factor=1,2,4")
       printText("  If it states today's figures, match them first, and ask about matched.json instead:")
       printText("                simrun fit \(file) -o matched.json")
+    } else if let starter = StarterScenario.all.first(where: { $0.name == name }) {
+      printText("  Put your own numbers into it, and then ask:")
+      for question in starter.text.matches(of: /simrun what-if .*/) { printText("  \(question.output)") }
     } else {
       printText("  estimate its size:  simrun explain \(file)")
       printText("  run it:             simrun \(file)")
     }
-    if name != StarterScenario.name { printText("  other examples:     simrun init") }
+    if !StarterScenario.all.contains(where: { $0.name == name }) { printText("  other examples:     simrun init") }
     return .success
   }
 }

@@ -24,6 +24,11 @@ enum ReportVerb {
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     let folders = try invocation.operands("DIR").map { try ResultFolder($0) }
+    if case .array(let arguments)? = folders[0].manifest?["argv"], arguments.first == "what-if" {
+      throw invocation.error(
+        "the page of what-if cannot be made from its tables",
+        suggestion: "repeat that command; it reuses its cache runs")
+    }
     let currency = try Currency(commonTo: folders)
     let directory = try OutputDirectory(folders[0].path)
     try directory.replacePage(in: currency) { stage in

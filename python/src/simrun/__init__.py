@@ -13,6 +13,7 @@ Everything is simulated by the executable that comes with the package; this modu
 from simrun.executable import BadInput, SimrunError, version
 from simrun.logs import Fit, cache, fit
 from simrun.notices import SimrunWarning
+from simrun.questions import WhatIf, what_if
 from simrun.results import Comparison, Results
 from simrun.scenario import Scenario, example, load
 from simrun.sizing import Headroom, Search, find, headroom
@@ -28,6 +29,7 @@ __all__ = [
     "Search",
     "SimrunError",
     "SimrunWarning",
+    "WhatIf",
     "cache",
     "compare",
     "example",
@@ -38,4 +40,5 @@ __all__ = [
     "run",
     "sweep",
     "version",
+    "what_if",
 ]

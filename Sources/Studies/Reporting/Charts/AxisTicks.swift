@@ -47,6 +47,7 @@ enum AxisTicks {
     switch scale {
     case .elapsed: return values.map { elapsed($0, step: step) }
     case .clock(let start): return values.map { clock($0 + start, step: step) }
+    case .week(let start, let first): return values.map { weekday($0 + start, first: first, step: step) }
     case .linear, .logarithmic: break
     }
     let largest = values.reduce(0) { max($0, abs($1)) }
@@ -72,6 +73,13 @@ enum AxisTicks {
     }
     if step >= 60 { return "\(DisplayNumber.significant(seconds / 60, digits: 6)) min" }
     return "\(DisplayNumber.significant(seconds, digits: 6)) s"
+  }
+
+  /// `Sat 18:00`, or with ticks several days apart `Sat, day 13`.
+  private static func weekday(_ seconds: Double, first: Int, step: Double) -> String {
+    let days = Int(min(max(seconds / 86_400, 0), 1e9))
+    let name = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"][(first + days) % 7]
+    return step > 86_400 ? "\(name), day \(days + 1)" : "\(name) \(clock(seconds, step: step))"
   }
 
   private static func clock(_ seconds: Double, step: Double) -> String {

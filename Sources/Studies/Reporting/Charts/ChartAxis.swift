@@ -11,6 +11,8 @@ package struct ChartAxis: Sendable {
     case elapsed
     /// Seconds, labelled as times of day; the value 0 is this many seconds after midnight.
     case clock(startSeconds: Double)
+    /// The same with weekdays; Monday is 0.
+    case week(startSeconds: Double, weekday: Int)
   }
 
   /// What the axis measures.
@@ -89,7 +91,7 @@ struct AxisScale {
     }
     let step: Double
     switch axis.scale {
-    case .elapsed, .clock: step = AxisTicks.timeStep(for: (high - low) / Double(tickCount))
+    case .elapsed, .clock, .week: step = AxisTicks.timeStep(for: (high - low) / Double(tickCount))
     case .linear, .logarithmic: step = AxisTicks.niceStep(for: (high - low) / Double(tickCount))
     }
     if !fixed {
@@ -99,7 +101,10 @@ struct AxisScale {
     lower = low
     upper = high
     let offset: Double
-    if case .clock(let start) = axis.scale { offset = start } else { offset = 0 }
+    switch axis.scale {
+    case .clock(let start), .week(let start, _): offset = start
+    case .linear, .logarithmic, .elapsed: offset = 0
+    }
     // Clock ticks stand on whole hours of the day, wherever the run starts.
     let first = ((low + offset) / step - 1e-9).rounded(.up)
     let last = ((high + offset) / step + 1e-9).rounded(.down)
@@ -145,7 +150,7 @@ struct AxisScale {
   func text(_ value: Double) -> String {
     switch scale {
     case .linear, .logarithmic: DisplayNumber.significant(value)
-    case .elapsed, .clock: AxisTicks.labels([value], step: 1, scale: scale).first ?? ""
+    case .elapsed, .clock, .week: AxisTicks.labels([value], step: 1, scale: scale).first ?? ""
     }
   }
 }

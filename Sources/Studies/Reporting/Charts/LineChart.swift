@@ -48,6 +48,8 @@ package struct LineChart: Chart {
   /// The vertical axis.
   package var yAxis: ChartAxis
   package var series: [Series]
+  /// Lines over stacked areas, such as their capacity.
+  package var limits: [Series] = []
   /// What happens meanwhile.
   package var spans: [Span]
   /// Whether the series are areas on top of each other; they must share their `x`.
@@ -87,7 +89,7 @@ package struct LineChart: Chart {
   /// The elements inside the `svg` element.
   package func body(width: Double) -> String {
     let shown = isStacked ? stacked : series
-    let heights = shown.flatMap { series in
+    let heights = (shown + limits).flatMap { series in
       series.points.map(\.y) + series.intervals.flatMap { $0.map { [$0.lowerBound, $0.upperBound] } ?? [] }
     }
     var vertical = yAxis
@@ -98,7 +100,7 @@ package struct LineChart: Chart {
     func frame(headroom: Double) -> ChartFrame {
       ChartFrame(
         title: title, width: width, height: height, xAxis: xAxis, yAxis: yAxis, x: x, y: y,
-        legend: (hasLegend ? series : []).enumerated().map { ($1.name, $1.style ?? $0, isStacked ? .box : .line) },
+        legend: (hasLegend ? legend : []).map { ($0.name, $0.style, $0.isArea ? .box : .line) },
         headroom: headroom)
     }
     // Names of spans stand above the plot, where no line runs through them; how many rows they need follows from the
@@ -113,14 +115,24 @@ package struct LineChart: Chart {
     }
     if isStacked {
       for (index, area) in shown.enumerated() {
-        text += areaText(area, below: index == 0 ? nil : shown[index - 1], index, frame)
+        text += areaText(area, below: index == 0 ? nil : shown[index - 1], legend[index].style, frame)
       }
+      for (line, entry) in zip(limits, legend.dropFirst(series.count)) { text += lineText(line, entry.style, frame) }
     } else {
       for (index, line) in shown.enumerated() { text += ribbonText(line, line.style ?? index, frame) }
       for (index, line) in shown.enumerated() { text += lineText(line, line.style ?? index, frame) }
     }
     return text + hitText(frame)
   }
+
+  /// Limits take the last styles, of which the first has the colour of the text.
+  var legend: [(name: String, style: Int, isArea: Bool)] {
+    series.enumerated().map { ($1.name, $1.style ?? $0, isStacked) }
+      + limits.enumerated().map { ($1.name, ChartStyle.seriesCount - 1 - $0, false) }
+  }
+
+  /// The highest value of the stacked areas and their limits.
+  package var stackedPeak: Double { (stacked + limits).flatMap(\.points).map(\.y).filter(\.isFinite).max() ?? 0 }
 
   /// Each series on top of those before it; a gap counts as nothing.
   private var stacked: [Series] {
@@ -265,7 +277,7 @@ package struct LineChart: Chart {
       let index = columns == 1 ? 0 : column * (longest.count - 1) / (columns - 1)
       let at = longest[index].x
       var lines = [frame.x.text(at)]
-      for series in series.prefix(12) {
+      for series in series.prefix(12) + limits {
         guard let point = Self.nearest(series.points, at), point.y.isFinite else { continue }
         lines.append(
           "\(series.name): \(DisplayNumber.significant(point.y))\(yAxis.unit.isEmpty ? "" : " \(yAxis.unit)")")

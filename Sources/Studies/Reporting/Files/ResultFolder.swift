@@ -63,7 +63,7 @@ package struct ResultFolder: Sendable {
   /// The metrics of summary.csv, in the order of the file.
   package var summary: [Figure] { figures.figures }
   /// The metrics of timeseries.csv, in the order of the file; empty where there is no such file.
-  package let series: [Series]
+  package private(set) var series: [Series]
   /// run.json; `nil` where there is none, as after a comparison.
   package let manifest: JSONValue?
   private let seriesIndex: [Key: Int]
@@ -159,6 +159,15 @@ package struct ResultFolder: Sendable {
     self.series = series
     self.seriesIndex = seriesIndex
     manifest = first.manifest
+  }
+
+  /// The same folder with only the windows that end after a time, if it has any.
+  package func keepingSeries(after seconds: Double) -> ResultFolder {
+    var later = self
+    for index in series.indices {
+      later.series[index].points = series[index].points.map { $0.filter { $0.x > seconds } }
+    }
+    return later.series.contains { !$0.points.joined().isEmpty } ? later : self
   }
 
   /// The configurations, in the order of the files.

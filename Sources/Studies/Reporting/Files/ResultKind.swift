@@ -8,6 +8,7 @@ package struct ResultKind: Hashable, Sendable {
   package static let run = Self(command: "run")
   package static let find = Self(command: "run --find")
   package static let compare = Self(command: "compare")
+  package static let whatIf = Self(command: "what-if")
   package static let headroom = Self(command: "headroom")
   package static let sweepDesign = Self(command: "sweep plan")
   package static let sweep = Self(command: "sweep collect")

@@ -35,6 +35,8 @@ extension ReportPage {
       .sortable button:focus-visible{outline:2px solid}
       [aria-sort=ascending] button::after{content:" ▲"}[aria-sort=descending] button::after{content:" ▼"}
       input,select{font:inherit;padding:3px 8px;max-width:80%}
+      .prices span{display:block}.prices small{color:var(--soft)}.prices input{display:inline;width:5.5em;padding:1px 4px}
+      .prices input:invalid{outline:2px solid var(--c1)}
       .section>summary{margin:20px 0 0;padding-top:12px;border-top:1px solid var(--grid);color:var(--soft)}
       .section>summary h2{display:inline;margin:0;padding:0;border:0;font-size:17px;color:var(--ink)}
       .section>div{scroll-margin-top:64px}

@@ -30,6 +30,8 @@ package struct ReportPage: Sendable {
     case table(Table)
     /// A small table in which some fields stand out.
     case markedTable(MarkedTable)
+    /// Two bills whose prices can be edited.
+    case prices(PriceSheet)
     /// A table behind a line that opens it, with an optional link to the whole of it.
     case foldedTable(String, Table, dataFile: String? = nil)
     /// Files that belong to the page, each with what it holds.
@@ -94,10 +96,11 @@ package struct ReportPage: Sendable {
       switch $0 {
       case .markedTable(let table): table.isSortable
       case .wide(_, let menu): menu != nil
+      case .prices: true
       default: false
       }
     }
-    if needsScript { text += "<script>\n\(Self.script)</script>\n" }
+    if needsScript { text += "<script>\n\(Self.script)\(PriceSheet.script)</script>\n" }
     return text + "</body>\n</html>\n"
   }
 
@@ -156,6 +159,7 @@ package struct ReportPage: Sendable {
       return facts.isEmpty ? "" : "<dl class=\"facts\">\n\(rows.joined())</dl>\n"
     case .table(let table): return self.text(table)
     case .markedTable(let table): return self.text(table)
+    case .prices(let sheet): return sheet.html
     case .foldedTable(let title, let table, let dataFile):
       let more = dataFile.map { "<p>\(link($0))</p>\n" } ?? ""
       return "<details>\n<summary>\(SVGText.escaped(title))</summary>\n\(self.text(table))\(more)</details>\n"

@@ -16,11 +16,21 @@ package struct ScenarioTimeline {
   package let failuresLeftOut: [LineChart.Span]
   /// The axis of simulated time: the time of day where the scenario names one, else time since the start.
   package let axis: ChartAxis
+  /// The same for charts, in which a cache run has weekdays.
+  package let chartAxis: ChartAxis
+  package let isCacheRun: Bool
   /// When the warm-up ends, in seconds since the start.
   package let warmup: Double
 
   private let clock: Clock
   package var calendar: EventCalendar { clock.calendar }
+  /// The time of day at the start.
+  package var startSeconds: Double { clock.start }
+
+  /// What the charts show of a folder: a cache run without its warm-up.
+  package func charted(_ folder: ResultFolder) -> ResultFolder {
+    isCacheRun ? folder.keepingSeries(after: warmup) : folder
+  }
 
   /// Turns times of day into seconds since the start.
   private struct Clock {
@@ -71,6 +81,10 @@ package struct ScenarioTimeline {
       : (start ?? 0) > 0
         ? ChartAxis("time of day", unit: "hh:mm", scale: .clock(startSeconds: start ?? 0))
         : ChartAxis("simulated time", unit: "h, min, s", scale: .elapsed)
+    let firstWeekday = Weekday(rawValue: scenario?["weekday"]?.plainText ?? "") ?? .monday
+    let weekday = firstWeekday.adding(days: clock.calendar.dayAndTime(atSeconds: 0).day - 1)
+    isCacheRun = isCachesOnly
+    chartAxis = isCacheRun ? ChartAxis("time", scale: .week(startSeconds: clock.start, weekday: weekday.number)) : axis
     var found: [LineChart.Span] = []
     warmup = scenario?["warmup"].flatMap(Self.duration) ?? 0
     if warmup > 0 { found.append(LineChart.Span("warm-up, not counted", 0...warmup).of(kind: .warmup)) }

@@ -5,7 +5,7 @@ import TextFormats
 
 /// The scenarios that come with simrun.
 package struct ExampleScenarios {
-  /// `nil` if they are not installed; only the starter is available then.
+  /// `nil` if they are not installed; only the starters are available then.
   package let installedFolder: String?
   /// Where an installation has them.
   package let expectedFolder: String
@@ -24,19 +24,20 @@ package struct ExampleScenarios {
     expectedFolder = installed.first ?? "scenarios"
   }
 
-  /// Their names: the starter, and then the others in alphabetical order.
+  /// Their names: the starters, and then the others in alphabetical order.
   package var names: [String] {
-    guard installedFolder != nil else { return [StarterScenario.name] }
+    let starters = StarterScenario.all.map(\.name)
+    guard installedFolder != nil else { return starters }
     let files = OutputDirectory.files(at: folder).filter { $0.hasSuffix(".json") }
-    return [StarterScenario.name]
-      + files.map { String($0.dropLast(".json".count)) }.filter { $0 != StarterScenario.name }
+    return starters
+      + files.map { String($0.dropLast(".json".count)) }.filter { !starters.contains($0) }
       + [Self.export.name, Self.models.name]
   }
 
   /// What an example is about.
   package func description(of name: String) throws -> String {
-    switch name {
-    case StarterScenario.name: StarterScenario.description
+    if let starter = StarterScenario.all.first(where: { $0.name == name }) { return starter.description }
+    return switch name {
     case Self.export.name: "A made-up export of player analytics for 'simrun fit': two weeks in two countries."
     case Self.models.name: "Two small ONNX classifiers and synthetic digits for 'simrun quant', and the learned models."
     default: try read(name)["description"]?.plainText ?? ""
@@ -67,7 +68,7 @@ package struct ExampleScenarios {
   }
 
   private func content(of file: String) throws -> [UInt8] {
-    if file == "\(StarterScenario.name).json" { return Array(StarterScenario.text.utf8) }
+    if let starter = StarterScenario.all.first(where: { file == "\($0.name).json" }) { return Array(starter.text.utf8) }
     let subfolder = Self.models.files.contains(file) ? "\(Self.models.name)/" : ""
     return try InputFile.bytes("\(folder)/\(subfolder)\(file)")
   }
@@ -80,7 +81,7 @@ package struct ExampleScenarios {
   private func files(of name: String) throws -> [String] {
     if name == Self.export.name { return [Self.export.file, "mux-\(Self.export.file)"] }
     if name == Self.models.name { return Self.models.files + ["learned/abr.onnx", "learned/popularity.onnx"] }
-    if name == StarterScenario.name { return ["\(name).json"] }
+    if StarterScenario.all.contains(where: { $0.name == name }) { return ["\(name).json"] }
     let scenario = try read(name)
     let usesDefaultMedia = scenario["kind"] != "cluster" && scenario["catalog"]?["manifest"] == nil
     // A file may also be a parameter, as in `neural:model=learned/abr.onnx`.

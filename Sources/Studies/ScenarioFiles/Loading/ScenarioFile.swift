@@ -86,11 +86,6 @@ package struct ScenarioFile: Sendable {
     return shortened
   }
 
-  /// The scenario of an edited copy of its text, as if that were the file.
-  package func reloaded(from text: JSONText, _ overrides: [ScenarioOverride] = []) throws -> ScenarioFile {
-    try ScenarioFile(text, overrides: overrides, inputs: inputCache)
-  }
-
   private static func load(
     _ text: JSONText, _ overrides: [ScenarioOverride], variantOf base: ScenarioFile?, inputs: InputCache
   ) throws -> ScenarioFile {

@@ -1,5 +1,11 @@
-/// The commented scenario that `simrun init service` writes; it is part of the executable, and needs no other file.
+/// The commented scenarios that `simrun init` writes; they are part of the executable, and need no other file.
 package enum StarterScenario {
+  package static let all: [(name: String, description: String, text: String)] = [
+    (name, description, text),
+    ("broadcaster", "A starter to edit: a live channel and catch-up from two sites, with overflow.", broadcaster),
+    ("buyer", "A starter to edit: a service that buys all its delivery from two vendors.", buyer),
+  ]
+
   package static let name = "service"
   static let description = "A starter to edit: a subscription service with five sites, a vendor and its own prices."
 

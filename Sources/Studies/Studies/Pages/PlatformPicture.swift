@@ -55,7 +55,7 @@ struct PlatformPicture {
     if let use = whole(Metrics.originLink.use), let rate = whole(Metrics.origin.traffic) {
       links.append(.init("origin", use: value(use), gbps: value(rate)))
     }
-    let time = timeline.axis.text(moment)
+    let time = timeline.chartAxis.text(moment)
     let title = lossy == nil ? "The platform at peak load" : "The platform during its worst failure"
     return PlatformDrawing("\(title), up to \(time)", regions: drawn, links: links)
   }

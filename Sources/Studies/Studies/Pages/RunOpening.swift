@@ -30,12 +30,15 @@ struct RunOpening {
       if incident != nil, timeline.isOfBackEnd(span) { shown.kind = .harmless }
       return shown
     }
-    let sites = isOverlay ? nil : SiteTimelines(folder, runs: runs, axis: timeline.axis, spans: spans)
+    let sites = isOverlay ? nil : SiteTimelines(folder, runs: runs, axis: timeline.chartAxis, spans: spans)
     let audience = try folder.records(PlatformResults.audienceTableName + ".csv")
     var menu = sites?.menu(audience: audience.filter { $0["configuration"] == configuration })
     let whole = try wholeTimeline(&plotter, spans: spans)
     if let whole { charts.append(.init(name: "timeline", chart: whole)) }
 
+    let day = busiestDay(spans: spans)
+    if let day { charts.append(.init(name: "busiest-day", chart: day)) }
+    let firstChart: [ReportPage.Item] = day.map { [.wide($0)] } ?? []
     let defaults = ResultFiles.Configuration(named: configuration, in: folder.manifest).defaults
     let caveats =
       [summary.backTest?.fact].compactMap(\.self) + TodayCheck(summary.figures).facts(subject: "the run")
@@ -46,19 +49,28 @@ struct RunOpening {
     if let incident, let chart = sites?.chart(of: incident) {
       charts.append(.init(name: "incident", chart: chart))
       menu?.firstName = "the affected sites and the rest"
-      opening += [.facts([advice].compactMap(\.self))] + folder.warnings.pageItems() + [.wide(chart, menu: menu)]
+      opening += [.facts([advice].compactMap(\.self))] + folder.warnings.pageItems() + firstChart
+      opening.append(.wide(chart, menu: menu))
       opening.append(.remark(Self.incidentKey))
       platform = [.keyFigures(verdict.keyFigures), .facts(caveats)] + (whole.map { [.wide($0)] } ?? [])
     } else {
       menu?.firstName = "the whole platform"
       opening += [.facts([advice].compactMap(\.self))]
       opening += [measured.map { .markedTable($0.table) } ?? .keyFigures(verdict.keyFigures)]
-      opening += [.facts(caveats)] + folder.warnings.pageItems()
+      opening += [.facts(caveats)] + folder.warnings.pageItems() + firstChart
       opening += whole.map { [.wide($0, menu: menu)] } ?? []
     }
     let events = events(repeatsHeadline: incident == nil && (measured != nil || effects.worst?.lateTitles == nil))
     return [.init("", opening)]
       + [("What happened", events), ("The whole platform", platform)].filter { !$0.1.isEmpty }.map { .init($0, $1) }
+  }
+
+  private func busiestDay(spans: [LineChart.Span]) -> TimelineChart? {
+    guard timeline.isCacheRun, !isOverlay else { return nil }
+    let traffic = DayTraffic(folder, runs: runs, timeline: timeline)
+    guard var chart = traffic.peakTime.flatMap({ traffic.chart("The busiest day", around: $0) }) else { return nil }
+    chart.spans = spans.filter { $0.kind != .warmup }
+    return TimelineChart("The busiest day", charts: [chart], stripHeight: 230)
   }
 
   private func events(repeatsHeadline: Bool) -> [ReportPage.Item] {
@@ -82,6 +94,8 @@ struct RunOpening {
     for layout in ReportSections.atAGlance where curves.count < 3 {
       guard case .chart(let chart, _)? = try plotter.drawing(layout), var curve = chart as? LineChart else { continue }
       curve.spans = spans
+      // A cache run counts only these over time.
+      if timeline.isCacheRun, layout.file == ReportChart.concurrency.rawValue { curve.title = "Live viewers" }
       curve.series.removeAll { !isOverlay && !$0.points.contains { $0.y > 0 } }
       if let line = layout.metrics.lazy.compactMap({ measured[$0.fullName] }).first {
         // Short times are drawn in milliseconds.

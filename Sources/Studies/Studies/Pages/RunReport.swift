@@ -19,8 +19,8 @@ package struct RunReport {
   /// - Parameter others: folders whose curves are drawn over those of the first.
   package init(_ folder: ResultFolder, below others: [ResultFolder] = []) {
     let folders = [folder] + others
-    self.folder = others.isEmpty ? folder : ResultFolder(joining: folders)
     timeline = ScenarioTimeline(scenario: folder.manifest?["scenario"])
+    self.folder = others.isEmpty ? timeline.charted(folder) : ResultFolder(joining: folders)
     let names = Self.names(folders.map(\.title))
     var offset = 0
     var groups: [ReportPlotter.Group] = []
@@ -55,12 +55,12 @@ package struct RunReport {
       try folder.records("\(name).csv").filter { $0["configuration"] == configuration }
     }
     var plotter = ReportPlotter(
-      folder: folder, groups: [group] + others, timeAxis: timeline.axis, spans: effects.marking(timeline.spans))
+      folder: folder, groups: [group] + others, timeAxis: timeline.chartAxis, spans: effects.marking(timeline.spans))
     let opening = RunOpening(
       folder: folder, configuration: configuration, runs: group.runs, timeline: timeline, summary: summary,
       effects: effects, isOverlay: !others.isEmpty)
     var sections = try opening.sections(&plotter, &charts)
-    if let against = try AgainstSection.section(of: folder, timeAxis: timeline.axis) {
+    if let against = try AgainstSection.section(of: folder, timeAxis: timeline.chartAxis) {
       sections.append(against.section)
       charts += against.charts
     }

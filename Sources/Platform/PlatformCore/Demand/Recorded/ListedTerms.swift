@@ -13,7 +13,7 @@ final class ListedTerms: Sendable {
   private let exactAccesses: [Int]
   /// By encode and rung: the device class that stops there, else the next better one, else the best.
   private let deviceOfRung: [[Int]]
-  /// By device class: all classes of its height, if they differ in their codecs. A table cannot tell these apart.
+  /// By device class: all classes of its height, if they differ in their codecs; a table cannot tell these apart.
   private let codecVariants: [[Int]]
   private let deviceKey = StreamKey(seed: 0, replication: 0, entity: "viewers", purpose: "listed-device")
   /// The media that a player requests beyond what is watched.

@@ -1,0 +1,77 @@
+import TextFormats
+
+/// Two monthly bills by price, in which a reader can edit the prices.
+///
+/// Each line is proportional to its price, so the script only scales and adds.
+package struct PriceSheet: Sendable {
+  package typealias Line = (subject: String, unit: String, price: Double, today: Double, changed: Double)
+
+  private let lines: [Line]
+  private let currency: Currency
+
+  package init(_ lines: [Line], in currency: Currency) {
+    self.lines = lines
+    self.currency = currency
+  }
+
+  @_optimize(none)
+  var html: String {
+    let totals = (today: lines.reduce(0) { $0 + $1.today }, changed: lines.reduce(0) { $0 + $1.changed })
+    let hasCents = min(totals.today, totals.changed) < 1_000
+    let symbol = SVGText.escaped(String(currency.text(0).dropLast()))
+    func money(_ amount: Double) -> String {
+      let parts = DisplayNumber.fixed(abs(amount), decimals: hasCents ? 2 : 0).split(separator: ".")
+      let whole = DisplayNumber.grouped(Double(parts[0]) ?? 0).replacing("\u{202F}", with: ",")
+      return symbol + whole + (parts.count > 1 ? ".\(parts[1])" : "")
+    }
+    func cells(_ today: Double, _ changed: Double) -> String {
+      let sign = money(changed - today) == money(0) ? "" : changed < today ? "-" : "+"
+      return [money(today), money(changed), sign + money(changed - today)].map { "<td class=\"number\">\($0)</td>" }
+        .joined()
+    }
+    let rows = lines.map { line in
+      """
+      <tr data-costs="\(line.today) \(line.changed)"><td><label><span>\(SVGText.escaped(line.subject))</span>\(symbol)\
+      <input type="number" min="0" step="any" value="\(NumberText.shortest(line.price))" autocomplete="off" required \
+      readonly> <small>\(SVGText.escaped(line.unit))</small></label></td>\(cells(line.today, line.changed))</tr>
+
+      """
+    }
+    let heads = ["today", "with it", "difference"].map { "<th class=\"number\">\($0)</th>" }.joined()
+    return """
+      <div class="table brief prices" data-symbol="\(symbol)" data-decimals="\(hasCents ? 2 : 0)">
+      <p class="remark" hidden>Edit a price to recompute both bills. The rest of the page keeps the scenario's prices.</p>
+      <table>
+      <thead><tr><th>price</th>\(heads)</tr></thead>
+      <tbody>
+      \(rows.joined())</tbody>
+      <tfoot aria-live="polite"><tr class="marked"><td>total</td>\(cells(totals.today, totals.changed))</tr></tfoot>
+      </table></div>
+
+      """
+  }
+
+  static let script = """
+    for (const sheet of document.querySelectorAll(".prices")) {
+      const {symbol, decimals} = sheet.dataset, format = {minimumFractionDigits: decimals, maximumFractionDigits: decimals};
+      const money = amount => isFinite(amount) ? symbol + Math.abs(amount).toLocaleString("en", format) : "?";
+      const show = (row, [today, changed]) => {
+        const sign = money(changed - today) == money(0) ? "" : changed < today ? "-" : changed > today ? "+" : "";
+        [money(today), money(changed), sign + money(changed - today)].forEach((text, i) => row.cells[i + 1].textContent = text);
+      };
+      sheet.oninput = () => {
+        const totals = [0, 0];
+        for (const row of sheet.querySelector("tbody").rows) {
+          const field = row.querySelector("input"), factor = field.validity.valid ? field.value / field.defaultValue : NaN;
+          const costs = row.dataset.costs.split(" ").map(cost => cost * factor);
+          costs.forEach((cost, side) => totals[side] += cost);
+          show(row, costs);
+        }
+        show(sheet.querySelector("tfoot tr"), totals);
+      };
+      for (const field of sheet.querySelectorAll("input")) field.readOnly = false;
+      sheet.querySelector("p").hidden = false;
+    }
+
+    """
+}

@@ -1,0 +1,148 @@
+package import Advice
+import Findings
+import Platform
+import Reporting
+package import Runs
+package import ScenarioFiles
+import Scenarios
+import SimEngine
+import TextFormats
+
+/// `simrun what-if`: cache runs of today and of a change, with the same viewers and days.
+package struct WhatIfStudy {
+  /// Today, and then the change.
+  package let sides: [ScenarioFile]
+  private let change: ScenarioChange
+
+  static let names = ["today", "changed"]
+  private static let playedName = "played.json"
+  /// Players are simulated if they are expected to take no longer than so many cache runs.
+  private static let mostCacheRuns = 10.0
+
+  package init(today: ScenarioFile, change: ScenarioChange) throws {
+    var period = today.scenario
+    let changed = try Self.file(change.file, over: period, like: today.scenario).scenario
+    let measured = SimTime.zero + period.warmup..<SimTime.zero + period.duration
+    let events = Self.newEvents(of: changed, beside: period)
+    if changed.duration != period.duration || changed.warmup != period.warmup {
+      period = changed
+    } else if events.contains(where: { !measured.contains($0.span.lowerBound) }) {
+      period = changed.cacheRun(
+        measuring: period.duration - period.warmup, after: period.warmup, events: .measured(withFailures: true))
+    }
+    for event in events {
+      guard case .number? = event.event.day else { continue }
+      while event.span.lowerBound >= .zero + period.duration { period.duration += .day }
+    }
+    let files = try [today, change.file].map { try Self.file($0, over: period, like: today.scenario) }
+    sides = try CompareStudy.sharingRates(files.map { Configuration([], file: $0) }).map(\.file)
+    self.change = change
+  }
+
+  /// A scenario whose text states its whole period, so that a plain run of that text gives the same results.
+  private static func file(_ file: ScenarioFile, over period: Scenario, like today: Scenario) throws -> ScenarioFile {
+    let scenario = file.scenario
+    var edits = ScenarioEdits()
+    edits.set("fidelity", "caches")
+    edits.set("duration", period.duration.nanoseconds, .duration)
+    edits.set("warmup", period.warmup.nanoseconds, .duration)
+    if scenario.viewers.recording == nil { edits.set("weekday", .text(period.weekday.rawValue)) }
+    if scenario.seed != today.seed { edits.set("seed", .integer(Int64(today.seed))) }
+    if scenario.replications > 1 { edits.set("replications", 1) }
+    if !scenario.vary.isEmpty { edits.set("vary", []) }
+    if scenario.catalog.heights.isEmpty, file.document.place(of: "catalog.heights") != nil {
+      edits.set("catalog.heights", [])
+    }
+    return try file.withStatedPeriod(edits.overrides(from: "the period of both sides"))
+  }
+
+  private static func newEvents(of changed: Scenario, beside today: Scenario) -> [Occurrence] {
+    let known = today.events
+    return changed.occurrences.filter { new in
+      !known.contains {
+        $0.isSame(as: new.event) && $0.timeOfDay == new.event.timeOfDay && $0.length == new.event.length
+      }
+    }
+  }
+
+  /// Today's run alone; the store keeps it for the study.
+  package static func run(today: ScenarioFile, on scheduler: RunScheduler) throws -> Replication {
+    try run([RunSource(name: names[0], file: WhatIfStudy(today: today, change: .init(today)).sides[0])], on: scheduler)[
+      0]
+  }
+
+  private static func run(_ sources: [RunSource], on scheduler: RunScheduler) throws -> [Replication] {
+    let request = RunRequest(sources)
+    let title = sources[0].file.scenario.name
+    try scheduler.announce(title, [(request, 1)])
+    return try scheduler.run(request, title: title).map(\.[0])
+  }
+
+  /// Runs both sides, and writes their tables, their scenarios and the page.
+  package func run(on scheduler: RunScheduler, writer: ResultWriter) throws -> DifferenceAnswer {
+    let sources = zip(Self.names, sides).map { RunSource(name: $0, file: $1) }
+    try writer.check(for: sides[0].scenario, sources: sources)
+    let runs = try Self.run(sources, on: scheduler)
+    let results = zip(sources, runs).map { ResultFiles.Configuration($0.file, name: $0.name, replications: [$1]) }
+    var answer = DifferenceAnswer(Purchase.list(change.phrases), results, scenarios: sides.map(\.scenario))
+    answer.remarks = change.remarks
+    var scenarios = sources.map { (name: "\($0.name).json", file: $0.file) }
+    let events = Self.newEvents(of: sides[1].scenario, beside: sides[0].scenario)
+    if let period = PlayedPeriod(of: events, in: sides[1].scenario) {
+      let played = try play(period, after: runs, on: scheduler, in: writer.directory, into: &answer)
+      if let played { scenarios.append((Self.playedName, played)) }
+    }
+    let content = ResultWriter.Content(
+      scenario: sides[0].scenario, configurations: results, sources: sources, files: sides.flatMap(\.inputs),
+      warnings: results.flatMap(\.warnings))
+    try writer.write(content) { folder in
+      try folder.write(answer.month.table, to: RunDifference.schema.fileName)
+      if let played = answer.played { try folder.write(played.table, to: RunDifference.playedSchema.fileName) }
+      for (index, (name, file)) in scenarios.enumerated() {
+        var root = file.document.root.value
+        if index > 0 { root["today"] = nil }
+        var text = ScenarioText(bytes: Array((root.text(indented: true) + "\n").utf8))
+        text.move(file, to: writer.directory.path(of: name))
+        try folder.write(String(decoding: text.bytes, as: UTF8.self), to: name)
+      }
+      guard writer.hasPage else { return }
+      let stored = try ResultFolder(folder, title: writer.directory.path, holding: results)
+      try WhatIfReport(answer: answer, sides: sides.map(\.scenario), events: events, folder: stored).write(to: folder)
+    }
+    return answer
+  }
+
+  /// Adds what viewers see to the answer, or else how to find out.
+  ///
+  /// - Returns: the changed side's scenario with players, if there can be one.
+  private func play(
+    _ period: PlayedPeriod, after cacheRuns: [Replication], on scheduler: RunScheduler, in folder: OutputDirectory,
+    into answer: inout DifferenceAnswer
+  ) throws -> ScenarioFile? {
+    let files: [ScenarioFile]
+    do {
+      files = try zip(sides, cacheRuns).map { try period.scenario(of: $0, after: $1) }
+    } catch let error as InputError {
+      answer.remarks.append("Players cannot be simulated: \(error.diagnostics[0]).")
+      return nil
+    }
+    if let plugin = files.lazy.compactMap(\.scenario.pluginSetting).first {
+      answer.remarks.append("Players cannot be simulated with \(plugin).")
+      return nil
+    }
+    func seconds(_ file: ScenarioFile) -> Double {
+      RunTime(scenario: file.scenario, pattern: file.pattern, sample: file.viewerSample, purpose: file.purpose).seconds
+    }
+    guard files.map(seconds).reduce(0, +) <= Self.mostCacheRuns * seconds(sides[0]) else {
+      answer.playCommand = ArgumentLine.text(["simrun", "run", folder.path(of: Self.playedName)])
+      return files[1]
+    }
+    let runs = try Self.run(zip(Self.names, files).map { RunSource(name: "\($0), played", file: $1) }, on: scheduler)
+    let times = [period.measured.lowerBound, period.measured.upperBound].map {
+      sides[1].scenario.calendar.dayAndTime(atSeconds: $0.seconds).time.prefix(5)
+    }
+    answer.played = RunDifference(today: runs[0], changed: runs[1])
+    answer.playedTime = times.joined(separator: " to ")
+    return files[1]
+  }
+}

@@ -1,0 +1,169 @@
+import Advice
+import Reporting
+import Runs
+import ScenarioFiles
+import Scenarios
+import SimEngine
+import Studies
+import TextFormats
+
+/// `simrun what-if SCENARIO ...`: today beside a change.
+enum WhatIfVerb {
+  /// In the order in which they are applied, so that growth leaves a new event as large as it is given.
+  private static let questions: [Option] = [
+    .repeated("change", "PATH=VALUE", "Any other key, such as cdn.edge.disk_factor=2; --set changes both sides."),
+    .value("growth", "SHARE", "More viewers in every audience, such as 40%, or fewer, such as -20%."),
+    .value("bitrates", "SHARE", "All video bit rates at this share of today's, such as 75%."),
+    .value("top-rung", "RATE", "Drop the rungs above this bit rate, such as 4.5Mbps."),
+    .repeated(
+      "codec", "NAME[:...]",
+      "A codec, such as av1:devices=40%,rate=0.65. By default all devices play it, and the rate is 0.65 for av1, 0.7 "
+        + "for h265 and 0.75 for vp9."),
+    .repeated(
+      "split", "NAME=SHARE,...",
+      "The share of the viewers at a vendor, such as elm=60%, or at own sites; own=0 closes these. The others share "
+        + "the rest in proportion."),
+    .repeated("event", "VIEWERS[:...]", "A live event, such as 33000:at=20:00,for=3h,on=saturday; 2 h by default."),
+    .repeated(
+      "outage", "NAME[:...]",
+      "A failure of a site, a vendor, a regional cache, the shield or the origin, such as south:at=20:30,for=30min; "
+        + "1 h by default."),
+  ]
+
+  static let verb = Verb(
+    "what-if", "Show today beside a change: growth, an event, an outage, a codec or a vendor.",
+    discussion: """
+      Options can be combined. Both sides are cache runs with the same viewers and days. An event or an outage happens \
+      once a month, by default in the busiest hour of the busiest day, and its first hour is also run with simulated \
+      players. Writes difference.csv, the scenarios today.json and changed.json, the tables of both runs, and \
+      report.html, in which prices can be edited.
+      """,
+    operands: [
+      Operand("SCENARIO", "Today's scenario, and optionally a changed one.", count: 1...2, completion: .file)
+    ],
+    options: questions + ScenarioOptions.options.filter { !["until", "exact"].contains($0.name) }
+      + PluginOptions.options + [
+        .value("out", "DIR", short: "o", completion: .folder, "Output folder; reports/NAME-what-if by default."),
+        ForceOption.folder, .flag("no-html", "No report.html and no chart."),
+        .flag("quiet", short: "q", "No progress and no summary."), SummaryOption.verbose,
+      ],
+    examples: [
+      Example("simrun init broadcaster && simrun what-if broadcaster.json --outage south", "A site fails at the peak."),
+      Example(
+        "simrun init buyer && simrun what-if buyer.json --growth 50% --codec av1:devices=40%",
+        "More viewers, some of them with AV1."),
+    ], action: run)
+
+  @Sendable static func run(_ commandLine: Invocation) throws -> ExitStatus {
+    let given = commandLine.omitting(ScenarioOptions.options)
+    try SummaryOption.begin(given)
+    try PluginOptions.register(given)
+    let paths = given.operands("SCENARIO")
+    guard Set(paths).count > 1 || questions.contains(where: { given.isGiven($0.name) }) else {
+      let options = questions.map { "--\($0.name)" }.joined(separator: ", ")
+      throw given.error("nothing is changed", suggestion: "give \(options) or a second file")
+    }
+    let steps = try steps(given)
+    var today = try read(paths[0], given)
+    let implied = try ImpliedOptions.cacheRunOption(for: today, given)
+    let invocation = implied.map { given.adding($0.name, $0.value) } ?? given
+    if implied != nil { today = try read(paths[0], invocation) }
+    guard today.scenario.runsCachesOnly else {
+      throw given.error("set", "both sides are cache runs, so omit 'fidelity'")
+    }
+    var change = ScenarioChange(today)
+    if paths.count > 1 {
+      let other = try read(
+        paths[1], invocation.isGiven("days") ? invocation : invocation.adding("set", "fidelity=caches"))
+      change = ScenarioChange(other, name: paths[1].split(separator: "/").last.map(String.init))
+    }
+    let finished = try StudyOptions.run(.whatIf, named: "\(today.scenario.name)-what-if", invocation) {
+      scheduler, writer in
+      for (origin, step) in steps {
+        change.origin = origin
+        try step(&change) { try WhatIfStudy.run(today: today, on: scheduler) }
+      }
+      let study = try WhatIfStudy(today: today, change: change)
+      try PluginOptions.checkUse(invocation, by: study.sides.flatMap(\.scenario.cachePolicies))
+      ScenarioOptions.warnOfUnusedOverrides(in: study.sides)
+      return try study.run(on: scheduler, writer: writer)
+    }
+    guard let (answer, folder, _) = finished else { return .interrupted }
+    if invocation.flag("quiet") {
+      answer.warnings.show()
+    } else {
+      SummaryOption.show(answer.screen(isVerbose: invocation.flag("verbose")), folder: folder, invocation)
+    }
+    return .success
+  }
+
+  private static func read(_ path: String, _ invocation: Invocation) throws -> ScenarioFile {
+    let file = try ScenarioOptions.file(invocation, path: path, isVaried: true)
+    guard file.scenario.kind == .platform else {
+      throw invocation.error(
+        "a cluster-only scenario has no viewers or bill", suggestion: "simrun compare --vary compares its settings")
+    }
+    return file
+  }
+
+  private typealias Step = (inout ScenarioChange, ScenarioChange.TodayRun) throws -> Void
+
+  /// Reads the options, so that a mistake shows before anything runs.
+  private static func steps(_ invocation: Invocation) throws -> [(origin: String, step: Step)] {
+    let overrides = try invocation.assignments("change").map {
+      ScenarioOverride(path: $0.path, value: $0.value, origin: "--change \($0.path)=\($0.value)")
+    }
+    let shared = ["kind", "fidelity", "seed", "start", "weekday", "duration", "warmup", "replications", "vary"]
+    if let key = overrides.map(\.path).first(where: shared.contains) {
+      throw invocation.error("change", "both sides have the same '\(key)'", suggestion: "use --set")
+    }
+    var steps: [(origin: String, step: Step)] = [("--change", { change, _ in try change.set(overrides) })]
+    for option in questions.dropFirst().map(\.name) where invocation.isGiven(option) {
+      let texts = invocation.texts(option)
+      for text in option == "split" ? [texts.joined(separator: ",")] : texts {
+        steps.append(("--\(option) \(text)", try step(OptionValue(option: option, text: text, invocation: invocation))))
+      }
+    }
+    return steps
+  }
+
+  private static func step(_ value: OptionValue) throws -> Step {
+    switch value.option {
+    case "growth":
+      let growth = try value.share(in: -0.99...100)
+      return { change, _ in try change.grow(by: growth) }
+    case "bitrates":
+      let factor = try value.share(in: 0.05...10)
+      return { change, _ in try change.scaleBitRates(by: factor) }
+    case "top-rung":
+      let rate = try value.quantity(.bitRate)
+      return { change, _ in try change.dropRungs(above: rate) }
+    case "codec":
+      let (name, parameters) = try value.parameters(["devices", "rate"])
+      let devices = try parameters["devices"]?.share(in: 0...1) ?? 1
+      let rate = try parameters["rate"]?.share(in: 0.05...10)
+      return { change, _ in try change.addCodec(name, deviceShare: devices, rate: rate) }
+    case "split":
+      let shares = try value.assignments().map { (name: $0.name, share: try $0.value.share(in: 0...1)) }
+      return { change, _ in try change.split(shares) }
+    case "event":
+      let (count, time) = try timed(value, hours: 2)
+      guard let viewers = JSONNumber(count)?.integer, viewers > 0 else {
+        throw value.error("'\(count)' is not a number of viewers", "for example 33000:at=20:00,for=3h")
+      }
+      return { try $0.addEvent(viewers: viewers, time, today: $1) }
+    default:
+      let (name, time) = try timed(value, hours: 1)
+      return { try $0.addOutage(of: name, time, today: $1) }
+    }
+  }
+
+  private static func timed(_ value: OptionValue, hours: Double) throws -> (subject: String, time: EventTime) {
+    let (subject, parameters) = try value.parameters(["at", "for", "on"])
+    var time = EventTime(length: .seconds(hours * 3_600))
+    if let length = parameters["for"] { time.length = .nanoseconds(try length.quantity(.duration)) }
+    time.at = try parameters["at"].map { .nanoseconds(try $0.quantity(.clockTime)) }
+    if let day = parameters["on"]?.text { time.day = Int(day).map { .number($0) } ?? .name(day.lowercased()) }
+    return (subject, time)
+  }
+}

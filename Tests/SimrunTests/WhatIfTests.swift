@@ -1,0 +1,194 @@
+import Foundation
+import Testing
+
+@Suite("simrun what-if")
+struct WhatIfTests {
+  /// Two sites in two regions, a live channel, two vendors with shares and one for overflow.
+  private static let service = """
+    { "name": "tv", "seed": 7, "fidelity": "caches", "duration": "2d", "warmup": "1d",
+      "catalog": { "titles": 50, "lengths": [{ "share": 1, "mean": "20min" }], "manifest": "none",
+        "rungs": ["1Mbps", "2Mbps", "4Mbps"] },
+      "live": [{ "name": "one", "segment": "6s", "latency": "24s",
+        "audience": { "curve": [{ "at": "05:00", "viewers": 5 }, { "at": "20:30", "viewers": 30 }], "stay": "20min" } }],
+      "viewers": { "memberships": 4000, "sessions_per_day": 1, "diurnal": "evening",
+        "access": [{ "share": 1, "rate": "50Mbps" }] },
+      "cdn": {
+        "edge": { "disk": "20GB", "sites": [
+          { "name": "north", "region": "n", "share": 0.5 }, { "name": "south", "region": "s", "share": 0.5 }] },
+        "overflow": { "to": "ash" },
+        "providers": [
+          { "name": "oak", "share": 0.3, "contracts": [{ "per_gb": [{ "price": 0.02 }], "commitment": "10TB" }] },
+          { "name": "elm", "share": 0.2, "contracts": [{ "per_gb": [{ "price": 0.01 }] }] }, { "name": "ash" }] } }
+    """
+  private static let options = [
+    "--growth -30%", "--event 60:for=20min,on=wednesday", "--outage SITE:for=10min", "--codec av1:devices=40%",
+    "--bitrates 75%", "--top-rung 1.5Mbps", "--split elm=60%", "--change cdn.edge.disk_factor=2",
+  ]
+
+  enum Platform: CaseIterable {
+    case vendorsAndLive, packaged, fitted
+  }
+
+  private let scratch: Scratch
+
+  init() throws {
+    scratch = try Scratch()
+    _ = try scratch.write(Self.service, to: "tv.json")
+  }
+
+  private func call(_ line: String) throws -> Tool.Result {
+    try Tool.call(line.split(separator: " ").map(String.init), in: scratch.path)
+  }
+
+  @discardableResult
+  private func run(_ line: String) throws -> String {
+    let result = try call(line)
+    try #require(result.status == 0, "\(line): \(result.errors)")
+    return result.errors + result.output
+  }
+
+  @discardableResult
+  private func ask(_ options: String, about platform: Platform = .vendorsAndLive) throws -> String {
+    var scenario = "tv.json"
+    if platform == .packaged {
+      let manifests = ["clip/master.m3u8", "media/seven-rungs.json"].map { "\"\(Tool.path("scenarios/\($0)"))\"" }
+      scenario += " --set catalog.rungs=[] --set catalog.manifest=[\(manifests.joined(separator: ","))]"
+    } else if platform == .fitted {
+      try run("fit \(Tool.path("Tests/Fixtures/logs/muc1.log.gz")) -o fit/log.json -j 1")
+      scenario = #"fit/log.json --days 2 --set cdn.providers=[{"name":"elm"}]"#
+    }
+    let question = options.replacing("SITE", with: platform == .fitted ? "muc1" : "south")
+    return try run("what-if \(scenario) \(question) -o out -j 1")
+  }
+
+  /// One column of a table, by metric and entity.
+  private func column(_ name: String, of file: String = "out/difference.csv") throws -> [String: Double] {
+    let text = try String(contentsOfFile: "\(scratch.path)/\(file)", encoding: .utf8)
+    let rows = text.split(separator: "\n").map { $0.components(separatedBy: ",") }
+    let places = try ["metric", "entity", name].map { try #require(rows[0].firstIndex(of: $0)) }
+    let pairs = rows.filter { $0.count == rows[0].count }.compactMap { row in
+      Double(row[places[2]]).map { ("\(row[places[0]]) \(row[places[1]])", $0) }
+    }
+    return Dictionary(pairs) { first, _ in first }
+  }
+
+  private func ratio(_ key: String) throws -> Double {
+    try #require(column("changed")[key]) / #require(column("today")[key])
+  }
+
+  private func expectFiguresOfPlainRuns() throws {
+    for side in ["today", "changed"] {
+      try run("run out/\(side).json -o \(side) -q --no-html -j 1")
+      let plain = try column("value", of: "\(side)/summary.csv")
+      let shown = try column(side)
+      #expect(plain.keys.filter { plain[$0] != shown[$0] } == [])
+    }
+    #expect(try column("today") != column("changed"))
+  }
+
+  @Test("each option gives the figures of two plain runs", arguments: Platform.allCases, options)
+  func releaseTierEachOption(platform: Platform, option: String) throws {
+    try ask(option, about: platform)
+    try expectFiguresOfPlainRuns()
+  }
+
+  @Test("all options together give the figures of two plain runs", arguments: Platform.allCases)
+  func slowTierAllOptions(platform: Platform) throws {
+    try ask(Self.options.joined(separator: " "), about: platform)
+    try expectFiguresOfPlainRuns()
+  }
+
+  @Test(
+    "the traffic on demand and live follows the ladder and the codec",
+    arguments: [("--bitrates 75%", 0.75), ("--top-rung 2Mbps", 0.5), ("--codec av1:devices=40%,rate=0.5", 0.8)])
+  func slowTierTraffic(option: String, expected: Double) throws {
+    try ask(option)
+    #expect(try abs(ratio("month_traffic_bytes all") - expected) < 0.025)
+  }
+
+  @Test("the stated share of recorded sessions plays a new codec")
+  func slowTierRecordedCodec() throws {
+    try ask("--codec av1:devices=40%,rate=1", about: .fitted)
+    let bytes = try ["av1", "h264"].map { try #require(column("changed")["requested_bytes codec-\($0)"]) }
+    #expect(abs(bytes[0] / (bytes[0] + bytes[1]) - 0.4) < 0.08)
+  }
+
+  @Test("the others share the rest in proportion, and the vendor for overflow stays idle")
+  func split() throws {
+    try ask("--split elm=60% --set live=[]")
+    #expect(try abs(ratio("provider_bytes oak") - 0.5) < 0.08)
+    #expect(try abs(ratio("edge_gbps all") - 0.5) < 0.08)
+    #expect(try column("changed")["provider_bytes ash"] == 0)
+  }
+
+  @Test("a region keeps its own shares")
+  func regionShares() throws {
+    let answer = try ask(
+      #"--split elm=100% --set live=[] --set cdn.providers.0.region_shares=[{"region":"s","share":0.8}]"#)
+    #expect(answer.contains("The region_shares of s stay"))
+    #expect(try abs(ratio("provider_bytes oak") - 0.8 / 1.1) < 0.08)
+  }
+
+  @Test("an outage defaults to the busiest hour and day, and the answer says what viewers see")
+  func slowTierOutage() throws {
+    let answer = try ask("--outage south --set viewers.weekly=[1,1,1,2,1,1,1] --set cdn.overflow=null").unwrapped
+    #expect(answer.contains(/from (20|21):[03]0 on Thursday, about [0-9]+ viewers give up/), "\(answer)")
+    #expect(try column("difference", of: "out/played.csv")["left_at_startup all"] ?? 0 > 0)
+    #expect(try scratch.files("out")["report.html"]?.contains("Thu 18:00") == true)
+  }
+
+  @Test("the page of a cache run begins with its busiest day, and leaves out the warm-up")
+  func runPage() throws {
+    try run("run tv.json -o out -j 1 --set live=[] --set network.edge_link=200Mbps")
+    let page = try #require(scratch.files("out")["report.html"])
+    let firstChart = page.components(separatedBy: "</svg>")[0]
+    for words in ["The busiest day", "own capacity: 0.4 Gbit/s", "elm", "Tue 18:00"] {
+      #expect(firstChart.contains(words), "\(words)")
+    }
+    #expect(!page.contains("Mon 18:00"))
+  }
+
+  @Test("the starters match their own figures, and answer on one screen", arguments: ["broadcaster", "buyer"])
+  func releaseTierStarters(name: String) throws {
+    let questions = try run("init \(name)").matches(of: /simrun (what-if .*)/).map { String($0.1) }
+    #expect(questions.count == 5)
+    for question in questions {
+      let answer = try run(question)
+      let lines = answer.components(separatedBy: "\n").dropLast()
+      #expect(lines.count <= 24, "\(answer)")
+      #expect(lines.allSatisfy { $0.count <= 100 }, "\(answer)")
+      #expect(!answer.contains("differs"))
+    }
+  }
+
+  @Test(
+    "mistakes are refused with their option",
+    arguments: [
+      ("", "--growth"), ("--growth 40", "needs a percent sign"), ("--growth -100%", "is not in"),
+      ("--outage sooth", "south"), ("--outage south:until=3h", "no parameter 'until'"), ("--event many", "--event"),
+      ("--split elm=60%,oak=60%", "add up to 120 %"), ("--codec vvc", "vvc:rate="), ("--change seed=2", "use --set"),
+      (Tool.path("scenarios/cluster-100.json"), "cluster-only"),
+    ])
+  func refusals(options: String, message: String) throws {
+    let result = try call("what-if tv.json \(options)")
+    #expect([2, 65].contains(result.status))
+    #expect(result.errors.contains(message), "\(result.errors)")
+  }
+
+  @Test("--set appends a whole item to a list, but not a single key")
+  func append() throws {
+    let failure = #"{"what":"origin","at":"03:21","duration":"1min"}"#
+    let resolved = try run("run tv.json --dry-run --set live.1.name=two --set failures.0=\(failure)")
+    #expect(resolved.contains("\"two\""))
+    #expect(resolved.contains("03:21"))
+    #expect(try call("run tv.json --dry-run --set cdn.edge.sites.2.disk=1TB").errors.contains("has no item"))
+  }
+
+  @Test("a vendor's share moves the others only if the sum would be refused")
+  func movedShares() throws {
+    let set = "run tv.json --dry-run --set cdn.providers.elm.share="
+    #expect(try run(set + "0.9").contains("oak gets 10 %"))
+    #expect(try !run(set + "0.6").contains("oak gets"))
+    #expect(try call(set + "0.9 --set cdn.providers.oak.share=0.2").errors.contains("add up to 1.1"))
+  }
+}
