@@ -90,7 +90,7 @@ enum WhatIfVerb {
     }
     guard let (answer, folder, _) = finished else { return .interrupted }
     if invocation.flag("quiet") {
-      answer.warnings.show()
+      answer.allWarnings.show()
     } else {
       SummaryOption.show(answer.screen(isVerbose: invocation.flag("verbose")), folder: folder, invocation)
     }

@@ -28,6 +28,9 @@ package struct DifferenceAnswer {
     self.subject = subject
     self.sides = sides
     self.scenarios = scenarios
+    if case let check = TodayCheck(month.today).verdict, check.hasDifferences {
+      remarks = ["Without the change, the scenario differs from its stated figures: \(check.differences)."]
+    }
   }
 
   package static func words(for override: ScenarioOverride, in scenario: Scenario) -> String {
@@ -106,9 +109,7 @@ package struct DifferenceAnswer {
       let goal = "to carry the peak within \(DisplayNumber.percent(needed.target))"
       facts.append(Fact("To buy", "\(needed.text), \(goal) (not in the bill\(already))"))
     }
-    let check = TodayCheck(month.today)
-    let mismatch = check.verdict.hasDifferences ? check.facts() : []
-    return facts + mismatch + assumptions.facts(isBrief: isBrief)
+    return facts + assumptions.facts(isBrief: isBrief)
   }
 
   private var assumptions: Assumptions {
@@ -129,10 +130,15 @@ package struct DifferenceAnswer {
     return assumptions
   }
 
-  /// Those of the changed side, and those that only today has.
+  package var allWarnings: [RunWarning] { sides.flatMap(\.warnings) }
+
+  /// Those of the changed side, and those that only today has; an overload that the table shows needs none.
   package var warnings: [RunWarning] {
     let changed = month.runs[1].warnings
-    return changed + sides[0].warnings.filter { old in !changed.contains { $0.code == old.code } }
+    let all = changed + sides[0].warnings.filter { old in !changed.contains { $0.code == old.code } }
+    let overload = month.changed.mean(Metrics.cacheRuns.overload) ?? 0
+    let isShown = overload > 1 && month.limits.contains { abs($0.changed - overload) < 0.005 }
+    return all.filter { !isShown || $0.code != "overloaded-link" }
   }
 
   package func screen(isVerbose: Bool) -> Screen {

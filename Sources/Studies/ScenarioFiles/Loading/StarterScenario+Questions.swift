@@ -12,7 +12,7 @@ extension StarterScenario {
       // Simulate Thursday to Sunday, and measure the weekend.
       "name": "broadcaster", "fidelity": "caches", "weekday": "thursday", "duration": "4d", "warmup": "2d",
       // Your last 30 days. "simrun fit broadcaster.json -o matched.json" adjusts the scenario to them.
-      "today": { "traffic": "1TB", "viewing_hours": 1, "peak_traffic": "1Gbps", "byte_hit_ratio": 0.1 },
+      "today": { "traffic": "2.7PB", "viewing_hours": 1220000, "peak_traffic": "26.5Gbps", "byte_hit_ratio": 0.9 },
       "catalog": {
         "titles": 4000, "lengths": [{ "share": 1, "mean": "40min" }],
         "manifest": "none", "rungs": ["500kbps", "1Mbps", "2Mbps", "3.5Mbps", "5Mbps"],
@@ -67,7 +67,7 @@ extension StarterScenario {
       // Simulate four days, and measure the last two.
       "name": "buyer", "fidelity": "caches", "duration": "4d", "warmup": "2d",
       // Your last 30 days. "simrun fit buyer.json -o matched.json" adjusts the scenario to them.
-      "today": { "traffic": "2TB", "viewing_hours": 1, "peak_viewers": 1, "bill": 1 },
+      "today": { "traffic": "1.67PB", "viewing_hours": 550000, "peak_viewers": 2100, "bill": 27000 },
       "catalog": {
         "titles": 2000, "lengths": [{ "share": 1, "mean": "30min" }],
         "manifest": "none", "rungs": ["600kbps", "1.2Mbps", "2.5Mbps", "4.5Mbps", "7Mbps"],

@@ -46,7 +46,10 @@ package struct WhatIfStudy {
     edits.set("fidelity", "caches")
     edits.set("duration", period.duration.nanoseconds, .duration)
     edits.set("warmup", period.warmup.nanoseconds, .duration)
-    if scenario.viewers.recording == nil { edits.set("weekday", .text(period.weekday.rawValue)) }
+    let weekday = file.document.root["weekday"].flatMap { Weekday(rawValue: $0.value.plainText) } ?? .monday
+    if scenario.viewers.recording == nil, weekday != period.weekday {
+      edits.set("weekday", .text(period.weekday.rawValue))
+    }
     if scenario.seed != today.seed { edits.set("seed", .integer(Int64(today.seed))) }
     if scenario.replications > 1 { edits.set("replications", 1) }
     if !scenario.vary.isEmpty { edits.set("vary", []) }
@@ -85,7 +88,7 @@ package struct WhatIfStudy {
     let runs = try Self.run(sources, on: scheduler)
     let results = zip(sources, runs).map { ResultFiles.Configuration($0.file, name: $0.name, replications: [$1]) }
     var answer = DifferenceAnswer(Purchase.list(change.phrases), results, scenarios: sides.map(\.scenario))
-    answer.remarks = change.remarks
+    answer.remarks += change.remarks
     var scenarios = sources.map { (name: "\($0.name).json", file: $0.file) }
     let events = Self.newEvents(of: sides[1].scenario, beside: sides[0].scenario)
     if let period = PlayedPeriod(of: events, in: sides[1].scenario) {
@@ -94,7 +97,7 @@ package struct WhatIfStudy {
     }
     let content = ResultWriter.Content(
       scenario: sides[0].scenario, configurations: results, sources: sources, files: sides.flatMap(\.inputs),
-      warnings: results.flatMap(\.warnings))
+      warnings: answer.allWarnings)
     try writer.write(content) { folder in
       try folder.write(answer.month.table, to: RunDifference.schema.fileName)
       if let played = answer.played { try folder.write(played.table, to: RunDifference.playedSchema.fileName) }
