@@ -193,7 +193,7 @@ struct TodayTests {
     let today = """
       "viewing_hours": \(real[hours] ?? 0), "traffic": "\(Int((real[bytes] ?? 0) / 1e9))GB",
       "peak_traffic": "\(Int((real[peak] ?? 0) * 1e3))Mbps",
-      "byte_hit_ratio": \(hasSites ? "\(real["byte_hit_ratio"] ?? 0)" : "null")
+      "byte_hit_ratio": \(hasSites ? "\(real["month_byte_hit_ratio"] ?? 0)" : "null")
       """
     _ = try scratch.write("{\"today\": {\(today)}, \(fixed)}", to: "s.json")
     try call("simrun fit s.json -j 1 -o m.json")
@@ -201,7 +201,7 @@ struct TodayTests {
     for (metric, share) in [(hours, 0.02), (bytes, 0.02), (peak, 0.05)] {
       #expect(isNear(found[metric], real[metric], share), "\(metric)")
     }
-    if hasSites { #expect(abs((found["byte_hit_ratio"] ?? 0) - (real["byte_hit_ratio"] ?? 1)) <= 0.01) }
+    if hasSites { #expect(abs((found["month_byte_hit_ratio"] ?? 0) - (real["month_byte_hit_ratio"] ?? 1)) <= 0.01) }
   }
 
   @Test("a random service is recovered from its figures", arguments: [1, 11])

@@ -23,12 +23,12 @@ struct OverrideTests {
 
   private static func short() throws -> JSONValue { try JSONText(readingFile: path).root.value }
 
-  /// The defaults of these three prices depend on other keys, so only a text that states them behaves like its full copy.
-  private static func shortWithPrices(
-    _ prices: JSONValue = [
-      "egress_per_gb": .number(0.085), "midgress_per_gb": .number(0.02), "fill_per_gb": .number(0.005),
-    ]
-  ) throws -> JSONValue {
+  /// What `--dry-run` prints.
+  private static func copy(of file: ScenarioFile) throws -> JSONValue {
+    try JSONText(parsing: file.resolvedText, source: "copy").root.value
+  }
+
+  private static func shortWithPrices(_ prices: JSONValue) throws -> JSONValue {
     var text = try short()
     var cdn = try #require(text["cdn"])
     cdn["prices"] = prices
@@ -44,6 +44,7 @@ struct OverrideTests {
       return .array(items)
     }
     guard case .object(let members) = text else { return text }
+    if steps.count == 1, text[String(step)] == nil, let value { return .object(members + [.init(String(step), value)]) }
     return .object(
       members.compactMap { member in
         member.key == step ? edit(member.value, steps.dropFirst(), to: value).map { .init(member.key, $0) } : member
@@ -54,9 +55,9 @@ struct OverrideTests {
 
   /// Checks the keys below a prefix, and then those of each optional group that can be added empty.
   private func walk(_ full: Scenario, below prefix: String, base: ScenarioFile) throws -> Int {
-    let short = try Self.shortWithPrices()
-    let copy = Scenario.settings.resolved(base.scenario)
-    let whole = Scenario.settings.resolved(full)
+    let short = try Self.short()
+    let copy = try Self.copy(of: base)
+    let whole = try Self.copy(of: base.changed { $0 = full })
     var checked = 0
     for (key, values) in Scenario.settings.alternatives(in: full) where key.hasPrefix(prefix) {
       let text = values[values.count / 2]
@@ -77,12 +78,12 @@ struct OverrideTests {
 
   @Test("--set, --vary and an edit agree for every key, on a short scenario and on its full copy")
   func releaseTierEveryKey() throws {
-    let base = try Self.file(Self.shortWithPrices())
+    let base = try Self.file(Self.short())
     #expect(try walk(base.scenario, below: "", base: base) > 250)
   }
 
   @Test(
-    "the price of own delivery clears omitted prices per GB, and keeps those that a full copy states",
+    "the price of own delivery clears omitted prices per GB, also in a full copy",
     arguments: [
       ("edge_server", "5"), ("regional_server", "5"), ("server_month", "5"), ("peering", #"{"per_mbps": 1}"#),
     ])
@@ -92,9 +93,9 @@ struct OverrideTests {
     let edited = try Self.file(Self.shortWithPrices(prices)).scenario
     #expect(try Self.file(Self.short(), [(path, value)]).scenario == edited)
     #expect(try base.with([ScenarioOverride(path: path, value: value, origin: "--vary")]).scenario == edited)
-    let onCopy = try Self.file(Scenario.settings.resolved(base.scenario), [(path, value)]).scenario
+    let onCopy = try Self.file(Self.copy(of: base), [(path, value)]).scenario
     let found = [edited, onCopy].map(\.cdn.prices).map { [$0.egressPerGB, $0.midgressPerGB, $0.fillPerGB] }
-    #expect(found == [[0, 0, 0], [0.085, 0.02, 0.005]])
+    #expect(found == [[0, 0, 0], [0, 0, 0]])
   }
 
   @Test("a key can be set inside the short form of a group")

@@ -289,8 +289,9 @@ struct LiveTests {
     var arrivals = try #require(processes.first).arrivals
     var times: [SimTime] = []
     while let time = arrivals.next() { times.append(time) }
-    // Half of them at each of two sites, within five standard errors.
-    #expect(processes.count == 1 && abs(Double(times.count) - 50_000) < 5 * 224)
+    // Half of them at each of two sites.
+    #expect(processes.count == 1)
+    #expect(times.count == 50_000)
     #expect(times.allSatisfy { $0 >= .seconds(60) && $0 <= .seconds(120) })
   }
 

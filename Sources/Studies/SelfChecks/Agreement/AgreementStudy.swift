@@ -70,6 +70,11 @@ struct ComparedValue {
     case hitRatio = 0.015
     case total = 0.05
     case peak = 0.15
+    /// Few players have these, so a small reference counts as `leastScale`.
+    case lostViewers = 0.2
+    case rebuffering = 0.25
+
+    var leastScale: Double { self == .rebuffering ? 0.004 : self == .lostViewers ? 0.025 : 0 }
   }
 
   let name: String
@@ -86,7 +91,7 @@ struct ComparedValue {
     return (deviations.reduce(0) { $0 + $1 * $1 } / Double(max(1, runs.count * (runs.count - 1)))).squareRoot()
   }
 
-  private var scale: Double { bound == .hitRatio ? 1 : abs(reference) }
+  private var scale: Double { bound == .hitRatio ? 1 : max(bound.leastScale, abs(reference)) }
   private var allowed: Double { bound.rawValue * scale + 3 * standardError }
   var agrees: Bool { abs(shortcut - reference) <= allowed }
 

@@ -318,7 +318,7 @@ struct OrdinaryPlatform {
 
   private mutating func drawCache(_ tier: String) {
     maybe("\(tier).policy", pick(Self.policies + ["nginx:inactive=30d,min-uses=2,keys-zone=64MiB"]), chance: 0.5)
-    maybe("\(tier).admission", "second-hit", Self.promote, chance: 0.1)
+    maybe("\(tier).admission", "second-hit", "promote:hits=2", chance: 0.1)
     maybe("\(tier).prefill", "empty")
     if maybe("\(tier).servers", "2", "4") {
       maybe("\(tier).spread", "segment", "title")

@@ -49,7 +49,12 @@ struct ShortcutPair {
     ("byte_hit_ratio", .hitRatio, false), ("edge_gbps", .total, true), ("provider_gbps", .total, true),
     ("provider_utilisation_peak", .peak, false), ("shield_gbps", .total, true), ("origin_gbps", .total, true),
     ("edge_utilisation_peak", .peak, false), ("origin_peak_gbps", .peak, true),
-    ("cost_per_month", .total, false), ("audio_requests", .total, true), ("mean_bitrate_kbps", .total, false),
+    ("cost_per_month", .total, false), ("audio_requests", .total, true), ("month_viewing_hours", .total, false),
+  ]
+  /// Those that only a sample of the viewers is compared in.
+  private static let viewerMetrics: [(name: String, bound: ComparedValue.Bound, shrinks: Bool)] = [
+    ("mean_bitrate_kbps", .total, false), ("rebuffer_ratio", .rebuffering, false), ("lost_share", .lostViewers, false),
+    ("steered_sessions", .peak, false),
   ]
 
   /// Successive seeds take the kinds in turn.
@@ -144,15 +149,15 @@ struct ShortcutPair {
     let found = try kind == .shadow ? Self.shadow(of: other, beside: own) : Self.run(own)
     let expected = try Self.run(other)
     let share = PlatformScale(scenario: own.scenario).keptShare
-    let values = Self.metrics.compactMap { name, bound, shrinks -> ComparedValue? in
+    let metrics = Self.metrics + (shortcut.contains("viewers.sample_rate=10") ? Self.viewerMetrics : [])
+    let values = metrics.compactMap { name, bound, shrinks -> ComparedValue? in
       func row(of run: Replication) -> MetricRow? { run.summary.first { $0.metric == name && $0.entity == "all" } }
-      guard kind != .bill && kind != .longEvent || name == "cost_per_month", let wanted = row(of: expected) else {
+      guard kind != .bill && kind != .longEvent || ["cost_per_month", "month_viewing_hours"].contains(name), let wanted = row(of: expected) else {
         return nil
       }
       let value = row(of: found)?.value ?? .nan
       // Without own sites, neither side has a value for their metrics.
       if value.isNaN, wanted.value.isNaN { return nil }
-      if name == "mean_bitrate_kbps", !shortcut.contains("viewers.sample_rate=10") { return nil }
       return ComparedValue(name: name, bound: bound, runs: [(shrinks ? value / share : value, wanted.value)])
     }
     return (values, found.warnings, found.summary)

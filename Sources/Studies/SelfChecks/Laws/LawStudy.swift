@@ -18,7 +18,7 @@ struct Law: Sendable {
     self.check = check
   }
 
-  static let all = ofBills + ofVendors + ofEvents + ofLiveAudiences + ofPurchases + ofChoices + ofFits
+  static let all = ofBills + ofVendors + ofEvents + ofLiveAudiences + ofPurchases + ofChoices + ofFits + ofSteadyState
 }
 
 /// `simrun swarm --laws`: checks the bill, the purchase and the winner of a random platform.
@@ -74,6 +74,6 @@ package struct LawStudy: Sendable {
     let verdict =
       broken.isEmpty
       ? "ok, \(checked.count) \(checked.count == 1 ? "law" : "laws")" : "FAILED: " + broken.joined(separator: ", ")
-    return ((["seed \(seed): \(verdict) (\(platform.summary))"] + details).joined(separator: "\n  "), !broken.isEmpty)
+    return ((["seed \(seed): \(verdict) (\(platform.summary))"] + details + trials[0].remarks).joined(separator: "\n  "), !broken.isEmpty)
   }
 }

@@ -7,8 +7,10 @@ final class LawTrial {
   let platform: LawPlatform
   /// What the current law has run, and found to be wrong.
   private(set) var commands: [String] = []
-  private(set) var violations: [String] = []
-  private let seed: Int
+  private(set) var violations: [String] = []  /// What the laws have left unchecked, and why.
+  var remarks: [String] = []
+
+  let seed: Int
   private let folder: OutputDirectory
   private let outputs: String
   private let execute: LawStudy.Execute
@@ -48,10 +50,10 @@ final class LawTrial {
     return folder.path(of: name)
   }
 
-  /// Fits an export, and returns the path of the scenario and what was printed.
-  func fit(_ export: String) throws -> (scenario: String, output: String) {
-    let scenario = folder.path(of: "fitted/service.json")
-    let arguments = try ["fit", file(export, suffix: "csv"), "--no-html", "--force", "-o", scenario]
+  /// Fits an export or a scenario, and returns the path of the scenario and what was printed.
+  func fit(_ input: String, suffix: String = "csv") throws -> (scenario: String, output: String) {
+    let scenario = folder.path(of: suffix == "csv" ? "fitted/service.json" : "matched-\(seed).json")
+    let arguments = try ["fit", file(input, suffix: suffix), "--no-html", "--force", "-o", scenario]
     commands.append(ArgumentLine.text(["simrun"] + arguments))
     let (text, status) = try execute(arguments)
     guard status == 0 else { throw CommandResults.Failure(description: "simrun fit fails: \(text.shortened(to: 300))") }
