@@ -28,7 +28,9 @@ extension MonthAccounts {
     let topology = days.topology
     let start = ordinary.basis == .history ? -Double(ordinary.simulatedDays) : scenario.warmup / .day
     let age = scenario.cdn.history / .day + start + Double(ordinary.simulatedDays) / 2
-    return [topology.sites, topology.regionals, topology.regionals.upperBound..<topology.origin].compactMap { tier in
+    // What the sessions of a record have left in a cache is no prefill.
+    let sites = scenario.startsWithRecordedContent ? 0..<0 : topology.sites
+    return [sites, topology.regionals, topology.regionals.upperBound..<topology.origin].compactMap { tier in
       var all = LinkTraffic()
       var needed = 2 * age
       for link in tier {

@@ -69,12 +69,19 @@ struct ComparedValue {
     /// An absolute difference; the others are relative to the reference.
     case hitRatio = 0.015
     case total = 0.05
+    case steeredViewers = 0.1
     case peak = 0.15
-    /// Few players have these, so a small reference counts as `leastScale`.
     case lostViewers = 0.2
     case rebuffering = 0.25
 
-    var leastScale: Double { self == .rebuffering ? 0.004 : self == .lostViewers ? 0.025 : 0 }
+    /// A smaller reference counts as this, because a few sampled players then decide the value.
+    var leastScale: Double {
+      switch self {
+      case .rebuffering: 0.004
+      case .lostViewers, .steeredViewers: 150
+      case .hitRatio, .total, .peak: 0
+      }
+    }
   }
 
   let name: String

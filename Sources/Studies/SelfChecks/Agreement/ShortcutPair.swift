@@ -53,8 +53,8 @@ struct ShortcutPair {
   ]
   /// Those that only a sample of the viewers is compared in.
   private static let viewerMetrics: [(name: String, bound: ComparedValue.Bound, shrinks: Bool)] = [
-    ("mean_bitrate_kbps", .total, false), ("rebuffer_ratio", .rebuffering, false), ("lost_share", .lostViewers, false),
-    ("steered_sessions", .peak, false),
+    ("mean_bitrate_kbps", .total, false), ("rebuffer_ratio", .rebuffering, false), ("left_at_startup", .lostViewers, false), ("left_in_stall", .lostViewers, false),
+    ("steered_sessions", .steeredViewers, false),
   ]
 
   /// Successive seeds take the kinds in turn.

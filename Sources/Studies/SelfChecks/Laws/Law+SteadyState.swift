@@ -56,11 +56,12 @@ extension Law {
     }
     let fromEmpty = ["fidelity=caches", "duration=56d", "warmup=35d", "cdn.history=0s", "cdn.edge.prefill=empty"]
     let long = try bareComparison(of: file, trial, set: fromEmpty + ["output.interval=1d"]).rows("ranking")
-    for advice in try comparison.rows("recommendation") + comparison.rows("deploy") where advice["step"] != "Plan" {
+    let today = long.first { $0["is_scenario"] == "1" }?.number("cost_per_month") ?? .nan
+    for advice in try comparison.rows("recommendation") + comparison.rows("deploy") {
       let saving = advice.number("saving_per_year")
       guard saving > 0, let design = long.first(where: { $0["configuration"] == advice["configuration"] }) else { continue }
-      let lasting = design.number("saving_per_year")
-      let allowed = max(0.25 * abs(lasting), advice.number("saving_half_width"))
+      let lasting = 12 * (today - design.number("cost_per_month"))
+      let allowed = max(0.25 * abs(lasting), advice.number("half_width_95"))
       trial.expect("the saving of \(advice["configuration"])", saving, equals: lasting, within: 0, plus: allowed)
     }
   }
