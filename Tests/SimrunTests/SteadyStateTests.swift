@@ -83,7 +83,8 @@ struct SteadyStateTests {
   @Test("promotion with its default buckets beats no admission from an empty disk")
   func defaultBuckets() throws {
     let long = "s.json --days 56 --set cdn.edge.prefill=empty --set cdn.edge.policy=trafficserver"
-    #expect(try metric("byte_hit_ratio", of: long + " --set cdn.edge.admission=promote") > metric("byte_hit_ratio", of: long))
+    #expect(
+      try metric("byte_hit_ratio", of: long + " --set cdn.edge.admission=promote") > metric("byte_hit_ratio", of: long))
   }
 
   @Test("a short run reports at least the names that nginx holds in the long run")
@@ -124,7 +125,8 @@ struct SteadyStateTests {
   func replacedViewers() throws {
     let failure = #"[{"at": "20:51", "what": "edge-site", "which": [0], "duration": "3min"}]"#
     let outage = "match.json --set live.0.audience.viewers=3000 --set 'failures=\(failure)' --set viewers.sample_rate="
-    #expect(try abs(metric("steered_sessions", of: outage + "10") / metric("steered_sessions", of: outage + "1") - 1) < 0.1)
+    #expect(
+      try abs(metric("steered_sessions", of: outage + "10") / metric("steered_sessions", of: outage + "1") - 1) < 0.1)
   }
 
   @Test("a scaled crowd on full links has the hours that were played")

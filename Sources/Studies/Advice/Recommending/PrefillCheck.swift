@@ -3,6 +3,7 @@ import Platform
 import Reporting
 import Runs
 import SimEngine
+import TextFormats
 
 /// How much one design owes to the prefill of its caches, which no real cache starts with.
 struct PrefillCheck {
@@ -19,7 +20,8 @@ struct PrefillCheck {
   private static let toleratedRefusedShare = 0.1
   private static let upstreamParts: [CostPart] = [.midgress, .fill, .diskWrites, .backbone, .originTransit]
   private static let cacheKeys: Set<Substring> = [
-    "policy", "admission", "disk", "disk_factor", "prefill", "prefix_segments", "prefix_share", "forecaster", "regional", "shield",
+    "policy", "admission", "disk", "disk_factor", "prefill", "prefix_segments", "prefix_share", "forecaster",
+    "regional", "shield",
   ]
 
   private init(_ runs: [Replication]) {
@@ -43,7 +45,9 @@ struct PrefillCheck {
     guard results.contains(Metrics.monthCaches.prefillShare) else { return [] }
     let decisions = Decision.all(of: results, by: .init(metric: Metrics.monthlyCost.total, guardsViewers: false))
     let doubtful = decisions.flatMap(doubtfulDesigns)
-    guard let share = doubtful.map(\.share).max(), let warmup = doubtful.map(\.neededWarmupDays).max() else { return [] }
+    guard let share = doubtful.map(\.share).max(), let warmup = doubtful.map(\.neededWarmupDays).max() else {
+      return []
+    }
     // `--days` measures its last week.
     let days = 7 * Int((warmup / 7).rounded(.up)) + 7
     let cure = days <= 365 ? "use --days \(days)" : "use --days 365, or set prefill to empty"
@@ -58,7 +62,9 @@ struct PrefillCheck {
     let costs = decision.figures(of: Metrics.monthlyCost.total)
     let reference = decision.reference
     return checks.indices.flatMap { index -> [PrefillCheck] in
-      let keys = decision.keys(thatDiffer: reference, index).compactMap { decision.settings.paths[$0].split(separator: ".").last }
+      let keys = decision.keys(thatDiffer: reference, index).compactMap {
+        decision.settings.paths[$0].split(separator: ".").last
+      }
       guard keys.contains(where: cacheKeys.contains) else { return [] }
       let tolerated = toleratedBias * abs(costs[reference] - costs[index])
       return [checks[reference], checks[index]].filter { $0.monthlyBias > tolerated }

@@ -61,7 +61,8 @@ struct Excuse: Sendable {
   static let ofCacheRuns =
     ofVisits + [
       // A full link lowers the bit rates of played viewers, and they ask for other files.
-      Excuse("overloaded-link", delivery + peaks + upstream + bill + hours, .higher, by: 1, times: overload).counting(1...1.4),
+      Excuse("overloaded-link", delivery + peaks + upstream + bill + hours, .higher, by: 1, times: overload).counting(
+        1...1.4),
       Excuse("overloaded-link", hits, .higher, by: 0.125, times: overload).counting(1...1.4),
       Excuse(
         "viewers-would-leave", delivery + peaks + upstream, .higher, by: 1.5, times: Metrics.visitLimits.lostViewers),
@@ -70,8 +71,11 @@ struct Excuse: Sendable {
       Excuse("instant-overflow", ["provider_utilisation_peak"] + bill, .lower, by: 0.3),
       Excuse("instant-overflow", ["edge_gbps", "audio_requests"], .higher, by: 0.3),
       // A surge of live viewers stays at the own sites instead.
-      Excuse("instant-overflow", ["edge_gbps", "audio_requests"], .lower, by: 3, times: Metrics.visitLimits.channelSurge).counting(0...0.1),
-      Excuse("instant-overflow", ["provider_gbps"], .higher, by: 3, times: Metrics.visitLimits.channelSurge).counting(0...0.1),
+      Excuse(
+        "instant-overflow", ["edge_gbps", "audio_requests"], .lower, by: 3, times: Metrics.visitLimits.channelSurge
+      ).counting(0...0.1),
+      Excuse("instant-overflow", ["provider_gbps"], .higher, by: 3, times: Metrics.visitLimits.channelSurge).counting(
+        0...0.1),
       // The same bytes are a larger part of a vendor that takes only the overflow, which can then get twice as much.
       Excuse("instant-overflow", ["provider_gbps"], .lower, by: 0.5),
       // Prefetching turns nearly all misses into hits, and fetches segments that nobody plays.

@@ -53,7 +53,8 @@ struct ShortcutPair {
   ]
   /// Those that only a sample of the viewers is compared in.
   private static let viewerMetrics: [(name: String, bound: ComparedValue.Bound, shrinks: Bool)] = [
-    ("mean_bitrate_kbps", .total, false), ("rebuffer_ratio", .rebuffering, false), ("left_at_startup", .lostViewers, false), ("left_in_stall", .lostViewers, false),
+    ("mean_bitrate_kbps", .total, false), ("rebuffer_ratio", .rebuffering, false),
+    ("left_at_startup", .lostViewers, false), ("left_in_stall", .lostViewers, false),
     ("steered_sessions", .steeredViewers, false),
   ]
 
@@ -152,7 +153,9 @@ struct ShortcutPair {
     let metrics = Self.metrics + (shortcut.contains("viewers.sample_rate=10") ? Self.viewerMetrics : [])
     let values = metrics.compactMap { name, bound, shrinks -> ComparedValue? in
       func row(of run: Replication) -> MetricRow? { run.summary.first { $0.metric == name && $0.entity == "all" } }
-      guard kind != .bill && kind != .longEvent || ["cost_per_month", "month_viewing_hours"].contains(name), let wanted = row(of: expected) else {
+      guard kind != .bill && kind != .longEvent || ["cost_per_month", "month_viewing_hours"].contains(name),
+        let wanted = row(of: expected)
+      else {
         return nil
       }
       let value = row(of: found)?.value ?? .nan

@@ -14,8 +14,11 @@ extension Law {
       $0.event = nil
       $0.audience = 0.25
     }
-    var stream = RandomStream(StreamKey(seed: UInt64(platform.seed), replication: 0, entity: "swarm", purpose: "events"))
-    func time() -> String { [stream.below(24), stream.below(60)].map { $0 < 10 ? "0\($0)" : "\($0)" }.joined(separator: ":") }
+    var stream = RandomStream(
+      StreamKey(seed: UInt64(platform.seed), replication: 0, entity: "swarm", purpose: "events"))
+    func time() -> String {
+      [stream.below(24), stream.below(60)].map { $0 < 10 ? "0\($0)" : "\($0)" }.joined(separator: ":")
+    }
     let cold = ["cdn.edge.prefill=empty", "cdn.prices.midgress_per_gb=0.2"]
     var events = [
       ("a harmless failure", #"failures=[{"at":"\#(time())","what":"edge-link","remaining":0.99,"duration":"1min"}]"#),
@@ -59,34 +62,45 @@ extension Law {
     let today = long.first { $0["is_scenario"] == "1" }?.number("cost_per_month") ?? .nan
     for advice in try comparison.rows("recommendation") + comparison.rows("deploy") {
       let saving = advice.number("saving_per_year")
-      guard saving > 0, let design = long.first(where: { $0["configuration"] == advice["configuration"] }) else { continue }
+      guard saving > 0, let design = long.first(where: { $0["configuration"] == advice["configuration"] }) else {
+        continue
+      }
       let lasting = 12 * (today - design.number("cost_per_month"))
       let allowed = max(0.25 * abs(lasting), advice.number("half_width_95"))
       trial.expect("the saving of \(advice["configuration"])", saving, equals: lasting, within: 0, plus: allowed)
     }
   }
 
-  private static func bareComparison(of file: String, _ trial: LawTrial, set settings: [String] = []) throws -> CommandResults {
+  private static func bareComparison(of file: String, _ trial: LawTrial, set settings: [String] = []) throws
+    -> CommandResults
+  {
     try trial.simrun("compare", file: file, days: nil, set: settings, with: ["--replications", "1"])
   }
 
   /// A random service with one prefilled site, so small that weeks of it take a second.
   private static func smallService(of trial: LawTrial) -> JSONValue {
-    var stream = RandomStream(StreamKey(seed: UInt64(trial.platform.seed), replication: 0, entity: "swarm", purpose: "service"))
+    var stream = RandomStream(
+      StreamKey(seed: UInt64(trial.platform.seed), replication: 0, entity: "swarm", purpose: "service"))
     func pick(_ values: JSONValue...) -> JSONValue { values[stream.below(values.count)] }
     var service = pick(
       ["fidelity": "fast", "start": "20:00", "duration": "1h", "warmup": "10min"],
-      ["fidelity": "caches", "duration": "14d", "warmup": "7d"], ["fidelity": "caches", "duration": "6d", "warmup": "3d"])
+      ["fidelity": "caches", "duration": "14d", "warmup": "7d"],
+      ["fidelity": "caches", "duration": "6d", "warmup": "3d"])
     service["seed"] = .integer(Int64(trial.seed))
     service["catalog"] = [
       "titles": pick(1_000, 3_000), "lengths": [["share": 1, "mean": "40min"]], "manifest": "none",
       "rungs": ["1.5Mbit/s", "6Mbit/s"], "popularity": ["exponent": pick(0.8, 1, 1.2)],
     ]
-    service["viewers"] = ["memberships": pick(1_000, 2_000), "sessions_per_day": 1, "access": [["share": 1, "rate": "50Mbit/s"]]]
+    service["viewers"] = [
+      "memberships": pick(1_000, 2_000), "sessions_per_day": 1, "access": [["share": 1, "rate": "50Mbit/s"]],
+    ]
     service["network"] = ["edge_link": "100Gbit/s", "origin_link": "100Gbit/s", "tcp": ["header_bytes": 0]]
-    let edge: JSONValue = ["sites": 1, "disk": pick("100GB", "200GB", "400GB", "1TB"), "policy": pick("lru", "lru", "trafficserver")]
+    let edge: JSONValue = [
+      "sites": 1, "disk": pick("100GB", "200GB", "400GB", "1TB"), "policy": pick("lru", "lru", "trafficserver"),
+    ]
     service["cdn"] = ["sample_rate": 97, "edge": edge, "prices": ["midgress_per_gb": 0.05, "fill_per_gb": 0.05]]
-    service["live"] = pick([], [["name": "show", "start": "20:15", "length": "30min", "every": "1d", "audience": ["viewers": 500]]])
+    service["live"] = pick(
+      [], [["name": "show", "start": "20:15", "length": "30min", "every": "1d", "audience": ["viewers": 500]]])
     return service
   }
 }

@@ -74,6 +74,9 @@ package struct LawStudy: Sendable {
     let verdict =
       broken.isEmpty
       ? "ok, \(checked.count) \(checked.count == 1 ? "law" : "laws")" : "FAILED: " + broken.joined(separator: ", ")
-    return ((["seed \(seed): \(verdict) (\(platform.summary))"] + details + trials[0].remarks).joined(separator: "\n  "), !broken.isEmpty)
+    return (
+      (["seed \(seed): \(verdict) (\(platform.summary))"] + details + trials[0].remarks).joined(separator: "\n  "),
+      !broken.isEmpty
+    )
   }
 }

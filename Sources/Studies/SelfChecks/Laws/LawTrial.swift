@@ -7,7 +7,8 @@ final class LawTrial {
   let platform: LawPlatform
   /// What the current law has run, and found to be wrong.
   private(set) var commands: [String] = []
-  private(set) var violations: [String] = []  /// What the laws have left unchecked, and why.
+  private(set) var violations: [String] = []
+  /// What the laws have left unchecked, and why.
   var remarks: [String] = []
 
   let seed: Int
