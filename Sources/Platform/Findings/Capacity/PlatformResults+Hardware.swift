@@ -14,7 +14,7 @@ extension PlatformResults {
     return topology.links.enumerated().compactMap { number, link in
       guard link.hasLoad(ownsSites: scenario.cdn.edge.ownsSites) else { return nil }
       func peak(_ value: (TrafficAccounts) -> Double) -> Double { all.reduce(0) { max($0, value($1)) } }
-      let sent = peak { $0.peak(.sent, of: [number]) } / link.keptShare
+      let sent = max(peak { $0.peak(.sent, of: [number]) }, month.played.peak(.sent, of: [number])) / link.keptShare
       var load = PeakLoad(
         link: link, linkRate: peak { $0.peakUtilisation(of: [number]) } * link.capacity, serverRate: sent)
       load.writtenBytesPerDay = month.traffic(.written, of: [number]).gigabytes * 1e9 / 30 / link.keptShare
@@ -126,7 +126,7 @@ extension PlatformResults {
   /// Rows of summary.csv: peaks outside the failures.
   var normalPeakRows: [MetricRow] {
     guard !scenario.failureSpans.isEmpty else { return [] }
-    let normal = outsideFailures(accounts)
+    let normal = outsideFailures(peakPeriods)
     // If the failures cover the run, the billed days are all that is known of normal traffic.
     let known = normal.periods.isEmpty ? month.ordinary.week : normal
     guard !known.periods.isEmpty else { return [] }

@@ -7,7 +7,7 @@ package struct BillLine: Sendable {
   /// The price, by its scenario key.
   var name: PriceName
   let price: Double
-  let quantity: Double
+  var quantity: Double
   /// The months over which a purchase is written off; `nil` for what is paid monthly.
   var lifetimeMonths: Double?
   /// The monthly volume at which it begins, if it is one of several tiers.
@@ -17,11 +17,26 @@ package struct BillLine: Sendable {
   /// The link of the provider or shared link whose contract has this price.
   var contractLink: Int?
   var shares: [Share] = []
+  /// The part of the quantity that is committed and not used.
+  var unusedQuantity = 0.0
 
   var month: Double { price * quantity / (lifetimeMonths ?? 1) }
   var investment: Double { lifetimeMonths == nil ? 0 : price * quantity }
   /// The cost of the simulated part in the measured period.
   var period: Double { shares.reduce(0) { $0 + $1.dollars } }
+
+  /// One line for what was used, and another for the rest of a commitment.
+  var splitByUse: [BillLine] {
+    guard unusedQuantity > 0 else { return [self] }
+    func line(of amount: Double, unused: Double) -> BillLine {
+      var line = self
+      line.quantity = amount
+      line.unusedQuantity = unused
+      line.shares = shares.map { ($0.link, $0.dollars * amount / quantity) }
+      return line
+    }
+    return [line(of: quantity - unusedQuantity, unused: 0), line(of: unusedQuantity, unused: unusedQuantity)]
+  }
 }
 
 extension [BillLine] {

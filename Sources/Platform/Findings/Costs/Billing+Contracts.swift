@@ -105,6 +105,7 @@ extension Billing {
       let period = (charge.quantity - charge.standing) * volumeShare + charge.standing * months * usage.keptShare
       var own = line(charge.key, charge.price, month: charge.quantity, period: period)
       own.tier = charge.tier
+      own.unusedQuantity = charge.quantity - charge.used
       return own
     }
     let (monthly, measured) = (requests.month * audience / usage.keptShare, requests.measured)

@@ -11,12 +11,16 @@ extension Billing {
 
   var equipmentLines: [BillLine] { ownEquipmentLines + reservationLines }
 
+  static func reservationName(at vendor: PlatformLink) -> PriceName {
+    PriceName("cdn.providers.\(vendor.number).capacity_per_gbps", of: vendor.name)
+  }
+
   /// The capacity that is reserved at providers.
   private var reservationLines: [BillLine] {
     zip(topology.vendors.map { topology.links[$0] }, scenario.cdn.providers).compactMap { link, provider in
       guard link.capacity.isFinite, provider.capacityPerGbps > 0 else { return nil }
       var line = BillLine(
-        part: .overflow, name: PriceName("cdn.providers.\(link.number).capacity_per_gbps", of: link.name),
+        part: .overflow, name: Self.reservationName(at: link),
         price: provider.capacityPerGbps, quantity: link.capacity / 1e9, contractLink: link.members[0])
       line.shares = [(link.members[0], line.month * link.keptShare * months)]
       return line

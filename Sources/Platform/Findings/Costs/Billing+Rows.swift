@@ -14,11 +14,14 @@ extension Billing {
 
   /// The metrics of `totalRows`; which of them a run has depends on its prices.
   static let totalMetrics = Set(
-    [Metrics.monthlyCost.all, Metrics.cost.all, Metrics.investment.all, Metrics.prices.all, Metrics.unpriced.all]
-      .joined().map(\.fullName))
+    [
+      Metrics.monthlyCost.all, Metrics.cost.all, Metrics.investment.all, Metrics.prices.all, Metrics.unpriced.all,
+      Metrics.unpricedOverloads.all, Metrics.unused.all,
+    ].joined().map(\.fullName))
 
   func totalRows(_ bill: DeliveryBill) -> [MetricRow] {
     Metrics.monthlyCost.rows(of: bill, in: .summary) + Metrics.cost.rows(of: bill, in: .summary) + priceRows(bill)
+      + unusedRows(bill)
   }
 
   /// Rows of summary.csv: the investment, the cost per GB, the monthly bill by price, and what has no price.
@@ -26,23 +29,28 @@ extension Billing {
     let gigabytes = gigabytes(.sent, of: Array(topology.places))
     let investment = Investment(lines: bill.lines, costPerGB: gigabytes > 0 ? bill.lines.month / gigabytes : .nan)
     var rows = Metrics.investment.rows(of: investment, in: .summary)
+    let plan = capacityPlan
+    let additions = Dictionary(grouping: lines(of: plan), by: \.name)
     var byName = Dictionary(grouping: bill.lines.filter { $0.price > 0 }, by: \.name)
     for name in bill.lines.map(\.name) {
       guard let lines = byName.removeValue(forKey: name) else { continue }
-      rows += Metrics.prices.rows(
-        of: PriceLine(lines: lines, isAssumed: bill.isAssumed), entity: name.entity, in: .eachSummary)
+      let price = PriceLine(lines: lines, additions: additions[name] ?? [], isAssumed: bill.isAssumed)
+      rows += Metrics.prices.rows(of: price, entity: name.entity, in: .eachSummary)
     }
+    rows += unpricedOverloadRows(plan)
     return rows + bill.unpriced.flatMap { Metrics.unpriced.rows(of: $0.gigabytes, entity: $0.words, in: .eachSummary) }
   }
 
   /// bill.csv: the lines that cost something, and the traffic that has no price.
   func table(of bill: DeliveryBill) -> ComponentTable {
     let currency = scenario.cdn.prices.currency
-    var rows = bill.lines.filter { $0.month > 0 || $0.period > 0 }.map { line -> [ComponentTable.Field] in
+    let lines = bill.lines.flatMap(\.splitByUse).filter { $0.month > 0 || $0.period > 0 }
+    var rows = lines.map { line -> [ComponentTable.Field] in
       let words = line.name.words
+      let item = line.unusedQuantity > 0 ? "unused commitment for \(words.subject)" : words.subject
       let key = line.name.key + (line.tier.map { ".\($0.number).price" } ?? "")
       return [
-        .text(line.part.rawValue), .text(words.subject), .number(line.tier?.aboveGB), .number(line.quantity),
+        .text(line.part.rawValue), .text(item), .number(line.tier?.aboveGB), .number(line.quantity),
         .number(line.price), .text("\(currency) " + (line.tier == nil ? words.unit : "per GB")),
         .number(line.lifetimeMonths),
         .number(line.month), .number(line.period), .text(key),
@@ -59,10 +67,7 @@ extension Billing {
     return ComponentTable(.bill, rows: rows)
   }
 
-  var capacityRows: [MetricRow] {
-    let loads = traffic.peakLoads(ownsSites: scenario.cdn.edge.ownsSites)
-    return Metrics.capacity.rows(of: CapacityPlan(loads, of: scenario), in: .summary)
-  }
+  var capacityRows: [MetricRow] { Metrics.capacity.rows(of: capacityPlan, in: .summary) }
 
   /// The bills of all providers together, or of the one with a link.
   func providerRows(_ bill: DeliveryBill, at link: Int?) -> [MetricRow] {

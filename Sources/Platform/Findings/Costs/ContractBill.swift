@@ -11,6 +11,8 @@ struct ContractBill: Sendable {
     let quantity: Double
     /// The part of the quantity that is paid by the hour, whatever the traffic of that hour is.
     let standing: Double
+    /// The part of the quantity that the traffic accounts for; the rest is an unused commitment.
+    let used: Double
     var tier: (number: Int, aboveGB: Double)?
   }
 
@@ -24,6 +26,8 @@ struct ContractBill: Sendable {
   /// Each volume tier, and then the billed rate.
   private(set) var charges: [Charge] = []
 
+  var monthly: Double { charges.reduce(0) { $0 + $1.price * $1.quantity } }
+
   /// - Parameter keptShare: the share of all traffic that is simulated.
   init(_ settings: ContractSettings, use: Use, keptShare: Double) {
     let contract = settings.contract
@@ -36,11 +40,13 @@ struct ContractBill: Sendable {
         Charge(
           key: steps.count == 1 ? "per_gb.0.price" : "per_gb", price: step.perGB,
           quantity: inTier(max(gigabytes, contract.committedGB)), standing: inTier(contract.committedGB),
+          used: inTier(gigabytes),
           tier: steps.count == 1 ? nil : (number, step.aboveGB)))
     }
     // The committed rate is for all circuits together.
     let rate = max(contract.committedMbps, use.mbps / keptShare)
-    charges.append(Charge(key: "per_mbps", price: contract.perMbps, quantity: rate, standing: rate))
+    charges.append(
+      Charge(key: "per_mbps", price: contract.perMbps, quantity: rate, standing: rate, used: use.mbps / keptShare))
   }
 }
 

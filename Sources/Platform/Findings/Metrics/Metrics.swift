@@ -48,6 +48,8 @@ package enum Metrics {
   package static let investment = MetricList("cost", InvestmentMetrics())
   package static let prices = MetricList("cost", PriceMetrics())
   package static let unpriced = MetricList("cost", UnpricedMetrics())
+  package static let unpricedOverloads = MetricList("cost", UnpricedOverloadMetrics())
+  package static let unused = MetricList("cost", UnusedMetrics())
   package static let providers = MetricList("cdn", ProviderMetrics())
   package static let hotTitles = MetricList("hot_titles", HotTitleMetrics())
   package static let titleSides = MetricList("hot_titles", TitleSideMetrics())
@@ -90,7 +92,8 @@ package enum Metrics {
     shield.all, shieldDays.all, origin.all, objectStore.all, edgeLinks.all,
     sharedLinks.all, diversion.all,
     originLink.all, hardware.all, normalPeaks.all, unserved.all, monthlyCost.all, cost.all, investment.all, prices.all,
-    unpriced.all, capacity.all, providers.all, providerBills.all, providerCost.all, hotTitles.all, titleSides.all,
+    unpriced.all, unpricedOverloads.all, unused.all,
+    capacity.all, providers.all, providerBills.all, providerCost.all, hotTitles.all, titleSides.all,
     gatewayCalls.all,
     gatewayLatency.all, gateway.all,
     relationalCalls.all,

@@ -82,6 +82,10 @@ package struct ProviderBillMetrics: MetricGroup {
     "provider_month", "monthly bill of vendors", unit: "$", in: [.summary, .eachSummary],
     .line(.overflow, "{} per month")
   ) { $0.month }
+  package let unusedCommitment = Measure<[BillLine]>(
+    "provider_unused_commitment_month", "part of the vendors' monthly bill that pays for unused commitments", unit: "$",
+    in: [.summary, .eachSummary]
+  ) { $0.reduce(0) { $0 + $1.price * $1.unusedQuantity } }
 }
 
 /// What the delivery cost at one provider, the platform's own sites among them.

@@ -164,7 +164,9 @@ package struct HistoryMetrics: MetricGroup {
   package typealias Subject = HistoryStore
 
   package let rows = Measure<HistoryStore>("rows", "rows of the viewing history") { Double($0.growth.rows) }
-  package let storage = Measure<HistoryStore>("storage_bytes", "bytes of the viewing history", unit: "bytes") {
+  package let storage = Measure<HistoryStore>(
+    "storage_bytes", "bytes of the viewing history", unit: "bytes", better: .less
+  ) {
     $0.growth.bytes * Double($0.settings.replication)
   }
   package let savedStorage = Measure<HistoryStore>(

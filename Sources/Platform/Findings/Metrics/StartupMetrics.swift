@@ -11,6 +11,23 @@ package struct ServiceUseMetrics: MetricGroup {
     "lost_to_services", "sessions abandoned after service failures", better: .less, in: [.summary, .series],
     .chart(.serviceTrouble, as: "abandoned sessions"), .chart(.lostToServices, as: "abandoned")
   ) { Double($0.totals.lostToServices) }
+  package let failedStarts = Measure<SiteSpan>(
+    "service_failed_start_share", "share of the attempts to start that failed or timed out at the services",
+    better: .less
+  ) { span in
+    let failed = Double(span.totals.serviceRetries + span.totals.lostToServices)
+    return failed / (failed + Double(span.totals.starts))
+  }
+  package let lostViewers = Measure<SiteSpan>(
+    "service_lost_viewers", "viewers who ran out of retries or patience while waiting for the services", better: .less
+  ) { Double($0.totals.lostIn[...Int(StartupPart.resume.rawValue)].reduce(0, +)) }
+  package let wait = Measure<SiteSpan>(
+    "service_wait_mean_s", "mean wait for the services at the start of a session, retries included", unit: "s",
+    better: .less
+  ) { span in
+    let waitNs = span.totals.startupPartNs[...Int(StartupPart.resume.rawValue)].reduce(0, +)
+    return Double(waitNs) / 1e9 / Double(span.totals.starts)
+  }
   package let lateAnswers = Measure<SiteSpan>(
     "late_service_answers", "service responses that arrived after the timeout", better: .less
   ) {

@@ -50,7 +50,7 @@ extension PlatformResults {
       return name.isEmpty && map.kept > 1 ? scenario.name(ofRegional: map.regional(of: site)) : name
     }
     let members = Dictionary(grouping: sites.indices) { regions[$0] }
-    let peaks = sites.indices.map { accounts.peakUtilisation(of: [$0]) }
+    let peaks = sites.indices.map { peakPeriods.peakUtilisation(of: [$0]) }
     func row(_ level: String, _ name: String, region: String = "", _ group: [Int]) -> [ComponentTable.Field] {
       let atSites = group.reduce(SiteCounters()) { $0 + observed.sites[$1] }
       let totals = level == "platform" ? observed.everyone : atSites

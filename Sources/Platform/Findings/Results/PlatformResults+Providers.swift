@@ -30,16 +30,16 @@ extension PlatformResults {
   /// Some places together over the observed time.
   private func span(of places: [Int], at link: Int? = nil) -> ProviderSpan {
     var span = span(of: places, at: link, in: observed)
-    span.samples = accounts.rates(.sent, of: places).map { $0 / 1e6 }
+    span.samples = peakPeriods.rates(.sent, of: places).map { $0 / 1e6 }
     if link.map({ topology.links[$0].kind == .provider || topology.originDelivery.contains($0) }) ?? true {
-      span.viewers = cacheRun?.peakViewers(at: places) ?? Double(peakViewers(at: places))
+      span.viewers =
+        billedPeakViewers(at: places) ?? cacheRun?.peakViewers(at: places) ?? Double(peakViewers(at: places))
     }
     guard let link, span.possibleBytes != nil else { return span }
-    for window in observedWindows {
+    span.link = linkUse(of: [link]) { window in
       let own = self.span(of: places, at: link, in: window)
-      span.link.add(Double(own.totals.carriedBytes) / (own.possibleBytes ?? .nan), seconds: window.seconds)
+      return Double(own.totals.carriedBytes) / (own.possibleBytes ?? .nan)
     }
-    span.link.peak = accounts.peakUtilisation(of: [link])
     return span
   }
 
@@ -53,7 +53,7 @@ extension PlatformResults {
     let limited = each.filter { $0.possibleBytes != nil }
     if let fullest = limited.max(by: { ($0.link.fullSeconds, $0.link.peak) < ($1.link.fullSeconds, $1.link.peak) }) {
       (all.possibleBytes, all.link) = (fullest.possibleBytes, fullest.link)
-      all.link.peak = accounts.peakUtilisation(of: topology.vendors)
+      all.link.peak = peakPeriods.peakUtilisation(of: topology.vendors)
     }
     if let shield = scenario.cdn.shield, shield.forProviders == nil, !scenario.cdn.shieldsProviders {
       all.bypassedBytes = topology.vendors.flatMap(places).reduce(0) {

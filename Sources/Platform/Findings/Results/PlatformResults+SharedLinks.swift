@@ -14,11 +14,7 @@ extension PlatformResults {
     zip(sharedLinks, topology.shared).flatMap { link, number in
       var span = SharedLinkSpan(
         carriedBytes: link.carriedBytes(in: observed), seconds: observed.seconds, capacity: link.capacity)
-      for window in observedWindows {
-        let use = Double(link.carriedBytes(in: window)) * 8 / window.seconds / link.capacity
-        span.link.add(use, seconds: window.seconds)
-      }
-      span.link.peak = accounts.peakUtilisation(of: [number])
+      span.link = linkUse(of: [number]) { Double(link.carriedBytes(in: $0)) * 8 / $0.seconds / link.capacity }
       return Metrics.sharedLinks.rows(of: span, entity: link.settings.name, in: .eachSummary)
     }
   }

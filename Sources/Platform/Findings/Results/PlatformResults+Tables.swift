@@ -197,10 +197,7 @@ extension PlatformResults {
   /// The traffic and the caches of the own sites over the observed time.
   var edgeSpan: SiteSpan {
     var span = siteSpan(observed.total, seconds: observed.seconds)
-    for window in observedWindows {
-      span.link.add(sites.reduce(0) { max($0, window.linkUse(ofSite: $1)) }, seconds: window.seconds)
-    }
-    span.link.peak = accounts.peakUtilisation(of: Array(topology.sites))
+    span.link = linkUse(of: Array(topology.sites)) { window in sites.reduce(0) { max($0, window.linkUse(ofSite: $1)) } }
     span.core.add(observed.sites.reduce(0) { max($0, coreUse($1)) }, seconds: observed.seconds)
     span.serverImbalance = serverImbalance
     return span
@@ -238,8 +235,7 @@ extension PlatformResults {
   /// One site over the observed time.
   func span(of site: Int) -> SiteSpan {
     var span = siteSpan(observed.sites[site], seconds: observed.seconds)
-    for window in observedWindows { span.link.add(window.linkUse(ofSite: site), seconds: window.seconds) }
-    span.link.peak = accounts.peakUtilisation(of: [site])
+    span.link = linkUse(of: [site]) { $0.linkUse(ofSite: site) }
     span.core.add(coreUse(observed.sites[site]), seconds: observed.seconds)
     return span
   }
@@ -252,9 +248,8 @@ extension PlatformResults {
   /// The origin over the observed time.
   private var originSpan: OriginSpan {
     var span = OriginSpan(observed.origin, seconds: observed.seconds)
-    for window in observedWindows { span.link.add(window.origin.link.linkUse, seconds: window.seconds) }
-    span.peakGbps = accounts.peak(.sent, of: [topology.origin]) / 1e9
-    span.link.peak = accounts.peakUtilisation(of: [topology.origin])
+    span.link = linkUse(of: [topology.origin]) { $0.origin.link.linkUse }
+    span.peakGbps = peakPeriods.peak(.sent, of: [topology.origin]) / 1e9
     return span
   }
 }

@@ -49,6 +49,9 @@ public final class PlatformResults: Sendable {
   /// The accounts of the measured period, and those of the month.
   package let accounts: TrafficAccounts
   let month: MonthAccounts
+  let playedEvents: PlayedEvents
+  /// The accounts that the peaks of links and vendors come from.
+  let peakPeriods: TrafficAccounts
   var topology: Topology { accounts.topology }
   let grid: ObservationGrid
   let ranks: PopularityRanks?
@@ -165,6 +168,10 @@ public final class PlatformResults: Sendable {
     let accounts = wholeRun.filter { $0.lowerBound >= measuredFrom }
     self.accounts = accounts
     month = run.month ?? MonthAccounts(roughly: run)
+    let playedEvents = PlayedEvents(month, run: wholeRun)
+    let peakPeriods = month.peakPeriods(measured: accounts)
+    self.playedEvents = playedEvents
+    self.peakPeriods = peakPeriods
     purpose = run.purpose
     func tier(_ links: Range<Int>, _ played: [RegionalResults]) -> RegionalTier? {
       guard hasSites, !links.isEmpty else { return nil }
@@ -173,7 +180,7 @@ public final class PlatformResults: Sendable {
     regional = tier(topology.regionals, run.regionals)
     shield = tier(topology.regionals.upperBound..<topology.origin, [run.shield].compactMap(\.self))
     components =
-      [regional, shield].compactMap { $0?.results(accounts, isCacheRun: run.cacheRun != nil) }
+      [regional, shield].compactMap { $0?.results(peakPeriods, isCacheRun: run.cacheRun != nil) }
       + run.components.map { $0.results(of: scenario) }
     ingestEffects = run.components.flatMap { component -> [[ComponentTable.Field]] in
       if case .ingest(let record) = component { record.effectRows(of: scenario) } else { [] }
@@ -201,13 +208,21 @@ public final class PlatformResults: Sendable {
     downloadTimes = downloads
     firstByteTimes = firstBytes
 
+    @Sendable func asBilled(_ counted: SiteCounters, at place: Int, in span: ObservationGrid.Span) -> SiteCounters {
+      let time = (span.start.map { moments[$0] } ?? .zero)..<moments[span.end]
+      var billed = counted
+      billed.carriedBytes = playedEvents.sentBytes(of: place, in: time, counted: counted.carriedBytes)
+      return billed
+    }
     func window(_ span: ObservationGrid.Span) -> ObservedWindow {
-      ObservedWindow(span, of: counters, sites: sites, places: placeCount) { counters.place($0, in: span) }
+      ObservedWindow(span, of: counters, sites: sites, places: placeCount) {
+        asBilled(counters.place($0, in: span), at: $0, in: span)
+      }
     }
     let windows = grid.windows.map(window)
     self.windows = windows
     seriesWindows = grid.series.count == windows.count ? windows : grid.series.map(window)
-    let measured = (0..<placeCount).map(counters.measured(place:))
+    let measured = (0..<placeCount).map { asBilled(counters.measured(place: $0), at: $0, in: grid.measured) }
     observed = ObservedWindow(grid.measured, of: counters, sites: sites, places: placeCount) { measured[$0] }
     if !places.isEmpty, observed.everyone.steeredHere > observed.everyone.steeredAway, scenario.warmup == .zero {
       throw BrokenInvariants(claims: ["more viewers came from other sites than went there"])

@@ -9,18 +9,12 @@ extension ComparisonResults {
   /// The declared columns that matter here, led by the most serious one in which the designs differ.
   func clusterColumns(among declared: [Metric]) -> [Metric] {
     let cluster = Metrics.cluster
-    func differs(_ metric: Metric, by share: Double) -> Bool {
-      let means = values(of: metric).map { Estimate(known: $0).mean }
-      let known = means.filter(\.isFinite)
-      guard let least = known.min(), let most = known.max() else { return false }
-      return known.count < means.count || most - least > share * most
-    }
     let columns = declared.filter { metric in
-      if metric == cluster.gossipPerNode { return differs(metric, by: 0.1) }
+      if metric == cluster.gossipPerNode { return differs(in: metric, by: 0.1) }
       return contains(cluster.reshardTime) || metric != cluster.movedReplies && metric != cluster.askReplies
     }
     let leaders = [cluster.unavailable, cluster.lostWrites, cluster.failedCommands, cluster.reshardTime]
-    guard let first = leaders.first(where: { differs($0, by: 0.01) }) else { return columns }
+    guard let first = leaders.first(where: { differs(in: $0, by: 0.01) }) else { return columns }
     return [first] + columns.filter { $0 != first }
   }
 }

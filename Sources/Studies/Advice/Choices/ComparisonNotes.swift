@@ -42,7 +42,7 @@ extension RankedChoices {
     let figures = baselineFigures
     let all = recommendations
     let doubts: [String?] = [
-      figures.line(.demand).map { "Demand: \($0)." }, BillText.doubts(figures),
+      figures.line(.demand).map { "Demand: \($0)." }, showsBill ? BillText.doubts(figures) : nil,
       results.hasShadows ? "The effect on viewers was not simulated (--shadow)." : nil,
       figures.line(.notModelled).map { "Not modelled: \($0)." }, capacityDoubt,
       all.contains { !$0.decision.isAgainstScenario } ? "The unchanged scenario was not run, and may be better." : nil,
@@ -52,6 +52,7 @@ extension RankedChoices {
 
   /// The line `Today`, and `Assumed` if any default matters to this comparison.
   package func assumed(isBrief: Bool = false) -> [Fact] {
+    guard showsBill else { return [] }
     let keys = settings.paths
     func varies(_ prefixes: String...) -> Bool { keys.contains { key in prefixes.contains(where: key.hasPrefix) } }
     let cacheKeys = ["policy", "disk", "disk_factor", "admission", "forecaster", "regional", "shield", "hot_titles"]
@@ -74,8 +75,9 @@ extension RankedChoices {
   /// The peaks of a part of the viewers are higher by chance, and so is the capacity that they seem to need.
   private var capacityDoubt: String? {
     let share = baselineFigures.mean(Metrics.monthlyCost.simulatedShare) ?? 1
-    let shown = rows.filter { $0.objection?.cure != nil || $0.number == 1 }
-    guard share < 0.9999, shown.contains(where: { Purchase(for: designs[$0.design].replications) != nil }) else {
+    let shown = rows.filter { $0.upgrade != nil || $0.number == 1 }
+    guard showsBill, share < 0.9999, shown.contains(where: { Purchase(for: designs[$0.design].replications) != nil })
+    else {
       return nil
     }
     return "The capacity to add is scaled up from the peaks of \(DisplayNumber.percent(share)) of the viewers."
@@ -86,7 +88,8 @@ extension RankedChoices {
     let figures = baselineFigures
     let oracles = designs.filter(\.isOracle).map(\.name)
     let notes: [String?] = [
-      method, results.boundNote, BillText.basis(figures).map { "The monthly cost is for the whole platform, \($0)." },
+      method, results.boundNote,
+      showsBill ? BillText.basis(figures).map { "The monthly cost is for the whole platform, \($0)." } : nil,
       results.hasShadows
         ? "All designs are ranked by a cache run, and only \(settings.label(results.baseline)) was played." : nil,
       figures.line(.played).map { "Played: \($0)." },

@@ -9,28 +9,40 @@ import SimEngine
 struct JudgedPart {
   /// The groups of keys that set it.
   let keys: [String]
-  /// What ranks its designs.
+  /// Its own time and failures.
   let time: Metric
   let others: [Metric]
+  /// What its settings are for, besides speed.
+  var purposes: [Metric] = []
 
   /// A service comes before the back end that includes it.
   static let all = [
     JudgedPart(
       keys: ["ingest"], time: Metrics.publication.publishLate,
-      others: [Metrics.ingest.published, Metrics.publication.missed, Metrics.ingest.turnedAway]),
-    JudgedPart(keys: ["services.search"], time: Metrics.searchLatency.late, others: [Metrics.searchCalls.failedShare]),
+      others: [Metrics.ingest.published, Metrics.publication.missed, Metrics.ingest.turnedAway],
+      purposes: [Metrics.ingest.failed]),
+    JudgedPart(
+      keys: ["services.search"], time: Metrics.searchLatency.late, others: [Metrics.searchCalls.failedShare],
+      purposes: [Metrics.search.partialAnswers, Metrics.searchIndex.behind]),
     JudgedPart(
       keys: ["services.relational"], time: Metrics.relationalCalls.latency,
-      others: [Metrics.relationalCalls.failedShare]),
+      others: [Metrics.relationalCalls.failedShare], purposes: [Metrics.relational.lostCommits]),
     JudgedPart(
-      keys: ["services.history"], time: Metrics.historyCalls.latency, others: [Metrics.historyCalls.failedShare]),
+      keys: ["services.history"], time: Metrics.historyCalls.latency, others: [Metrics.historyCalls.failedShare],
+      purposes: [Metrics.history.storage, Metrics.gateway.positionsLost, Metrics.gateway.positionsMissed]),
     JudgedPart(
       keys: ["services.object_store"], time: Metrics.objectStore.firstByteLate,
-      others: [Metrics.objectStore.throttled, Metrics.objectStore.objectsLost]),
+      others: [Metrics.objectStore.throttled, Metrics.objectStore.objectsLost],
+      purposes: [Metrics.objectStore.objectsLost]),
     JudgedPart(
       keys: ["services", "viewers.services"], time: Metrics.gatewayLatency.late,
       others: [Metrics.gatewayCalls.failedShare, Metrics.serviceUse.lost]),
   ]
+
+  /// The start of a session as viewers see it.
+  static let viewerMetrics = [Metrics.serviceUse.lostViewers, Metrics.serviceUse.failedStarts, Metrics.serviceUse.wait]
+  /// These cover only the gateway's own queue, or a part of the lost viewers, so only the files have them.
+  static let gatewayMetrics = [Metrics.gatewayLatency.late, Metrics.gatewayCalls.failedShare, Metrics.serviceUse.lost]
 
   func isSet(by path: String) -> Bool { keys.contains { path == $0 || path.hasPrefix("\($0).") } }
 
@@ -46,55 +58,88 @@ struct JudgedPart {
     Metrics.objectStore.firstByteLate: "p95 store latency", Metrics.objectStore.throttled: "throttled",
     Metrics.objectStore.objectsLost: "objects lost", Metrics.gatewayLatency.late: "p95 latency",
     Metrics.gatewayCalls.failedShare: "errors", Metrics.serviceUse.lost: "sessions lost",
+    Metrics.serviceUse.wait: "mean wait", Metrics.serviceUse.failedStarts: "failed starts",
+    Metrics.serviceUse.lostViewers: "lost viewers", Metrics.relational.lostCommits: "lost commits",
+    Metrics.history.storage: "stored bytes", Metrics.gateway.positionsLost: "lost positions",
+    Metrics.gateway.positionsMissed: "missed resumes", Metrics.search.partialAnswers: "partial results",
+    Metrics.searchIndex.behind: "not yet searchable", Metrics.ingest.failed: "failed titles",
   ]
 }
 
 extension ComparisonResults {
-  private var variedPaths: [String] { VariedSettings(configurations.map(\.settings)).paths }
+  var variedPaths: [String] { VariedSettings(configurations.map(\.settings)).paths }
 
   /// The parts that a varied key sets.
-  private var variedParts: [JudgedPart] {
+  var variedParts: [JudgedPart] {
     let paths = variedPaths
     return JudgedPart.all.filter { paths.contains(where: $0.isSet) && contains($0.time) }
   }
 
-  /// The columns of the ranking unless others are asked for; the first decides.
+  var variesServices: Bool { variedParts.contains { $0.time == Metrics.gatewayLatency.late } }
+
+  /// The varied choices, or the assumptions if there are none.
+  private var decidingPaths: [String] {
+    let paths = variedPaths
+    let choices = KeyRoles(configurations.map(\.settings)).part(.choice, of: paths.map { (path: $0, value: "") })
+    return choices.isEmpty ? paths : choices.map(\.path)
+  }
+
+  /// The part that all choices are settings of.
+  private var judgedPart: JudgedPart? {
+    let paths = decidingPaths
+    return variedParts.first { paths.allSatisfy($0.isSet) && isKnownForAll($0.time) }
+  }
+
+  /// The metrics that have their place in ranking.csv, unless others are asked for.
   ///
   /// A part comes first if all choices are its settings, and otherwise follows the cost.
   var defaultColumns: [Metric] {
-    let (paths, parts, usual) = (variedPaths, variedParts, rankedMetrics)
-    let choices = KeyRoles(configurations.map(\.settings)).part(.choice, of: paths.map { (path: $0, value: "") })
-    let deciding = choices.isEmpty ? paths : choices.map(\.path)
-    let judge = parts.first { deciding.allSatisfy($0.isSet) && isKnownForAll($0.time) }
-    let own = parts.flatMap { [$0.time] + $0.others }.filter(contains)
-    let first = judge.map { [$0.time] } ?? Array(usual.prefix(1))
+    let usual = rankedMetrics
+    let own = variedParts.flatMap { [$0.time] + $0.others }.filter(contains)
+    let first = judgedPart.map { [$0.time] } ?? Array(usual.prefix(1))
     return (first + own + usual).withoutRepeats
   }
 
-  /// The configurations whose varied part leaves more work undone than that of another one, each with the reason.
-  ///
-  /// Only finished work has a time, so these would otherwise look fast. Each metric compares those that the earlier ones
-  /// have left, so that one always remains.
-  var undoneWork: [Int: String] {
-    let (missed, published) = (Metrics.publication.missed, Metrics.ingest.published)
-    let shown = variedParts.flatMap(\.others)
-    let guarded =
-      [missed, published].filter(shown.contains) + shown.filter { $0.name == Metrics.gatewayCalls.failedShare.name }
-    let titles = Ranking(published, of: self).means.filter(\.isFinite).max() ?? 0
-    var reasons: [Int: String] = [:]
-    for metric in guarded {
-      let ranking = Ranking(metric, of: self, excluding: Set(reasons.keys))
-      guard let best = ranking.subset?.ranked.first?.alternative else { continue }
-      for index in configurations.indices where reasons[index] == nil {
-        let pair: ViewerHarm.Pair = (ranking.values[best], ranking.values[index])
-        if metric == missed || metric == published {
-          let words = metric == missed ? "more deadlines missed" : "fewer titles published"
-          reasons[index] = ViewerHarm.gap(in: pair, ofTitles: titles).map { "\(DisplayNumber.count($0)) \(words)" }
-        } else if ViewerHarm.isHigher(pair, byMoreThan: 0.001) {
-          reasons[index] = "\(DisplayNumber.percent(ranking.means[index], digits: 2)) of requests failed"
-        }
-      }
+  /// The results of the cluster of a platform, if its settings are varied.
+  private var clusterOutcomes: [Metric] {
+    guard contains(Metrics.arrivals.sessions), variedPaths.contains(where: { $0.hasPrefix("cluster.") }) else {
+      return []
     }
-    return reasons
+    let cluster = Metrics.cluster
+    return [cluster.unavailable, cluster.lostWrites, cluster.failedCommands, cluster.reshardTime]
+  }
+
+  /// What the varied parts are for, and what viewers see of them.
+  var outcomeColumns: [Metric] {
+    let ofViewers = variesServices ? JudgedPart.viewerMetrics : []
+    return (variedParts.flatMap(\.purposes) + clusterOutcomes + ofViewers).filter(contains)
+  }
+
+  /// What ranks designs that differ only in parts without a price; `nil` for other designs.
+  ///
+  /// It is the first result in which they differ. A design that loses data does not win by its speed.
+  var partCriterion: Metric? {
+    let parts = variedParts
+    let arePartsOnly = decidingPaths.allSatisfy { path in
+      path.hasPrefix("cluster.") || parts.contains { $0.isSet(by: path) }
+    }
+    guard arePartsOnly else { return nil }
+    let shown = outcomeColumns
+    let losses = [Metrics.relational.lostCommits, Metrics.objectStore.objectsLost].filter { metric in
+      shown.contains(metric) && values(of: metric)[own ?? baseline].contains { $0 > 0 }
+    }
+    let outcomes = [Metrics.serviceUse.wait, Metrics.history.storage].filter(shown.contains)
+    let times = parts.map(\.time).filter { !JudgedPart.gatewayMetrics.contains($0) }
+    // The results of earlier releases have no wait.
+    let usual = (clusterOutcomes + outcomes + times).filter(contains)
+    return (losses + usual).first { differs(in: $0, by: 0.01) } ?? usual.first(where: isKnownForAll) ?? judgedPart?.time
+  }
+
+  /// Whether the means of the designs differ by more than a share of the highest, or only some have one.
+  func differs(in metric: Metric, by share: Double) -> Bool {
+    let means = values(of: metric).map { Estimate(known: $0).mean }
+    let known = means.filter(\.isFinite)
+    guard let least = known.min(), let most = known.max() else { return false }
+    return known.count < means.count || most - least > share * most
   }
 }

@@ -67,15 +67,14 @@ extension RankedChoices {
 
   /// A sentence for each kind of objection, so that the length hardly grows with the number of rows.
   private func objectionSummary(of marked: [Row]) -> [String] {
-    let over = marked.filter { $0.objection?.limit != nil }
-    let worse = marked.filter { $0.objection?.harm != nil }
-    let prices = over.compactMap { $0.objection?.cure?.monthly }.filter { $0 > 0 }
-    let range = [prices.min(), prices.max()].compactMap { $0.map { results.currency.text($0) } }.withoutRepeats
-    let cure = range.isEmpty ? "" : " (an upgrade costs \(range.joined(separator: " to ")) a month)"
-    return [
-      over.isEmpty ? nil : "Over a limit: \(subject(of: over))\(cure).",
-      worse.isEmpty ? nil : "Worse for viewers: \(subject(of: worse)).",
-    ].compactMap(\.self)
+    Objection.Kind.allCases.filter { $0 != .oracle }.compactMap { kind in
+      let concerned = marked.filter { $0.objection?.has(kind) == true }
+      guard !concerned.isEmpty else { return nil }
+      let prices = concerned.compactMap { kind == .limit ? $0.upgrade?.monthly : nil }.filter { $0 > 0 }
+      let range = [prices.min(), prices.max()].compactMap { $0.map { results.currency.text($0) } }.withoutRepeats
+      let cure = range.isEmpty ? "" : " (an upgrade costs \(range.joined(separator: " to ")) a month)"
+      return "\(kind.rawValue.capitalisedFirst): \(subject(of: concerned))\(cure)."
+    }
   }
 
   /// The first rows, and the reference of the first decision.

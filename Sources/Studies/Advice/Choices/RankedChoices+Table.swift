@@ -27,20 +27,25 @@ extension RankedChoices {
     }
     var optional: [(rank: Int, column: Int)] = []
     var shown: [[String]] = []
-    for (index, metric) in columns.enumerated() {
+    for (index, metric) in columns.enumerated() where index == 0 || isShown(metric) {
       let values = rows.map { $0.figures[index] }
       let text = format(metric, values)
       let texts = values.map(text)
       let hasBounds = metric == Metrics.edge.byteHitRatio && !bounds.isEmpty
       // A column is left out if it is the same for all designs, or repeats another one.
-      // A latency says little without the errors, even if there are none.
-      let isKept = index == 0 || hasOwnColumns || hasBounds || metric == Metrics.gatewayCalls.failedShare
+      // A wait says little without the failures, even if there are none.
+      let isKept = index == 0 || hasOwnColumns || hasBounds || JudgedPart.viewerMetrics.contains(metric)
       guard isKept || Set(texts).count > 1 && !shown.contains(texts) else { continue }
       shown.append(texts)
       if index > 0, !hasBounds { optional.append((importance(of: metric), headings.count)) }
+      let hasUpgrades = index == 0 && rows.contains { $0.score > $0.figures[0] }
+      if hasUpgrades { add(Table.Column(heading(metric)), texts.map { .init($0) }) }
+      let cells = rows.map { row in
+        MarkedTable.Cell(
+          text(index == 0 ? row.score : row.figures[index]), isMarked: index == 0 && hasMarks && row.isContender)
+      }
       add(
-        Table.Column(heading(metric)),
-        zip(texts, rows).map { .init($0, isMarked: index == 0 && hasMarks && $1.isContender) },
+        Table.Column(hasUpgrades ? "with upgrade" : heading(metric)), cells,
         bounds: hasBounds ? bounds.map { text($0.byteHitRatio) } : nil)
       if index == 0 { add(Table.Column("against \(referenceName)"), rows.map { .init(change($0, text)) }) }
     }
@@ -52,6 +57,14 @@ extension RankedChoices {
     for cells in fields { table.append(cells) }
     table.optionalColumns = optional.sorted { ($0.rank, $1.column) < ($1.rank, $0.column) }.map(\.column)
     return table
+  }
+
+  /// A comparison of parts without a price shows only the results of these parts.
+  private func isShown(_ metric: Metric) -> Bool {
+    if hasOwnColumns { return true }
+    if JudgedPart.gatewayMetrics.contains(metric) { return !results.contains(Metrics.serviceUse.wait) }
+    return showsBill || JudgedPart.heading(metric) != nil
+      || (results.outcomeColumns + Metrics.earlyPlays.all).contains(metric)
   }
 
   /// Whether the table marks the designs that may be the best.
@@ -67,7 +80,7 @@ extension RankedChoices {
   /// A narrow table drops the columns with the lowest value first.
   private func importance(of metric: Metric) -> Int {
     if let importance = clusterImportance(of: metric) { return importance }
-    if !hasOwnColumns, JudgedPart.heading(metric) != nil { return 4 }
+    if !hasOwnColumns, JudgedPart.heading(metric) != nil { return results.outcomeColumns.contains(metric) ? 5 : 4 }
     if hasOwnColumns || [Metrics.monthlyCost.total, Metrics.playback.pictureQuality].contains(metric) { return 3 }
     if [Metrics.regional.byteHitRatio, Metrics.upstream.bytes].contains(metric) { return 0 }
     return metric.shown.contains(.ranked(.origin)) ? 1 : 2
@@ -76,7 +89,7 @@ extension RankedChoices {
   /// Writes the values of a column with three digits and their unit.
   private func format(_ metric: Metric, _ values: [Double]) -> (Double) -> String {
     if metric.unit == "$" { return { $0.isFinite ? results.currency.text($0) : "" } }
-    if JudgedPart.heading(metric) != nil {
+    if JudgedPart.heading(metric) != nil, metric.unit != "bytes" {
       let text = MetricText(metric.name, unit: metric.unit)
       let unit = DisplayUnit(for: (values.filter(\.isFinite).min() ?? 0) * text.factor, in: text.unit)
       return { $0.isFinite ? unit.number($0 * text.factor) + (unit.name.isEmpty ? "" : " \(unit.name)") : "" }
@@ -111,7 +124,7 @@ extension RankedChoices {
 
   private func change(_ row: Row, _ text: (Double) -> String) -> String {
     guard !row.isReference else { return referenceName }
-    let difference = row.figures[0] - row.reference
+    let difference = row.score - row.reference
     guard difference.isFinite else { return "" }
     guard abs(difference) > 1e-9 * abs(row.reference) else { return "same" }
     let sign = difference > 0 ? "+" : "-"
@@ -128,11 +141,14 @@ extension RankedChoices {
     let objection: String? = row.objection.map {
       switch detail {
       case .figures: $0.text
-      case .kinds: $0.brief
-      case .markOnly: $0.limit == nil && $0.harm == nil ? "oracle" : "ruled out"
+      case .kinds: Objection.kinds(of: [$0], separator: ", ")
+      case .markOnly: $0.isOnly(.oracle) ? "oracle" : "ruled out"
       }
     }
-    let isOracle = row.objection?.isOracle != true && designs[row.design].isOracle
-    return [isOracle ? "oracle" : nil, objection].compactMap(\.self).joined(separator: "; ")
+    let isOracle = row.objection?.has(.oracle) != true && designs[row.design].isOracle
+    // The column of the upgrades already shows one that has a price.
+    let isImplied = !showsBill || detail != .figures && row.score > row.figures[0]
+    let upgrade = isImplied ? nil : row.upgrade.map { detail == .figures ? $0.text : Objection.Kind.limit.rawValue }
+    return [isOracle ? "oracle" : nil, objection ?? upgrade].compactMap(\.self).joined(separator: "; ")
   }
 }

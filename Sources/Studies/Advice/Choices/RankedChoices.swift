@@ -16,12 +16,15 @@ package struct RankedChoices {
     package var number: Int?
     /// A value for each column.
     package let figures: [Double]
-    /// The first figure of the reference.
+    /// What decides on the order: the first figure, with the upgrade if that is the monthly cost.
+    let score: Double
+    /// The score of the reference.
     package let reference: Double
     let isReference: Bool
     /// Whether it is the best of its decision, or not significantly worse.
     let isContender: Bool
     package let objection: Objection?
+    package let upgrade: Upgrade?
   }
 
   package let results: ComparisonResults
@@ -30,6 +33,10 @@ package struct RankedChoices {
   package let settings: VariedSettings
   /// The first decides on the order.
   package let columns: [Metric]
+  /// Those that ranking.csv has before `cure_per_month`, in their released order; the others come last.
+  let fileColumns: [Metric]
+  /// `false` where only parts without a price are compared.
+  package let showsBill: Bool
   /// Whether the user has asked for these columns, so that none is left out.
   let hasOwnColumns: Bool
   /// One for each combination of the varied assumptions.
@@ -48,12 +55,22 @@ package struct RankedChoices {
   ///   - metrics: the columns; by default those that are declared for it.
   ///   - asked: the metric that decides on the order; by default the first column of which more or less is better.
   package init(_ results: ComparisonResults, metrics: [Metric] = [], rankedBy asked: Metric? = nil) {
-    let columns = Self.columns(of: results, metrics: metrics, rankedBy: asked)
+    fileColumns = Self.columns(of: results, metrics: metrics, rankedBy: asked)
+    let ofParts = results.partCriterion
+    var columns = fileColumns
+    if metrics.isEmpty, let first = (asked == nil ? ofParts : nil) ?? columns.first {
+      columns = ([first] + results.outcomeColumns + columns).withoutRepeats
+    }
+    let showsBill = ofParts == nil || (metrics + columns.prefix(1)).contains { $0.unit.hasPrefix("$") }
+    self.showsBill = showsBill
     // Viewers who get fewer bytes cost less, which must not pass for a saving.
     let isByCost = columns.first?.component == Metrics.cost.total.component && columns.first?.unit == "$"
-    let guardsViewers = asked == nil && (isByCost || JudgedPart.all.contains { $0.time == columns.first })
+    let guardsViewers =
+      asked == nil && (isByCost || metrics.isEmpty || JudgedPart.all.contains { $0.time == columns.first })
     let decisions =
-      columns.first.map { Decision.all(of: results, by: .init(metric: $0, guardsViewers: guardsViewers)) } ?? []
+      columns.first.map {
+        Decision.all(of: results, by: .init(metric: $0, guardsViewers: guardsViewers, showsBill: showsBill))
+      } ?? []
     var designs = results.configurations
     var rows: [Row] = []
     if decisions.contains(where: { $0.runs.count > 1 }) {
@@ -62,7 +79,7 @@ package struct RankedChoices {
         designs += decision.candidates.configurations.dropFirst(decision.members.count)
         // An order that was asked for keeps oracles in their place, although they are not recommended.
         rows += Self.rows(of: decision, at: places, columns: columns) {
-          asked == nil || $0.limit != nil || $0.harm != nil
+          asked == nil || !$0.isOnly(.oracle)
         }
       }
     } else {
@@ -104,16 +121,21 @@ package struct RankedChoices {
     -> [Row]
   {
     let figures = columns.map(decision.figures(of:))
-    let order = order(
-      decision.runs.indices, by: columns[0], isLast: { decision.objections[$0].map(demotes) == true },
-      winner: decision.winner
-    ) { figures[0][decision.twins.contains($0) ? decision.winner ?? $0 : $0] }
+    let scores = decision.scores
+    func group(_ candidate: Int) -> Int {
+      guard let objection = decision.objections[candidate], demotes(objection) else { return 0 }
+      return objection.isOnly(.limit) ? 1 : 2
+    }
+    let order = order(decision.runs.indices, by: columns[0], group: group, winner: decision.winner) {
+      scores[decision.twins.contains($0) ? decision.winner ?? $0 : $0]
+    }
     return order.map { candidate in
       Row(
-        design: places[candidate], figures: figures.map { $0[candidate] }, reference: figures[0][decision.reference],
+        design: places[candidate], figures: figures.map { $0[candidate] }, score: scores[candidate],
+        reference: scores[decision.reference],
         isReference: candidate == decision.reference,
         isContender: candidate == decision.winner || decision.rivals.contains(candidate),
-        objection: decision.objections[candidate])
+        objection: decision.objections[candidate], upgrade: decision.upgrades[candidate])
     }
   }
 
@@ -121,25 +143,26 @@ package struct RankedChoices {
   private static func rowsWithoutChoice(_ results: ComparisonResults, decisions: [Decision], columns: [Metric]) -> [Row]
   {
     let rankings = columns.map { Ranking($0, of: results) }
-    let objections = Dictionary(uniqueKeysWithValues: decisions.map { ($0.members[0], $0.objections[0]) })
+    let own = Dictionary(uniqueKeysWithValues: decisions.map { ($0.members[0], $0) })
     let (all, reference) = (results.configurations.indices, results.own ?? results.baseline)
-    let order = rankings.first.map { first in Self.order(all, by: first.metric) { first.means[$0] } } ?? Array(all)
+    let scores = all.map { own[$0]?.scores[0] ?? .nan }
+    let order = rankings.first.map { first in Self.order(all, by: first.metric) { scores[$0] } } ?? Array(all)
     return order.map { index in
       Row(
-        design: index, figures: rankings.map { $0.means[index] }, reference: rankings.first?.means[reference] ?? .nan,
+        design: index, figures: rankings.map { $0.means[index] }, score: scores[index], reference: scores[reference],
         isReference: index == reference, isContender: rankings.first?.subset?.contenders.contains(index) == true,
-        objection: objections[index] ?? nil)
+        objection: own[index]?.objections[0], upgrade: own[index]?.upgrades[0])
     }
   }
 
   private static func order(
-    _ indices: Range<Int>, by metric: Metric, isLast: (Int) -> Bool = { _ in false }, winner: Int? = nil,
+    _ indices: Range<Int>, by metric: Metric, group: (Int) -> Int = { _ in 0 }, winner: Int? = nil,
     figure: (Int) -> Double
   ) -> [Int] {
     let sign = metric.better.map { $0 == .less ? 1.0 : -1 } ?? 0
     let keys = indices.map { index -> (Int, Double, Int, Int) in
       let value = figure(index)
-      return value.isFinite ? (isLast(index) ? 1 : 0, sign * value, index == winner ? 0 : 1, index) : (2, 0, 1, index)
+      return value.isFinite ? (group(index), sign * value, index == winner ? 0 : 1, index) : (.max, 0, 1, index)
     }
     return keys.sorted(by: <).map(\.3)
   }

@@ -15,11 +15,17 @@ package struct Ranking {
   /// Whether differences have confidence intervals that hold for the platform.
   let hasIntervals: Bool
 
-  /// - Parameter excluded: configurations that do not compete.
-  package init(_ metric: Metric, of results: ComparisonResults, excluding excluded: Set<Int> = []) {
+  /// - Parameters:
+  ///   - excluded: configurations that do not compete.
+  ///   - surcharges: what is added to the values of some configurations.
+  package init(
+    _ metric: Metric, of results: ComparisonResults, excluding excluded: Set<Int> = [], surcharges: [Int: Double] = [:]
+  ) {
     self.metric = metric
     // What was not observed in every replication has no rank.
-    let values = results.values(of: metric).map { $0.allSatisfy(\.isFinite) ? $0 : [] }
+    let values = results.values(of: metric).enumerated().map { index, values in
+      values.allSatisfy(\.isFinite) ? values.map { $0 + surcharges[index, default: 0] } : []
+    }
     self.values = values
     means = values.map { Estimate(known: $0).mean }
     hasIntervals = !results.hasUnlikeSites && values.contains { $0.count > 1 }

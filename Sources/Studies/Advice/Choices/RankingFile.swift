@@ -14,25 +14,35 @@ extension RankedChoices {
   ///
   /// Bounds follow, without a rank.
   package var file: Table {
-    var fields = TableSchema.ranking.fields
-    let names = columns.map { metric in Metrics.all.count { $0.name == metric.name } > 1 ? metric.fullName : metric.name
+    func field(_ metric: Metric) -> TableSchema.Field {
+      .number(Metrics.all.count { $0.name == metric.name } > 1 ? metric.fullName : metric.name, metric.phrase)
     }
-    fields.insert(contentsOf: zip(names, columns).map { .number($0, $1.phrase) }, at: fields.count - 1)
+    let outcomes = columns.filter { !fileColumns.contains($0) }
+    var fields = TableSchema.ranking.fields + outcomes.map(field)
+    fields.insert(
+      contentsOf: fileColumns.map(field), at: TableSchema.ranking.names.firstIndex(of: "cure_per_month") ?? 0)
     var table = Table(fields: fields)
+    let bills = figures(of: Metrics.monthlyCost.total)
     for row in rows {
       guard let number = row.number else { continue }
       let flags = [row.design == results.baseline, row.design == results.own, row.isContender]
       let identity: [Table.Cell] = [.integer(Int64(number)), .text(designs[row.design].name)]
       let verdict: [Table.Cell] = [.text(columns.first?.fullName ?? ""), .text(row.objection?.text ?? "")]
-      table.append(
-        identity + flags.map { .integer($0 ? 1 : 0) } + verdict
-          + (row.figures + [row.objection?.cure?.monthly]).map { .known($0) })
+      func cells(_ metrics: [Metric]) -> [Table.Cell] {
+        metrics.map { .known(columns.firstIndex(of: $0).map { row.figures[$0] }) }
+      }
+      let upgrade: [Table.Cell] = [
+        .known(row.upgrade?.purchase?.monthly), .known(bills[row.design] + (row.upgrade?.monthly ?? 0)),
+        .text(row.upgrade?.text ?? ""),
+      ]
+      let marks: [Table.Cell] = flags.map { .integer($0 ? 1 : 0) }
+      table.append(Array([identity, marks, verdict, cells(fileColumns), upgrade, cells(outcomes)].joined()))
     }
     for bound in results.boundRows {
       let rows = bound.configurations.count < order.count ? " for " + Self.list(bound.configurations.map(number)) : ""
-      table.append(
-        [.empty, .text(bound.name + rows), .integer(0), .integer(0), .integer(0), .text(""), .text("")]
-          + columns.map { $0 == Metrics.edge.byteHitRatio ? .known(bound.byteHitRatio) : .empty } + [.empty])
+      var cells: [Table.Cell] = [.empty, .text(bound.name + rows), .integer(0), .integer(0), .integer(0), "", ""]
+      cells += fileColumns.map { $0 == Metrics.edge.byteHitRatio ? .known(bound.byteHitRatio) : .empty }
+      table.append(cells + repeatElement(.empty, count: fields.count - cells.count))
     }
     return DesignColumns(results.configurations).appended(to: table)
   }
@@ -91,6 +101,6 @@ extension ComparisonResults {
     results.takeScope(
       scenario: folder.manifest?["scenario"], warnings: RunWarning.list(folder.manifest?["warnings"]) ?? [])
     let metric = Metrics.all.first { $0.fullName == ranking.first?["ranked_by"] }
-    return (results, metric == results.defaultColumns.first ? nil : metric)
+    return (results, metric == results.partCriterion ?? results.defaultColumns.first ? nil : metric)
   }
 }

@@ -1,88 +1,8 @@
-import Findings
 import Reporting
 import Runs
-import Scenarios
 import SimEngine
 
-extension ComparisonResults {
-  /// The configurations that are worse for viewers, each with the reason.
-  ///
-  /// Rebuffering is compared with that of the best opinion score. Video quality is compared with the unchanged scenario if
-  /// that was run, so that a better codec is not compulsory.
-  var harmToViewers: [Int: String] {
-    let real = Set(configurations.indices.filter { !isOracle($0) })
-    let oracles = real.isEmpty ? [] : Set(configurations.indices).subtracting(real)
-    let leaders = [Metrics.playback.opinion, Metrics.playback.pictureQuality].compactMap {
-      Ranking($0, of: self, excluding: oracles).subset?.ranked.first?.alternative
-    }
-    guard let best = leaders.first else { return undoneWork }
-    let qualities = values(of: Metrics.playback.pictureQuality)
-    let stalls = values(of: Metrics.playback.rebufferRatio)
-    // With `--shadow` only the baseline has an opinion score, which does not make it the best.
-    let sharpest = own ?? (hasShadows ? leaders[leaders.count - 1] : best)
-    var reasons = undoneWork
-    for index in configurations.indices where (index != best || hasShadows) && reasons[index] == nil {
-      reasons[index] = ViewerHarm.reason(
-        quality: (qualities[sharpest], qualities[index]), rebuffering: (stalls[best], stalls[index]),
-        toleratedLoss: toleratedQualityLoss)
-    }
-    // Lost plays lower the traffic, and so would look like a saving.
-    let lost = values(of: Metrics.earlyPlays.lost)
-    guard
-      let punctual = Ranking(Metrics.earlyPlays.lost, of: self, excluding: oracles).subset?.ranked.first?.alternative
-    else { return reasons }
-    let sessions = Estimate(known: values(of: Metrics.arrivals.sessions)[punctual]).mean
-    for index in configurations.indices {
-      reasons[index] = ViewerHarm.reason(lostPlays: (lost[punctual], lost[index]), of: sessions) ?? reasons[index]
-    }
-    return reasons
-  }
-
-  /// In points of 100.
-  var toleratedQualityLoss: Double {
-    configurations[baseline].replications.first?.value(Metrics.unserved.toleratedQualityLoss)
-      ?? ViewerSettings().toleratedQualityLoss
-  }
-
-  /// The configurations that leave more demand unserved than another one, each with the reason.
-  ///
-  /// Nobody pays for what is not delivered, so these would otherwise win by their traffic or their cost.
-  var unservedViewers: [Int: String] {
-    var reasons: [Int: String] = [:]
-    for (metric, least, period) in [
-      (Metrics.unserved.share, 0.0001, "the month's demand"),
-      (Metrics.unserved.shareInOutages, 0.001, "the demand in the outage"),
-    ] {
-      let shares = values(of: metric)
-      let known = shares.indices.filter { !isOracle($0) && shares[$0].contains(where: \.isFinite) }
-      guard let best = known.min(by: { Estimate(known: shares[$0]).mean < Estimate(known: shares[$1]).mean }) else {
-        continue
-      }
-      for index in shares.indices where ViewerHarm.isHigher((shares[best], shares[index]), byMoreThan: least) {
-        reasons[index] =
-          "\(DisplayNumber.percent(Estimate(known: shares[index]).mean, digits: 2)) of \(period) unserved"
-      }
-    }
-    return reasons
-  }
-
-  /// The configurations whose full links hold back more of an event than those of an eligible one, each with the reason.
-  ///
-  /// A cache run has no video quality that would show this, and throttled viewers cost less.
-  func throttledViewers(comparedWith eligible: [Int]) -> [Int: String] {
-    let shares = values(of: Metrics.unserved.throttledShare)
-    let means = shares.map { Estimate(known: $0).mean }
-    guard let best = eligible.filter({ means[$0].isFinite }).min(by: { means[$0] < means[$1] }) else { return [:] }
-    var reasons: [Int: String] = [:]
-    for index in shares.indices
-    where ViewerHarm.isHigher((shares[best], shares[index]), byMoreThan: ViewerHarm.toleratedThrottling) {
-      reasons[index] = "\(DisplayNumber.percent(means[index], digits: 2)) of an event's traffic throttled"
-    }
-    return reasons
-  }
-}
-
-/// When a configuration is worse for viewers than another.
+/// The tolerances within which a configuration does no more harm than another.
 enum ViewerHarm {
   /// The values of the best and of the other configuration, by replication.
   typealias Pair = (best: [Double], other: [Double])
@@ -101,16 +21,36 @@ enum ViewerHarm {
     certainChange(shares).map { best, change in change > 0.1 * best && change > least } ?? false
   }
 
-  /// `nil` unless video quality is lower by more than the tolerated points, or rebuffering both 10 % and 0.01 points higher.
-  static func reason(quality: Pair, rebuffering: Pair, toleratedLoss: Double) -> String? {
-    var faults: [String] = []
-    if let (_, change) = certainChange(quality), change < -toleratedLoss {
-      faults.append("video quality \(DisplayNumber.significant(-change, digits: 2)) points lower")
-    }
-    if isHigher(rebuffering, byMoreThan: 0.0001), let (_, change) = certainChange(rebuffering) {
-      faults.append("rebuffering \(DisplayNumber.significant(100 * change, digits: 2)) points higher")
-    }
-    return faults.isEmpty ? nil : faults.joined(separator: ", ")
+  /// `nil` unless video quality is lower by more than the tolerated points.
+  static func reason(quality: Pair, toleratedLoss: Double) -> String? {
+    guard let (_, change) = certainChange(quality), change < -toleratedLoss else { return nil }
+    return "video quality \(DisplayNumber.significant(-change, digits: 2)) points lower"
+  }
+
+  /// `nil` unless rebuffering is both 10 % and 0.01 points higher.
+  static func reason(rebuffering: Pair) -> String? {
+    guard isHigher(rebuffering, byMoreThan: 0.0001), let (_, change) = certainChange(rebuffering) else { return nil }
+    return "rebuffering \(DisplayNumber.significant(100 * change, digits: 2)) points higher"
+  }
+
+  /// Against a configuration that loses nothing, any loss counts; otherwise only a significantly higher one.
+  static func losesMoreData(_ counts: Pair) -> Bool {
+    guard counts.best.contains(where: { $0 > 0 }) else { return counts.other.contains { $0 > 0 } }
+    return certainChange(counts)?.change ?? 0 > 0
+  }
+
+  /// The additional lost viewers; `nil` unless they exceed some number, and the difference is significant.
+  ///
+  /// One or two runs have no useful interval. A loss that is higher in every run therefore also counts if it exceeds three
+  /// standard deviations of Poisson counts.
+  /// - Parameter weight: what one played viewer adds to a mean.
+  static func moreLostViewers(_ counts: Pair, weight: Double, beyond least: Double) -> Double? {
+    let fewer = Estimate(known: counts.best).mean
+    let more = Estimate(known: counts.other).mean
+    guard more - fewer > least else { return nil }
+    let exceedsInterval = counts.best.count > 1 && certainChange(counts) != nil
+    let exceedsNoise = more - fewer > 3 * (weight * (more + fewer)).squareRoot()
+    return exceedsInterval || exceedsNoise && zip(counts.best, counts.other).allSatisfy(<) ? more - fewer : nil
   }
 
   /// `nil` unless late publication loses more plays, by over 0.1 % of the sessions.
@@ -122,10 +62,10 @@ enum ViewerHarm {
     return "\(DisplayNumber.significant(change, digits: 2)) more plays lost to late publication"
   }
 
-  /// The difference between two counts of titles; `nil` unless it is over 5 % of all titles.
+  /// The rise in a count of titles; `nil` unless it is over 5 % of all titles.
   static func gap(in counts: Pair, ofTitles titles: Double) -> Double? {
-    guard let (_, change) = certainChange(counts), abs(change) > max(1, 0.05 * titles) else { return nil }
-    return abs(change)
+    guard let (_, change) = certainChange(counts), change > max(1, 0.05 * titles) else { return nil }
+    return change
   }
 
   /// The best configuration's mean and the paired difference; `nil` if its 95 % interval includes zero.

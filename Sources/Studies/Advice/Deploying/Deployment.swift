@@ -81,7 +81,7 @@ package struct Deployment {
 
   /// A year's difference between the costs in the ranking.
   private static func saving(of candidate: Int, in decision: Decision) -> Double {
-    let costs = decision.figures(of: Metrics.monthlyCost.total)
+    let costs = decision.rankedCosts
     return 12 * (costs[decision.reference] - costs[candidate])
   }
 
@@ -132,6 +132,7 @@ package struct Deployment {
       saving > 0
       ? "\(design) saves \(decision.candidates.currency.text(saving)) a year"
       : "no compared setting saves money: \(design) costs \(saving < 0 ? "\(decision.candidates.currency.text(-saving)) a year more" : "the same")"
+    if let upgrade = decision.upgrades[best] { text += ", after adding \(upgrade.items)" }
     if let objection = decision.objections[best] { text += ", and is \(Objection.kinds(of: [objection]))" }
     if !decision.assumptions.isEmpty { text += ", with \(SettingWords.list(decision.assumptions))" }
     steps.append(

@@ -32,14 +32,16 @@ package enum AdviceFiles {
       .cells([TableSchema.assumption]) { [.text($0.assumption)] },
       .text("configuration", "The recommended design; empty if none is eligible.") { $0.winner.map($0.name) ?? "" },
       .text("reference", "The design that savings are measured against.") { $0.name($0.reference) },
-      .number("saving_per_year", "The winner's saving.") { $0.winner.flatMap($0.saving)?.mean },
+      .number("saving_per_year", "The winner's saving, after the upgrades of both designs.") {
+        $0.winner.flatMap($0.saving)?.mean
+      },
       .number("half_width_95", "Half the width of its 95 % interval; empty where it has a range.", unit: yearly) {
         $0.winner.flatMap($0.saving)?.halfWidth
       },
       .count("replications", "The number of the winner's runs.") { $0.runs[$0.winner ?? $0.reference].count },
       .count("reference_is_scenario", "1 if the reference is the unchanged scenario.") { $0.isAgainstScenario ? 1 : 0 },
-      ofBills("cost_per_month", "The winner's bill.") { new, _ in new.total },
-      ofBills("reference_cost_per_month", "The reference's bill.") { $1.total },
+      ofBills("cost_per_month", "The winner's bill.") { new, _ in new.billed },
+      ofBills("reference_cost_per_month", "The reference's bill.") { $1.billed },
       ofBills("cost_per_gb", "The winner's bill over its delivered traffic.", unit: perGB) { new, _ in
         new.mean(Metrics.investment.perGB)
       },
@@ -62,6 +64,8 @@ package enum AdviceFiles {
       .number("no_saving_at_audience", "The factor on that audience at which the saving vanishes, if there is one.") {
         $0.recordedSaving?.breakEvenAudience
       },
+      ofBills("ranked_cost_per_month", "The winner's bill plus its upgrade.") { new, _ in new.total },
+      ofBills("reference_ranked_cost_per_month", "The same for the reference.") { $1.total },
     ]
   }
 
@@ -93,10 +97,10 @@ package enum AdviceFiles {
         let texts = [
           decision.assumption, outcome.stress.rawValue, decision.winner.map(decision.name) ?? "",
           decision.name(decision.reference), outcome.result.rawValue, decision.name(outcome.best),
-          outcome.objection?.text ?? "",
+          outcome.objection ?? "",
         ]
         let numbers = [
-          outcome.saving?.mean, outcome.saving?.halfWidth, outcome.regret, outcome.objection?.cure?.monthly,
+          outcome.saving?.mean, outcome.saving?.halfWidth, outcome.regret, outcome.upgrade?.purchase?.monthly,
         ]
         table.append(texts.map(Table.Cell.text) + numbers.map(Table.Cell.known))
       }

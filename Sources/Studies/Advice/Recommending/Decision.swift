@@ -11,6 +11,8 @@ package struct Decision {
     let metric: Metric
     /// Whether a configuration that is worse for viewers is excluded.
     let guardsViewers: Bool
+    /// `false` where only parts without a price are chosen, so that bills differ by chance alone.
+    var showsBill = true
   }
 
   /// The varied assumptions; empty if there are none.
@@ -25,6 +27,8 @@ package struct Decision {
   package let runs: [[Replication]]
   /// Why a candidate is not eligible.
   let objections: [Int: Objection]
+  /// What each candidate over a limit has to buy.
+  package let upgrades: [Int: Upgrade]
   /// Whether the repetitions decide, among the candidates that have them.
   package let isRepeated: Bool
   /// The eligible candidates by their first runs.
@@ -47,6 +51,7 @@ package struct Decision {
   /// Whether the reference is the unchanged scenario, and not merely the baseline.
   package var isAgainstScenario: Bool { candidates.own != nil }
   package var isByCost: Bool { criterion.metric == Metrics.monthlyCost.total }
+  package var showsBill: Bool { criterion.showsBill }
   var eligible: [Int] { firstRanking.subset?.ranked.map(\.alternative) ?? [] }
 
   package func name(_ candidate: Int) -> String { candidates.configurations[candidate].name }
@@ -87,10 +92,8 @@ package struct Decision {
     }
   }
 
-  /// - Parameter checksLimits: whether a candidate that exceeds a limit is excluded.
   init(
-    _ candidates: ComparisonResults, members: [Int], assumptions: [ExperimentDesign.Setting], by criterion: Criterion,
-    checksLimits: Bool = true
+    _ candidates: ComparisonResults, members: [Int], assumptions: [ExperimentDesign.Setting], by criterion: Criterion
   ) {
     self.candidates = candidates
     self.members = members
@@ -101,30 +104,14 @@ package struct Decision {
       configuration.replications
         + candidates.extra.replications(of: configuration.name).filter { $0.number >= candidates.replications }
     }
-    let harm = candidates.unservedViewers.merging(criterion.guardsViewers ? candidates.harmToViewers : [:]) {
-      $1 + ", " + $0
-    }
-    // Where every candidate has an oracle, it is not what is being chosen.
-    let choosesOracle = !runs.indices.allSatisfy(candidates.isOracle)
-    // Nor is it the overload in a failure, where no candidate stays within all limits.
-    let toleratesFailures = runs.allSatisfy { Objection.exceededLimit(in: $0) != nil }
-    func objection(to index: Int, harm: String?) -> Objection? {
-      Objection(
-        runs: checksLimits ? runs[index] : [], harm: harm, isOracle: choosesOracle && candidates.isOracle(index),
-        toleratesFailures: toleratesFailures)
-    }
-    var objections: [Int: Objection] = [:]
-    for index in runs.indices { objections[index] = objection(to: index, harm: harm[index]) }
-    // The least throttling counts only among those that are left, so that this never rules out the last one.
-    let throttled = candidates.throttledViewers(comparedWith: runs.indices.filter { objections[$0] == nil })
-    for index in runs.indices where harm[index] == nil && throttled[index] != nil {
-      objections[index] = objection(to: index, harm: throttled[index])
-    }
+    let rule = RankingRule(candidates, runs: runs, by: criterion)
     let repeated = runs.indices.filter { runs[$0].count > candidates.replications }
     self.runs = runs
-    self.objections = objections
-    isRepeated = repeated.contains(candidates.baseline) && repeated.contains { objections[$0] == nil }
-    firstRanking = Ranking(criterion.metric, of: candidates, excluding: Set(objections.keys))
+    objections = rule.objections
+    upgrades = rule.upgrades
+    isRepeated = repeated.contains(candidates.baseline) && repeated.contains { rule.objections[$0] == nil }
+    let surcharges = criterion.metric == Metrics.monthlyCost.total ? upgrades.mapValues(\.monthly) : [:]
+    firstRanking = Ranking(criterion.metric, of: candidates, excluding: Set(objections.keys), surcharges: surcharges)
     pickWinner()
   }
 
@@ -132,9 +119,12 @@ package struct Decision {
     let values = values(of: criterion.metric).enumerated().map { objections[$0] == nil ? $1 : [] }
     let subset = BestSubset(values, wantsLess: criterion.metric.better == .less)
     guard criterion.metric.better != nil, let first = subset.ranked.first?.alternative else { return }
-    // A change that gains nothing is not worth making.
+    // A change that gains nothing is not worth making, unless it stays within the limits.
     let equals = subset.ranked.filter { $0.deficit?.mean ?? 0 <= 1e-9 * abs(values[first][0]) }.map(\.alternative)
-    let best = equals.min { keys(thatDiffer: reference, $0).count < keys(thatDiffer: reference, $1).count } ?? first
+    func effort(_ index: Int) -> (Int, Int) {
+      (upgrades[index] == nil ? 0 : 1, keys(thatDiffer: reference, index).count)
+    }
+    let best = equals.min { effort($0) < effort($1) } ?? first
     // A candidate that was not repeated is taken to be as uncertain as the runner-up.
     let margin = subset.ranked.dropFirst().first?.deficit?.halfWidth ?? 0
     let unrepeated = (firstRanking.subset?.ranked ?? []).filter { $0.isContender || $0.deficit?.mean ?? 0 < margin }
@@ -161,7 +151,7 @@ package struct Decision {
   /// The eligible candidates with fewer changes than the winner, the best first.
   private var lesser: [Int] {
     guard let winner else { return [] }
-    let (changes, figures) = (keys(thatDiffer: reference, winner).count, figures(of: criterion.metric))
+    let (changes, figures) = (keys(thatDiffer: reference, winner).count, scores)
     let sign = criterion.metric.better == .less ? 1.0 : -1
     return eligible.filter { keys(thatDiffer: reference, $0).count < changes }
       .sorted { (sign * figures[$0], $0) < (sign * figures[$1], $1) }
@@ -191,7 +181,23 @@ package struct Decision {
     }
     guard isCost, let (new, old) = recordedSaving?.bills else { return figures }
     return Self.placed(
-      figures, among: runs.indices.map { $0 == winner ? new.total : $0 == reference ? old.total : .nan })
+      figures, among: runs.indices.map { $0 == winner ? new.billed : $0 == reference ? old.billed : .nan })
+  }
+
+  /// The monthly price of a candidate's upgrade.
+  package func upgradeCost(of candidate: Int) -> Double { upgrades[candidate]?.monthly ?? 0 }
+
+  /// The monthly bill of each candidate plus its upgrade; every saving is a difference between these.
+  package var rankedCosts: [Double] {
+    figures(of: Metrics.monthlyCost.total).enumerated().map { $1 + upgradeCost(of: $0) }
+  }
+
+  /// The figures that decide on the order.
+  var scores: [Double] { isByCost ? rankedCosts : figures(of: criterion.metric) }
+
+  /// Whether the repetitions include the best candidate; they may have shown that the finalists need upgrades.
+  package var isSettled: Bool {
+    isRepeated && eligible.prefix(1).allSatisfy { runs[$0].count == runs[reference].count }
   }
 
   /// The better figures, with those that are NaN interpolated from the order and distances of the first ones.
@@ -206,9 +212,13 @@ package struct Decision {
   }
 
   /// The values that intervals rest on; none for a candidate that was not repeated, if others were.
+  ///
+  /// The monthly cost includes the upgrade.
   package func values(of metric: Metric) -> [[Double]] {
-    guard isRepeated else { return candidates.values(of: metric) }
-    return runs.map { $0.count == runs[reference].count ? $0.map { $0.value(metric) ?? .nan } : [] }
+    var values = candidates.values(of: metric)
+    if isRepeated { values = runs.map { $0.count == runs[reference].count ? $0.map { $0.value(metric) ?? .nan } : [] } }
+    guard metric == Metrics.monthlyCost.total else { return values }
+    return values.enumerated().map { index, bills in bills.map { $0 + upgradeCost(of: index) } }
   }
 
   /// The paired difference between a candidate and the reference.
@@ -233,7 +243,10 @@ package struct Decision {
   package func bills(_ one: Int, _ other: Int) -> (PricedBill, PricedBill) {
     if one == winner, other == reference, let recorded = recordedSaving { return recorded.bills }
     let count = min(runs[one].count, runs[other].count)
-    return (PricedBill(runs[one].prefix(count)), PricedBill(runs[other].prefix(count)))
+    return (
+      PricedBill(runs[one].prefix(count), with: upgrades[one]),
+      PricedBill(runs[other].prefix(count), with: upgrades[other])
+    )
   }
 
   /// The candidates that are worth further runs: the reference, the best two, the best with fewer changes, those

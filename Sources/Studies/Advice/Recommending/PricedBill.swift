@@ -17,15 +17,19 @@ package struct Price: Hashable {
   package var words: (subject: String, unit: String) { PriceName(entity: name).words }
 }
 
-/// The mean monthly bill of some replications, by price.
+/// The mean monthly bill of some replications and the upgrade that they need, by price.
 package struct PricedBill {
   /// In the order of their names.
   package let prices: [Price]
   private var monthlyByPrice: [Price: Double] = [:]
   private var purchases: [String: Double] = [:]
   private let runs: ArraySlice<Replication>
+  let upgrade: Upgrade?
+  /// The part of the upgrade's monthly cost that writes off its purchase.
+  private var upgradeWriteOff = 0.0
 
-  init(_ runs: ArraySlice<Replication>) {
+  init(_ runs: ArraySlice<Replication>, with upgrade: Upgrade? = nil) {
+    self.upgrade = upgrade
     self.runs = runs
     func byEntity(_ metric: Metric) -> [String: [Double]] {
       let rows = runs.lazy.flatMap(\.summary).filter { $0.metric == metric.name && $0.value.isFinite }
@@ -37,11 +41,26 @@ package struct PricedBill {
       .sorted { $0.name < $1.name }
     for price in prices { monthlyByPrice[price] = Estimate(known: monthly[price.name] ?? [0]).mean }
     purchases = byEntity(Metrics.prices.purchase).mapValues { $0[0] }
+    for price in prices {
+      guard let added = upgrade?.purchase?.monthlyByPrice[price.name] else { continue }
+      let present = self.monthly(price)
+      monthlyByPrice[price] = present + added
+      guard let bought = purchases[price.name], present > 0 else { continue }
+      // New equipment is written off over as many months as the present one.
+      purchases[price.name] = bought * (present + added) / present
+      upgradeWriteOff += added
+    }
   }
 
   /// NaN where the runs lack the metric.
   package func mean(_ metric: Metric) -> Double { Estimate(known: runs.compactMap { $0.value(metric) }).mean }
-  package var total: Double { mean(Metrics.monthlyCost.total) }
+  /// Without the upgrade, and with it.
+  package var billed: Double { mean(Metrics.monthlyCost.total) }
+  package var total: Double { billed + upgradeCost }
+  package var upgradeCost: Double { upgrade?.monthly ?? 0 }
+  /// The total for each delivered GB.
+  package var perGB: Double { mean(Metrics.investment.perGB) * (billed > 0 ? total / billed : 1) }
+  private var writeOff: Double { mean(Metrics.investment.writeOff) + upgradeWriteOff }
   package func monthly(_ price: Price) -> Double { monthlyByPrice[price] ?? 0 }
 
   /// What has to be bought to get here from another platform; equipment that is no longer needed is not sold.
@@ -51,8 +70,7 @@ package struct PricedBill {
 
   /// The months until lower running costs have repaid that investment; `nil` if there is none, or if they never do.
   package func paybackMonths(from other: PricedBill) -> Double? {
-    let writeOff = Metrics.investment.writeOff
-    let saved = (other.total - other.mean(writeOff)) - (total - mean(writeOff))
+    let saved = (other.total - other.writeOff) - (total - writeOff)
     let dollars = investment(from: other)
     return saved > 0 && dollars > 0 ? dollars / saved : nil
   }

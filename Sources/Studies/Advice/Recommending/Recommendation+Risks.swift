@@ -10,10 +10,10 @@ import TextFormats
 extension Recommendation {
   /// What one screen leaves out.
   package var details: [Fact] {
-    guard let winner else { return [] }
+    guard decision.showsBill, let winner else { return [] }
     let changes = decision.contributions.map { "\(DisplayNumber.percent($0.share, digits: 2)) from \($0.words)" }
     let (new, old) = decision.bills(winner, decision.reference)
-    let perGB = [new, old].map { $0.mean(Metrics.investment.perGB) }
+    let perGB = [new, old].map(\.perGB)
     let isChange = winner != decision.reference
     let facts: [(String, String?)] = [
       (
@@ -75,14 +75,15 @@ extension Recommendation {
   }
 
   var oracle: String? {
-    guard decision.candidates.isOracle(decision.reference) else { return nil }
+    guard decision.showsBill, decision.candidates.isOracle(decision.reference) else { return nil }
     return "The reference places files by an oracle, so its cost is a bound that cannot be built. "
       + "For the nightly forecast, add --set cdn.edge.forecaster=nightly."
   }
 
   /// What the interval of the saving covers.
   package var coverage: String? {
-    guard let winner, winner != decision.reference, decision.saving(of: winner)?.halfWidth != nil else { return nil }
+    guard decision.showsBill, let winner, winner != decision.reference, decision.saving(of: winner)?.halfWidth != nil
+    else { return nil }
     let results = decision.candidates
     let isRecorded = MetricSummary(Array(decision.runs[decision.reference].prefix(1))).line(.demand) != nil
     let count = decision.runs[decision.reference].count
@@ -104,7 +105,7 @@ extension Recommendation {
     guard !outcomes.isEmpty else { return [] }
     var clauses = ["wins in \(outcomes.count { $0.result == .wins }) of \(outcomes.count)"]
     let savings = outcomes.compactMap(\.saving?.mean)
-    if decision.winner != decision.reference, let low = savings.min(), let high = savings.max() {
+    if decision.showsBill, decision.winner != decision.reference, let low = savings.min(), let high = savings.max() {
       let ends = [low, high].map { currency.text(abs($0), digits: 2) }
       if low < 0, high > 0 {
         clauses.append("ranges from a loss of \(ends[0]) to a saving of \(ends[1]) a year")
@@ -122,14 +123,14 @@ extension Recommendation {
     for (verb, stresses) in cases where !stresses.isEmpty {
       clauses.append("\(verb) \(stresses.map(\.words.condition).joined(separator: " or "))")
     }
-    if let regret = outcomes.filter({ $0.result != .wins }).compactMap(\.regret).max(), regret > 0 {
+    if decision.showsBill, let regret = outcomes.filter({ $0.result != .wins }).compactMap(\.regret).max(), regret > 0 {
       clauses.append("another design then saves up to \(currency.text(regret, digits: 2)) a year more")
     }
     lines.append(clauses.joined(separator: "; "))
     clauses = []
-    let overloaded = outcomes.filter { $0.objection?.limit != nil }
+    let overloaded = outcomes.filter { $0.upgrade != nil }
     if !overloaded.isEmpty {
-      let dearest = overloaded.compactMap(\.objection?.cure).max { $0.monthly < $1.monthly }
+      let dearest = overloaded.compactMap(\.upgrade?.purchase).max { $0.monthly < $1.monthly }
       let price = dearest?.price.map { "\(overloaded.count > 1 ? "up to " : "")\($0), included" } ?? "no price given"
       clauses.append(
         "needs more capacity if \(overloaded.map(\.stress.words.condition).joined(separator: " or ")) (\(price))")

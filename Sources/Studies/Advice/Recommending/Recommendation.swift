@@ -20,7 +20,9 @@ package struct Recommendation {
   private var reference: Int { decision.reference }
 
   /// `nil` where nothing is recommended.
-  package var winner: Int? { ranking.isSame ? nil : decision.winner }
+  package var winner: Int? {
+    ranking.isSame && (decision.upgrades.isEmpty || !decision.showsBill) ? nil : decision.winner
+  }
   package var assumptionWords: String { SettingWords.list(decision.assumptions) }
 
   /// Whether the winner is in doubt, and more replications are the obvious remedy.
@@ -46,15 +48,23 @@ package struct Recommendation {
     let steps = decision.contributions.map(\.words)
     var action = steps.isEmpty ? decision.steps(from: reference, to: winner) : steps.joined(separator: ", ")
     if winner == reference { action = "keep \(decision.words(winner))" }
+    if !decision.isByCost { action += ", by \(ranking.name)" }
+    if let upgrade = decision.upgrades[winner] {
+      action += ", and add \(decision.showsBill ? upgrade.order : upgrade.items)"
+    }
+    if let harm = decision.objections[reference]?.harm {
+      action += "; \(decision.isAgainstScenario ? "today's design" : "the baseline") has \(harm)"
+    }
     return (isTentative ? "Best so far: " : "Recommended: ") + action
-      + (decision.isByCost ? "" : ", by \(ranking.name)")
   }
 
   /// What the winner saves or costs, and its investment.
   var money: [Fact] {
-    guard let winner, let saving = decision.saving(of: winner) else { return [] }
+    guard decision.showsBill, let winner, let saving = decision.saving(of: winner) else { return [] }
     let (new, old) = decision.bills(winner, reference)
-    guard winner != reference else { return [Fact("Costs", "\(currency.text(new.total)) a month")] }
+    guard winner != reference else {
+      return [Fact("Costs", "\(currency.text(new.total)) a month" + (new.upgradeCost > 0 ? ", with that upgrade" : ""))]
+    }
     guard abs(saving.mean) > 1e-8 * old.total else { return [Fact("Costs", "the same")] }
     var size = currency.text(abs(saving.mean)) + (saving.mean > 0 ? " a year" : " a year more")
     if let half = saving.halfWidth, half >= 0.01 {
@@ -70,50 +80,49 @@ package struct Recommendation {
 
   /// What else could change the decision.
   package var facts: [Fact] {
-    guard let winner else {
-      let limit = decision.objections[reference]?.limit.map { Fact("Limits", "\(decision.words(reference)) has \($0)") }
-      let cheapest = cured.first.map {
-        Fact("Cheapest", "\(decision.words($0.index)), with \($0.cure.text)")
-      }
-      return decision.winner == nil ? [limit, cheapest].compactMap(\.self) : []
-    }
+    guard let winner else { return [] }
     let facts: [(String, String?)] = [
       ("Popularity", popularity), ("Quality", quality(winner)), ("Simpler", simpler),
       ("Viewers", effectOnViewers(winner)),
       ("Trade-off", timeoutCosts(winner)), ("Certainty", certainty),
-      (decision.isAgainstScenario ? "Today" : "Baseline", decision.objections[reference]?.text),
+      ("Limit", limits(winner)),
       ("Capacity", capacity(winner)), ("Holds while", priceRanges), ("Range", endOfRange(winner)),
     ]
     return (decision.recordedSaving?.facts ?? []) + facts.compactMap { label, text in text.map { Fact(label, $0) } }
       + stress
   }
 
-  /// What the winner lacks to stay within the target, and the design over a limit that would beat it once cured.
-  private func capacity(_ best: Int) -> String? {
-    let costs = decision.figures(of: Metrics.monthlyCost.total)
-    let own = Purchase(for: decision.runs[best])
-    let isFull = decision.runs[best].contains { run in
-      [Metrics.edgeLinks.fullTime, Metrics.providers.fullTime].contains { run.value($0) ?? 0 > 0 }
+  /// The limits that the upgrades of the winner and the reference remove.
+  private func limits(_ best: Int) -> String? {
+    var clauses = [decision.upgrades[best]?.limit].compactMap(\.self)
+    if decision.showsBill, best != reference, let upgrade = decision.upgrades[reference] {
+      let subject = decision.isAgainstScenario ? "today's design" : "the baseline"
+      let cause = clauses.isEmpty && upgrade.purchase != nil ? "has \(upgrade.limit), and " : ""
+      let isSame = upgrade.order == decision.upgrades[best]?.order
+      clauses.append("\(subject) \(cause)needs \(isSame ? "the same upgrade" : upgrade.order)")
     }
-    let rival = cured.first.flatMap { decision.isByCost && $0.total < costs[best] ? $0 : nil }
-    let clauses = [
-      own.map { "to stay within \(DisplayNumber.percent($0.target)), add \(isFull ? "at least " : "")\($0.text)" },
-      rival.map {
-        "\(decision.words($0.index)) would cost \(currency.text(costs[best] - $0.total)) a month less, even with \($0.cure.text)"
-      },
-    ].compactMap(\.self)
     return clauses.isEmpty ? nil : clauses.joined(separator: "; ")
   }
 
-  /// The designs against which only a limit speaks, by their monthly cost with its cure.
-  private var cured: [(index: Int, cure: Purchase, total: Double)] {
-    let costs = decision.figures(of: Metrics.monthlyCost.total)
-    return costs.indices.compactMap { index in
-      guard let objection = decision.objections[index], objection.harm == nil, !objection.isOracle,
-        let cure = objection.cure, cure.monthly > 0
-      else { return nil }
-      return (index, cure, costs[index] + cure.monthly)
-    }.sorted { ($0.total, $0.index) < ($1.total, $1.index) }
+  /// What a winner within its limits lacks to meet the target, and the cheaper design whose upgrade has no price.
+  private func capacity(_ best: Int) -> String? {
+    guard decision.showsBill else { return nil }
+    var clauses: [String] = []
+    if decision.upgrades[best] == nil, let own = Purchase(for: decision.runs[best]) {
+      let isFull = decision.runs[best].contains { run in
+        [Metrics.edgeLinks.fullTime, Metrics.providers.fullTime].contains { run.value($0) ?? 0 > 0 }
+      }
+      clauses.append("to stay within \(DisplayNumber.percent(own.target)), add \(isFull ? "at least " : "")\(own.text)")
+    }
+    let costs = decision.rankedCosts
+    let unpriced = costs.indices.filter { decision.objections[$0]?.isOnly(.limit) == true }
+    if decision.isByCost, let rival = unpriced.min(by: { costs[$0] < costs[$1] }), costs[rival] < 0.999 * costs[best],
+      let upgrade = decision.upgrades[rival]
+    {
+      let budget = currency.text(costs[best] - costs[rival] + upgrade.monthly)
+      clauses.append("\(decision.words(rival)) wins if adding \(upgrade.items) costs under \(budget) a month")
+    }
+    return clauses.isEmpty ? nil : clauses.joined(separator: "; ")
   }
 
   /// The design with fewer changes, and whether it is as good.
@@ -124,7 +133,7 @@ package struct Recommendation {
       return verdict.map { "\(decision.words(other)) is \(decision.twins.contains(other) ? "no" : $0) worse" }
     }
     let words = decision.words(other, against: reference) + " alone"
-    let costs = decision.figures(of: Metrics.monthlyCost.total)
+    let costs = decision.rankedCosts
     guard decision.isByCost, costs[other] < costs[reference] else { return verdict.map { "\(words) is \($0) worse" } }
     return "\(words) saves \(currency.text(12 * (costs[reference] - costs[other])))"
       + (verdict.map { ", which is \($0) less" } ?? "")
@@ -133,7 +142,7 @@ package struct Recommendation {
   /// The winner's video quality, or what a cheaper design that is ruled out for it would save and lose.
   private func quality(_ best: Int) -> String? {
     let (points, costs) = (
-      decision.figures(of: Metrics.playback.pictureQuality), decision.figures(of: Metrics.monthlyCost.total)
+      decision.figures(of: Metrics.playback.pictureQuality), decision.rankedCosts
     )
     func change(_ index: Int) -> String {
       let (new, old) = (points[index], points[reference])
@@ -156,7 +165,8 @@ package struct Recommendation {
   }
 
   private func effectOnViewers(_ best: Int) -> String? {
-    guard best != reference, results.contains(Metrics.edge.byteHitRatio) || results.contains(Metrics.providers.bytes)
+    guard decision.showsBill, best != reference,
+      results.contains(Metrics.edge.byteHitRatio) || results.contains(Metrics.providers.bytes)
     else { return nil }
     let metrics = [Metrics.playback.rebufferRatio, Metrics.startupDelays.mean]
     let changes = metrics.compactMap { metric in decision.change(metric, to: best).map { (metric, $0) } }

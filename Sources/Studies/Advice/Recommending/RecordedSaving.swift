@@ -18,9 +18,10 @@ package struct RecordedSaving {
     var audienceFactor: Double { old[0].value(Metrics.record.audience) ?? 1 }
     var saving: Double { 12 * (bills.old.total - bills.new.total) }
 
-    /// The yearly saving in some parts of the bill.
+    /// The yearly saving in the upgrades and in some parts of the bill.
     func saving(in parts: [CostPart]) -> Double {
-      parts.compactMap(MonthlyCostMetrics.metric).reduce(0) { sum, metric in
+      parts.compactMap(MonthlyCostMetrics.metric).reduce(12 * (bills.old.upgradeCost - bills.new.upgradeCost)) {
+        sum, metric in
         let costs = [bills.old, bills.new].map { $0.mean(metric) }.map { $0.isFinite ? $0 : 0 }
         return sum + 12 * (costs[0] - costs[1])
       }
@@ -45,8 +46,10 @@ package struct RecordedSaving {
     func runs(_ part: RecordPart) -> Part? {
       let new = decision.candidates.extra.replications(of: part.name(of: decision.name(winner)))
       let old = decision.candidates.extra.replications(of: part.name(of: decision.name(decision.reference)))
-      return new.isEmpty || old.isEmpty
-        ? nil : Part(new: new, old: old, bills: (PricedBill(new[...]), PricedBill(old[...])))
+      guard !new.isEmpty, !old.isEmpty else { return nil }
+      let newBill = PricedBill(new[...], with: decision.upgrades[winner])
+      let oldBill = PricedBill(old[...], with: decision.upgrades[decision.reference])
+      return Part(new: new, old: old, bills: (newBill, oldBill))
     }
     let halves = [RecordPart.firstHalf, .secondHalf].compactMap(runs)
     parts = halves.count == 2 ? halves : [runs(.whole)].compactMap(\.self)
@@ -67,10 +70,10 @@ package struct RecordedSaving {
 
   /// The bills of the winner and of the reference, with each part weighted by its weeks.
   package var bills: (PricedBill, PricedBill) {
-    func bill(_ runs: (Part) -> [Replication]) -> PricedBill {
-      PricedBill(parts.flatMap { repeatElement(runs($0), count: max(1, $0.days / 7)).joined() }[...])
+    func bill(_ runs: (Part) -> [Replication], with upgrade: Upgrade?) -> PricedBill {
+      PricedBill(parts.flatMap { repeatElement(runs($0), count: max(1, $0.days / 7)).joined() }[...], with: upgrade)
     }
-    return (bill(\.new), bill(\.old))
+    return (bill(\.new, with: parts[0].bills.new.upgrade), bill(\.old, with: parts[0].bills.old.upgrade))
   }
 
   /// What other weeks may save, in dollars a year; this is no confidence interval.

@@ -67,8 +67,8 @@ extension Decision {
   ///
   /// Changes are taken together where no candidate lies between them.
   package var contributions: [(words: String, share: Double)] {
-    let costs = figures(of: Metrics.monthlyCost.total)
-    guard let winner, costs[reference] > costs[winner] else { return [] }
+    let costs = rankedCosts
+    guard showsBill, let winner, costs[reference] > costs[winner] else { return [] }
     var parts: [(words: String, share: Double)] = []
     var current = reference
     while current != winner {

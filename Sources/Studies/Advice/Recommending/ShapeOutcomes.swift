@@ -29,8 +29,11 @@ package struct ShapeOutcomes {
         let hits = TodayCheck(figures[decision.reference]).verdict.row(.byteHitRatio),
         abs(hits.difference) <= Self.toleratedError
       else { return nil }
-      savings.append(12 * (old - new))
-      let scores = figures.map { $0.mean(criterion).map { criterion.better == .less ? $0 : -$0 } ?? .infinity }
+      savings.append(12 * (old + decision.upgradeCost(of: decision.reference) - new - decision.upgradeCost(of: winner)))
+      let scores = figures.indices.map { index -> Double in
+        guard let value = figures[index].mean(criterion) else { return .infinity }
+        return criterion.better == .less ? value + (decision.isByCost ? decision.upgradeCost(of: index) : 0) : -value
+      }
       if let best = decision.eligible.min(by: { scores[$0] < scores[$1] }),
         scores[best] < scores[winner] - 1e-9 * abs(scores[winner])
       {

@@ -4,8 +4,6 @@ package import ScenarioFiles
 package import SimEngine
 
 /// How the winner of a decision fares under another assumption.
-///
-/// A finalist that exceeds a limit there competes with the price of its cure.
 package struct StressOutcome {
   package enum Result: String {
     case wins
@@ -23,7 +21,9 @@ package struct StressOutcome {
   /// What the best finalist saves beyond that.
   package let regret: Double?
   /// What speaks against the decision's winner here.
-  package let objection: Objection?
+  package let objection: String?
+  /// What it has to buy here.
+  let upgrade: Upgrade?
 
   /// The assumptions that the winner and the reference were run under.
   package static func all(of decision: Decision) -> [StressOutcome] {
@@ -39,20 +39,11 @@ package struct StressOutcome {
     guard let chosen = finalists.firstIndex(where: { $0 == decision.winner }),
       let reference = finalists.firstIndex(of: decision.reference)
     else { return nil }
-    func decide(checksLimits: Bool) -> Decision {
-      var results = ComparisonResults(configurations: finalists.map { all[$0] }, baseline: reference)
-      results.own = decision.isAgainstScenario ? reference : nil
-      return Decision(
-        results, members: finalists, assumptions: decision.assumptions, by: decision.criterion,
-        checksLimits: checksLimits)
-    }
-    let objections = decide(checksLimits: true).objections
-    for (place, index) in finalists.enumerated() {
-      guard let cure = objections[place]?.cure else { continue }
-      all[index].replications = all[index].replications.map { $0.costing(more: cure.monthly) }
-    }
-    let stressed = decide(checksLimits: false)
-    objection = objections[chosen]
+    var results = ComparisonResults(configurations: finalists.map { all[$0] }, baseline: reference)
+    results.own = decision.isAgainstScenario ? reference : nil
+    let stressed = Decision(results, members: finalists, assumptions: decision.assumptions, by: decision.criterion)
+    upgrade = stressed.upgrades[chosen]
+    objection = stressed.objections[chosen]?.text ?? upgrade?.text
     guard let winner = stressed.winner else { return nil }
     let saving = stressed.saving(of: chosen)
     self.stress = stress
@@ -61,19 +52,5 @@ package struct StressOutcome {
     regret = stressed.saving(of: winner).map { $0.mean - (saving?.mean ?? .nan) }
     result =
       winner == chosen ? .wins : stressed.firstRanking.hasIntervals && stressed.rivals.contains(chosen) ? .ties : .loses
-  }
-}
-
-extension Replication {
-  /// The same run with a higher monthly cost.
-  fileprivate func costing(more dollars: Double) -> Replication {
-    var run = self
-    let total = Metrics.monthlyCost.total
-    run.summary = summary.map { row in
-      guard row.metric == total.name, row.component == total.component else { return row }
-      return MetricRow(
-        component: row.component, entity: row.entity, metric: row.metric, unit: row.unit, value: row.value + dollars)
-    }
-    return run
   }
 }

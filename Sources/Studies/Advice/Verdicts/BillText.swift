@@ -46,8 +46,10 @@ package enum BillText {
     let held = figures.mean(Metrics.unserved.throttledShare) ?? 0
     let throttled = held >= 0.01 ? "; full links hold back \(DisplayNumber.percent(held, digits: 2)) of it" : ""
     return figures.mean(peak).map { gbps in
-      "the live event was played for it" + (gbps > 0 ? ", and providers then peak at \(figures.text(peak) ?? "")" : "")
-        + throttled
+      // Only the results of earlier releases have a lower peak in the line of the vendors.
+      let isHigher = gbps > 1.001 * (figures.mean(Metrics.providers.peakTraffic) ?? 0)
+      let vendors = isHigher ? ", and vendors then peak at \(figures.text(peak) ?? "")" : " and for the peaks"
+      return "the live event was played for it" + vendors + throttled
     }
   }
 

@@ -92,7 +92,11 @@ package struct PlatformLimit {
   /// A link that is too small for the rest of an event, or for a busier day.
   private var overload: [String] {
     guard let use = figures.mean(Metrics.cacheRuns.overload), use > 1 else { return [] }
-    return [figures.placed("the link of {where} is too small outside the measured period", Metrics.cacheRuns.overload)]
+    let coversPeak = [Metrics.cacheRuns.cachesOnly, Metrics.monthlyCost.playedProviderPeak].contains {
+      figures.mean($0) != nil
+    }
+    let when = coversPeak ? "for the month's peak" : "outside the measured period"
+    return [figures.placed("the link of {where} is too small \(when)", Metrics.cacheRuns.overload)]
   }
 
   /// The resource that was nearest to full in its busiest window.
@@ -138,10 +142,7 @@ package struct PlatformLimit {
   }
 
   private var starts: String? {
-    guard let failed = figures.mean(Metrics.gateway.startsFailed),
-      let served = figures.mean(Metrics.gateway.startsServed)
-    else { return nil }
-    return notable(failed / (failed + served)).map { "\($0) of session start attempts failed at the gateway" }
+    figures.failedStartShare.flatMap(notable).map { "\($0) of session start attempts failed" }
   }
 
   private var commands: String? {
@@ -205,4 +206,15 @@ package struct PlatformLimit {
   private func notable(_ share: Double) -> String? { share >= Self.notable ? DisplayNumber.percent(share) : nil }
 
   private func number(_ value: Double) -> String { DisplayNumber.significant(value, digits: 3) }
+}
+
+extension MetricSummary {
+  /// The share of the attempts to start that failed; the results of earlier releases have only the gateway's counts.
+  package var failedStartShare: Double? {
+    if let share = mean(Metrics.serviceUse.failedStarts) { return share }
+    guard let failed = mean(Metrics.gateway.startsFailed), let served = mean(Metrics.gateway.startsServed),
+      failed + served > 0
+    else { return nil }
+    return failed / (failed + served)
+  }
 }

@@ -13,6 +13,8 @@ package struct Purchase {
   /// The monthly cost includes the write-off of the investment.
   package let monthly: Double
   package let investment: Double
+  /// The monthly cost by the name of each price; only for the plan of a run.
+  private(set) var monthlyByPrice: [String: Double] = [:]
   private let currency: Currency
 
   /// `nil` if nothing has to be bought.
@@ -47,6 +49,9 @@ package struct Purchase {
     diskBytes = most[3]
     investment = most[4]
     target = most[5]
+    for row in runs[plans.firstIndex(of: most) ?? 0].summary where row.metric == Metrics.prices.addedMonthly.name {
+      if row.value > 0 { monthlyByPrice[row.entity] = row.value }
+    }
   }
 
   /// `20 Gbit/s of ports and 2 servers`.

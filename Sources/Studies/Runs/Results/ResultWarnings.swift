@@ -8,6 +8,7 @@ extension MetricSummary {
   package static let warningKinds: [(code: String, metrics: [Metric])] = [
     ("overloaded-link", [Metrics.cacheRuns.overloadedLinks, Metrics.cacheRuns.overload]),
     ("shield-bypassed", [Metrics.providers.bypassedBytes]),
+    (RunWarning.unusedCapacity, [Metrics.unused.monthly]),
     ("few-players", [Metrics.viewerSample.fewPlayers]),
     ("viewers-would-leave", [Metrics.visitLimits.lostViewers]),
     ("instant-overflow", [Metrics.visitLimits.overflowSwing, Metrics.visitLimits.channelSurge]),
@@ -30,13 +31,30 @@ extension MetricSummary {
 
   package func warnings(of configuration: String) -> [RunWarning] {
     Self.warningKinds.compactMap { code, metrics in
+      if code == RunWarning.unusedCapacity { return unused.map { RunWarning(code, configuration: configuration, $0) } }
       let affected = ofRuns(showing: metrics)
       var advice = Self.advice[code].map { "; \($0)" } ?? ""
-      if mean(Metrics.monthlyCost.playedProviderPeak) != nil { advice.replace(" than the bill assumes", with: "") }
-      return (affected.line(.warning, of: metrics) ?? affected.line(.coldCache, of: metrics)).map {
-        RunWarning(code, configuration: configuration, $0 + advice)
+      var text = affected.line(.warning, of: metrics) ?? affected.line(.coldCache, of: metrics)
+      if metrics.contains(Metrics.cacheRuns.overload), mean(Metrics.monthlyCost.playedProviderPeak) != nil {
+        advice.replace(" than the bill assumes", with: "")
+        text?.replace(", up to", with: ", with a demand of up to", maxReplacements: 1)
       }
+      return text.map { RunWarning(code, configuration: configuration, $0 + advice) }
     }
+  }
+
+  /// What is paid for and carries nothing, with a clause for each cause.
+  private var unused: String? {
+    let items = parts(Metrics.unused.monthly).compactMap { entity, monthly in
+      entity.wholeMatch(of: #/(?s)(.*): (.*)/#).map { (name: String($0.1), cause: String($0.2), monthly: monthly) }
+    }
+    let clauses = items.map(\.cause).withoutRepeats.map { cause -> String in
+      let same = items.filter { $0.cause == cause }
+      let names = same.count > 2 ? [same[0].name, "\(same.count - 1) more"] : same.map(\.name)
+      let price = currency.text(same.reduce(0) { $0 + $1.monthly })
+      return "\(price) a month for \(names.joined(separator: " and ")), because \(cause)"
+    }
+    return clauses.isEmpty ? nil : "paid for but unused: " + clauses.joined(separator: "; ")
   }
 }
 
@@ -55,6 +73,7 @@ extension RunWarning {
     names.count > 3 ? "\(names.count) configurations" : names.joined(separator: " and ")
   }
 
+  static let unusedCapacity = "paid-but-unused"
   package static let coldCache = "cold-cache"
   package static let failedPlugin = "plugin-failed"
 }

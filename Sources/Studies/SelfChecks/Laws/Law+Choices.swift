@@ -4,6 +4,7 @@ extension Law {
   /// A recommendation survives being followed.
   static let ofChoices: [Law] = [
     Law("winner", check: winnerHolds), Law("copy", check: copyDoesNotWin),
+    Law("upgrade", check: winnerCostsNoMore),
     Law("failover", when: { $0.sites.count > 1 }, check: designWithoutFailoverDoesNotWin),
     Law("find", when: { $0.checksSearch }, check: searchFindsOwnValue),
   ]
@@ -30,6 +31,44 @@ extension Law {
     guard let price = limits.first else { return }
     try trial.expect(
       trial.simrun("compare", set: [price], with: options).winner != winner, "\(winner) still wins at \(price)")
+  }
+
+  /// The winner never costs more than the reference and its upgrade, unless it removes harm that the headline names.
+  private static func winnerCostsNoMore(_ trial: LawTrial) throws {
+    // The second comparison has a reference over a limit, with or without a price.
+    for settings in [[], overload(of: trial.platform)] {
+      let comparison = try trial.simrun("compare", set: settings, with: once + ["--vary", trial.platform.choice])
+      guard let winner = try comparison.winner, let advice = try comparison.rows("recommendation").first else {
+        trial.expect(false, "no design wins")
+        continue
+      }
+      let today = try trial.simrun("run", set: settings)
+      let isOverLimit = try ["server_utilisation_peak", "overload_utilisation"].contains {
+        try today.metric($0) ?? 0 > 1
+      }
+      trial.expect(settings.isEmpty || isOverLimit, "the reference stays within its limits")
+      let upgrade = try isOverLimit ? today.value("capacity_add_cost_per_month") : 0
+      let row = try comparison.rows("ranking").first { $0["configuration"] == winner }
+      let cost = advice.number("cost_per_month") + (row?.number("cure_per_month") ?? 0)
+      if row?["upgrade"].isEmpty == false {
+        trial.expect(comparison.output.contains(", and add "), "the headline omits the upgrade of \(winner)")
+      }
+      guard !comparison.output.contains(#/; today's design has [^;]*(unserved|throttled)/#) else { continue }
+      let limit = advice.number("reference_cost_per_month") + upgrade
+      trial.expect("the cost of \(winner) with its upgrade", cost, atMost: limit * (1 + 1e-9))
+    }
+  }
+
+  /// Settings that take the servers or a vendor beyond the limit; for every third seed, these have no price.
+  private static func overload(of platform: LawPlatform) -> [String] {
+    let isFree = platform.seed.isMultiple(of: 3)
+    guard !platform.sites.isEmpty else {
+      return platform.vendors.indices.flatMap {
+        ["cdn.providers.\($0).capacity=100Mbit/s", "cdn.providers.\($0).capacity_per_gbps=\(isFree ? 0 : 30)"]
+      }
+    }
+    let prices = isFree ? ["cdn.prices.owned.edge_server=0", "cdn.prices.owned.server_month=0"] : []
+    return ["cdn.edge.server_throughput=100Mbit/s"] + prices
   }
 
   private static func copyDoesNotWin(_ trial: LawTrial) throws {

@@ -92,9 +92,9 @@ struct FollowUpStudy {
 
   private mutating func repeatFinalists() throws {
     var tried: Set<String> = []
-    // A second round is needed only if all finalists exceed a limit with the other catalogs.
+    // A second round is needed only if the best finalists exceed a limit with the other catalogs.
     while true {
-      let names = decisions.filter { !$0.isRepeated && $0.shapes == nil && !$0.firstRanking.isSame }
+      let names = decisions.filter { !$0.isSettled && $0.shapes == nil && !$0.firstRanking.isSame }
         .flatMap { $0.finalists.map($0.name) }.filter { tried.insert($0).inserted }
       if names.isEmpty { return }
       let finalists = names.compactMap { known[$0] }

@@ -72,9 +72,10 @@ struct RunSummary {
     return texts.isEmpty ? nil : texts.joined(separator: separator)
   }
 
-  /// A played run has the figures of its viewers instead.
+  /// A played run has the figures of its viewers instead, unless its peaks are those of an event that outlasts it.
   private var month: String? {
-    guard figures.mean(Metrics.cacheRuns.cachesOnly) != nil else { return nil }
+    let hasPlayedEvent = figures.mean(Metrics.monthlyCost.playedProviderPeak) != nil
+    guard hasPlayedEvent || figures.mean(Metrics.cacheRuns.cachesOnly) != nil else { return nil }
     let usage = Metrics.usage
     let parts = [
       ("{} of traffic", usage.traffic), (" in {} viewing hours", usage.hours), ("; peak {}", usage.peakTraffic),
@@ -145,10 +146,12 @@ struct RunSummary {
     }
     guard isUsed("all") || figures.mean(Metrics.visitLimits.overflowSwing) != nil else { return [] }
     let lines = figures.parts(metrics.concurrencyPeak).map(\.entity).filter(isUsed).map { name in
-      let phrases = [
+      var phrases = [
         ("at most {} viewers", metrics.concurrencyPeak), ("peak {}", metrics.peakTraffic),
         ("{} of its capacity", metrics.peakUse), ("{} a month", Metrics.providerBills.monthlyBill),
       ]
+      let unused = Metrics.providerBills.unusedCommitment
+      if figures.mean(unused, entity: name) ?? 0 > 0 { phrases.append(("{} of it unused commitment", unused)) }
       return "\(name): "
         + phrases.compactMap { words, metric in
           figures.text(metric, entity: name).map { words.replacing("{}", with: $0) }
@@ -161,11 +164,17 @@ struct RunSummary {
     return lines.prefix(mostProviders - 1) + ["and \(lines.count - mostProviders + 1) more in summary.csv"]
   }
 
+  /// The start of a session as viewers see it, and any acknowledged data that was lost.
   private var backEnd: String? {
-    phrases([
-      ("{} of requests failed", Metrics.gatewayCalls.failedShare), ("latency {}", Metrics.gatewayLatency.median),
-      ("p95 {}", Metrics.gatewayLatency.late),
-    ])
+    let services = Metrics.serviceUse
+    let starts = figures.failedStartShare.map { "\(DisplayNumber.percent($0)) of start attempts failed" }
+    let lost = figures.mean(services.lostViewers) == nil ? services.lost : services.lostViewers
+    let data = [
+      ("{} acknowledged commit{s} lost", Metrics.relational.lostCommits),
+      ("{} object{s} lost", Metrics.objectStore.objectsLost),
+    ].filter { figures.mean($0.1) ?? 0 > 0 }
+    let rest = phrases([("{} viewer{s} lost", lost), ("mean wait {}", services.wait)] + data)
+    return rest.map { [starts, $0].compactMap(\.self).joined(separator: ", ") }
   }
 
   private var ingest: String? {

@@ -39,7 +39,8 @@ package struct CompareReport {
     self.results = results
     self.choices = choices
     self.folder = folder
-    self.metrics = metrics
+    self.metrics =
+      choices.showsBill ? metrics : (choices.columns.prefix(1) + metrics).withoutRepeats.filter { !$0.isOfBill }
     self.name = name
     settings = choices.settings
     timeline = ScenarioTimeline(scenario: scenario)
@@ -125,7 +126,8 @@ package struct CompareReport {
     }
     let manifest = (file: "run.json", meaning: "the settings of each configuration, the warnings, and the scenario")
     let links = DataPackage.simulation.links(to: folder.contains) + (folder.contains(manifest.file) ? [manifest] : [])
-    sections.append(.init("All metrics and files", [.links(links), .table(results.table())], isFolded: true))
+    let table = results.table(metrics: choices.showsBill ? [] : Metrics.all.filter { !$0.isOfBill })
+    sections.append(.init("All metrics and files", [.links(links), .table(table)], isFolded: true))
     return (ReportPage(title: title, subtitle: subtitle, sections: sections), charts)
   }
 
@@ -225,6 +227,8 @@ package struct CompareReport {
 }
 
 extension Metric {
+  fileprivate var isOfBill: Bool { unit.hasPrefix("$") || component == Metrics.cost.total.component }
+
   /// Component and name as a part of file names: `player-rebuffer-ratio`.
   fileprivate var fileName: String { "\(component)-\(name)".replacing("_", with: "-") }
 }

@@ -8,9 +8,11 @@ extension RankedChoices {
   /// Cost and quality of all configurations, and those that no other one beats; `nil` where there is no trade-off to show.
   var frontChart: TradeOffChart? {
     func ranking(_ column: RankedColumn) -> Ranking? {
-      results.rankedMetrics.first { $0.shown.contains(.ranked(column)) }.map { Ranking($0, of: results) }
+      guard let metric = results.rankedMetrics.first(where: { $0.shown.contains(.ranked(column)) }) else { return nil }
+      let upgrades = Dictionary(uniqueKeysWithValues: rows.map { ($0.design, $0.upgrade?.monthly ?? 0) })
+      return Ranking(metric, of: results, surcharges: metric == Metrics.monthlyCost.total ? upgrades : [:])
     }
-    guard let cost = ranking(.cost), let quality = ranking(.quality), !cost.isSame, !results.hasShadows,
+    guard showsBill, let cost = ranking(.cost), let quality = ranking(.quality), !cost.isSame, !results.hasShadows,
       decisions.count == 1, !results.hasUnlikeSites, !recommendations.contains(where: \.lacksReplications)
     else { return nil }
     let front = ParetoFront(

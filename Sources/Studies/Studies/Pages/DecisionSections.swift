@@ -28,6 +28,7 @@ struct DecisionSections {
 
   /// The figures, what could change the decision, and what is bought.
   var summary: [ReportPage.Item] {
+    guard decision.showsBill else { return [.facts(advice.facts)] }
     var figures: [(value: String, meaning: String)] = []
     if isChange, let saving = decision.saving(of: winner) {
       let error = saving.halfWidth.map { " ± \(currency.text($0, digits: 2))" }
@@ -40,10 +41,10 @@ struct DecisionSections {
         figures.append((new.paybackMonths(from: old).map(Recommendation.months) ?? "never", "to pay it back"))
       }
     }
-    for (metric, unit) in [(Metrics.monthlyCost.total, "a month"), (Metrics.investment.perGB, "per GB delivered")]
-    where new.mean(metric).isFinite {
-      figures.append(
-        (currency.text(new.mean(metric)), unit + (isChange ? ", instead of \(currency.text(old.mean(metric)))" : "")))
+    let month = new.upgradeCost > 0 ? "a month with the upgrade" : "a month"
+    for (now, before, unit) in [(new.total, old.total, month), (new.perGB, old.perGB, "per GB delivered")]
+    where now.isFinite {
+      figures.append((currency.text(now), unit + (isChange ? ", instead of \(currency.text(before))" : "")))
     }
     let facts = advice.facts + (advice.coverage.map { [Fact("Interval", $0)] } ?? [])
     return (figures.isEmpty ? [] : [.keyFigures(figures)]) + [.sideBySide([.facts(facts)], purchase)]
@@ -62,9 +63,11 @@ struct DecisionSections {
         [.init(label)] + texts.dropLast().map { .init($0) }
           + [.init(isChange && isSame ? "the same" : texts[texts.count - 1], isMarked: !isSame)])
     }
+    let upgrades = (isChange ? [decision.reference, winner] : [winner]).map { decision.upgrades[$0]?.items }
+    if upgrades.contains(where: { $0 != nil }) { table.append(["upgrade"] + upgrades.map { .init($0 ?? "none") }) }
     let hours = new.mean(Metrics.cost.hours)
     let sessions = new.mean(Metrics.arrivals.sessions) / new.mean(Metrics.monthlyCost.simulatedShare) * 24 / hours
-    let bytes = new.total / new.mean(Metrics.investment.perGB) * 1e9
+    let bytes = new.total / new.perGB * 1e9
     let demand = [
       designs.last?.equipment.first { $0.label == Equipment.members }.map { "\($0.text) members" },
       hours >= 24 && sessions.isFinite ? "\(DisplayNumber.count(sessions)) sessions a day" : nil,
@@ -76,7 +79,8 @@ struct DecisionSections {
 
   /// - Parameter figure: adds the chart of the stress test to the page.
   func sections(figure: (BarChart) -> ReportPage.Item) -> [ReportPage.Section] {
-    [
+    guard decision.showsBill else { return [] }
+    return [
       .init("Where the difference comes from", sources), .init("What another price would change", prices),
       .init("What another audience or catalog would change", risks(figure: figure)),
     ].filter { !$0.items.isEmpty }
@@ -98,7 +102,7 @@ struct DecisionSections {
           result += ", which saves \(currency.text(regret, digits: 2)) more"
         }
       }
-      if let objection = outcome.objection { result += "; \(objection.text)" }
+      if let objection = outcome.objection { result += "; \(objection)" }
       table.append([
         .init(outcome.stress.words.condition), .init(outcome.saving.map { currency.text($0.mean) } ?? ""),
         .init(result),
@@ -122,12 +126,14 @@ struct DecisionSections {
       .init("whole platform", .text), .init("a month, before"), .init("a month, after"), .init("saving a year"),
     ])
     let parts = CostPart.allCases.compactMap { part in MonthlyCostMetrics.metric(of: part).map { (part.words, $0) } }
-    for (name, metric) in parts + [("total", Metrics.monthlyCost.total)] {
-      let costs = [old, new].map { $0.mean(metric) }.map { $0.isFinite ? $0 : 0 }
+    var lines = parts.map { name, metric in (name, [old.mean(metric), new.mean(metric)]) }
+    lines += [("upgrade", [old.upgradeCost, new.upgradeCost]), ("total", [old.total, new.total])]
+    for (name, amounts) in lines {
+      let costs = amounts.map { $0.isFinite ? $0 : 0 }
       guard costs != [0, 0] else { continue }
       let saved = (1_200 * (costs[0] - costs[1])).rounded() / 100
       let texts = [name] + (costs + [saved]).map { currency.text($0) }
-      bill.append(texts.map { .init($0, isMarked: metric == Metrics.monthlyCost.total) })
+      bill.append(texts.map { .init($0, isMarked: name == "total") })
     }
     let contributions = decision.contributions
     guard contributions.count > 1 else { return [.markedTable(bill)] }
@@ -168,15 +174,17 @@ struct DecisionSections {
 
   /// A row for each combination of the varied assumptions.
   static func overview(_ recommendations: [Recommendation]) -> MarkedTable {
-    var table = MarkedTable([.init("with", .text), .init("decision", .text), .init("saving a year, whole platform")])
+    var columns: [Table.Column] = [.init("with", .text), .init("decision", .text)]
+    if recommendations.contains(where: \.decision.showsBill) { columns.append(.init("saving a year, whole platform")) }
+    var table = MarkedTable(columns)
     for advice in recommendations {
       let saving = advice.decision.winner.flatMap(advice.decision.saving)
       let error = saving?.halfWidth.flatMap { $0 > 0 ? " ± \(advice.currency.text($0, digits: 2))" : nil }
       let interval = error ?? advice.decision.shapes?.text() ?? ""
-      table.append([
-        .init(advice.assumptionWords), .init(advice.headline),
-        .init(saving.map { advice.currency.text($0.mean) + interval } ?? ""),
-      ])
+      let texts = [
+        advice.assumptionWords, advice.headline, saving.map { advice.currency.text($0.mean) + interval } ?? "",
+      ]
+      table.append(texts.prefix(columns.count).map { .init($0) })
     }
     return table
   }

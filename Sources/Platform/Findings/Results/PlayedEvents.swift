@@ -1,0 +1,74 @@
+import PlatformCore
+import SimEngine
+
+/// The live events that were played for the bill, in place of the visits that the run has at those times.
+struct PlayedEvents: Sendable {
+  /// The first occurrences as they were played.
+  let players: TrafficAccounts
+  /// The same periods of the run.
+  private let visits: TrafficAccounts
+
+  /// - Parameter run: the accounts of the whole run.
+  init(_ month: MonthAccounts, run: TrafficAccounts) {
+    let played = month.played.periods
+    players = month.events.filter(played.contains)
+    visits = run.filter(players.periods.contains)
+  }
+
+  /// What a site or a vendor sent in a window of the run, from what the run has counted there.
+  func sentBytes(of place: Int, in window: Range<SimTime>, counted: Int64) -> Int64 {
+    guard visits.periods.contains(where: window.overlaps) else { return counted }
+    func bytes(_ accounts: TrafficAccounts) -> Double {
+      zip(accounts.periods, accounts.rows).reduce(0) { sum, entry in
+        sum + entry.1[place].sent * (Self.length(entry.0.clamped(to: window)) / Self.length(entry.0))
+      }
+    }
+    let covered = visits.periods.reduce(SimDuration.zero) { $0 + Self.length($1.clamped(to: window)) }
+    let rest = covered < Self.length(window) ? max(0, Double(counted) - bytes(visits)) : 0
+    return Int64(rest + bytes(players))
+  }
+
+  static func length(_ period: Range<SimTime>) -> SimDuration { period.upperBound - period.lowerBound }
+}
+
+extension MonthAccounts {
+  /// The periods that the peaks of a summary come from: the measured ones, unless an event was played for the bill.
+  func peakPeriods(measured: TrafficAccounts) -> TrafficAccounts {
+    guard !played.periods.isEmpty else { return measured }
+    var billed = measured.filter { _ in false }
+    for (accounts, weights) in weighted(days: 30) {
+      for index in weights.indices where weights[index] > 0 {
+        billed.periods.append(accounts.periods[index])
+        billed.rows.append(accounts.rows[index])
+      }
+    }
+    return billed
+  }
+}
+
+extension PlatformResults {
+  /// The peak and the full time of the busiest of some links.
+  ///
+  /// - Parameter inWindow: its utilisation in a window of the run.
+  func linkUse(of links: [Int], inWindow: (ObservedWindow) -> Double) -> ResourceUse {
+    let players = playedEvents.players
+    var use = ResourceUse()
+    for window in observedWindows where !players.periods.contains(where: (window.from..<window.to).overlaps) {
+      use.add(inWindow(window), seconds: window.seconds)
+    }
+    for (period, row) in zip(players.periods, players.rows) {
+      use.add(links.reduce(0) { max($0, row[$1].utilisation) }, seconds: PlayedEvents.length(period).seconds)
+    }
+    use.peak = peakPeriods.peakUtilisation(of: links)
+    return use
+  }
+
+  /// The most viewers at some places in the month; `nil` unless an event was played for the bill.
+  func billedPeakViewers(at places: [Int]) -> Double? {
+    guard !month.played.periods.isEmpty else { return nil }
+    let viewers = zip(peakPeriods.periods, peakPeriods.rows).map { period, row in
+      places.reduce(0) { $0 + row[$1].watched.total } / PlayedEvents.length(period).seconds
+    }
+    return viewers.max()?.rounded()
+  }
+}

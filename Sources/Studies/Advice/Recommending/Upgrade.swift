@@ -1,0 +1,68 @@
+import Findings
+import Reporting
+package import Runs
+import SimEngine
+
+/// What a design that is over a limit has to buy.
+package struct Upgrade {
+  /// The exceeded limits, in words.
+  package let limit: String
+  /// `nil` if the capacity plan has nothing for them, as for an origin link that the scenario does not state.
+  package let purchase: Purchase?
+  /// The kinds of resources that are over their limit and have no price, such as `edge server`.
+  let unpriced: Set<String>
+
+  private static let utilisations: [(resource: CapacityPlan.Resource, metric: Metric)] = [
+    (.server, Metrics.hardware.serverUse), (.disk, Metrics.hardware.writeUse), (.link, Metrics.cacheRuns.overload),
+  ]
+
+  /// `nil` if the runs stay within all limits.
+  ///
+  /// - Parameters:
+  ///   - toleratesFailures: whether links may be overloaded by the scenario's failures.
+  ///   - hasPrices: `false` if no resource counts as priced.
+  package init?(for runs: [Replication], toleratesFailures: Bool = false, hasPrices: Bool = true) {
+    let sparesLinks = toleratesFailures && runs.allSatisfy { $0.value(Metrics.cacheRuns.normallyOverloadedLinks) == 0 }
+    let exceeded = Self.utilisations.filter { resource, metric in
+      !(resource == .link && sparesLinks) && Estimate(known: runs.compactMap { $0.value(metric) }).mean > 1
+    }
+    guard !exceeded.isEmpty else { return nil }
+    let figures = MetricSummary(runs)
+    let link = figures.phrase("link at {} of its capacity ({where})", Metrics.cacheRuns.overload)
+    limit = (PlatformLimit.exceededRatings(figures) + [link].compactMap(\.self)).joined(separator: ", ")
+    purchase = Purchase(for: runs)
+    let costsMoney = hasPrices && purchase?.price != nil
+    unpriced = Set(
+      exceeded.flatMap { resource, metric in
+        let kinds = Self.unpricedKinds(of: resource, measuredBy: metric, in: figures)
+        return kinds.isEmpty && !costsMoney ? [resource.rawValue] : kinds
+      })
+  }
+
+  /// The sites of a tier are one kind, because chance decides which is busiest; each vendor is its own.
+  private static func unpricedKinds(
+    of resource: CapacityPlan.Resource, measuredBy metric: Metric, in figures: MetricSummary
+  ) -> [String] {
+    figures.parts(Metrics.unpricedOverloads.use).compactMap { entity, _ in
+      guard let match = entity.wholeMatch(of: #/(?s)(?<tier>[a-z]+) (?<resource>[a-z]+) (?<name>.*)/#),
+        match.resource == resource.rawValue, figures.mean(metric, entity: String(match.name)) ?? 0 > 1
+      else { return nil }
+      return match.tier == "provider" ? entity : "\(match.tier) \(match.resource)"
+    }
+  }
+
+  /// The monthly cost of the parts that have a price.
+  package var monthly: Double { purchase?.monthly ?? 0 }
+
+  /// `2 servers`.
+  package var items: String { purchase?.items() ?? "capacity for the \(limit)" }
+
+  /// `2 servers for $900 a month`.
+  package var order: String {
+    guard let price = purchase?.price else { return "\(items) (no price given)" }
+    return "\(items) for \(unpriced.isEmpty ? "" : "at least ")\(price)"
+  }
+
+  /// The limits, and what to buy.
+  package var text: String { purchase == nil ? limit : "\(limit); add \(order)" }
+}
