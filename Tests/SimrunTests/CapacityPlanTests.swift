@@ -44,9 +44,10 @@ struct CapacityPlanTests {
     let vary = ["--vary", "cdn.edge.policy=lru,fifo", "--replications", "1"]
     let compare = try call(["compare", own] + options + vary, into: "c")
     let row = try scratch.rows("c/ranking.csv").first { $0["is_scenario"] == "1" }
-    #expect(row?["cure_per_month"].flatMap(Double.init) == price && compare.contains("No recommendation"))
+    #expect(row?["cure_per_month"].flatMap(Double.init) == price)
+    #expect(compare.contains(", and add "))
     let items = try #require(headroom.firstMatch(of: #/links, (\d+ servers and .* of disk)/#)).1
-    #expect(row?["objection"]?.contains(items) == true)
+    #expect(row?["upgrade"]?.contains(items) == true)
     try call(["run", own] + tight, into: "before")
     try call(["run", own] + tight + additions(in: "h"), into: "after")
     for name in ["edge_utilisation_peak", "server_utilisation_peak", "drive_write_utilisation"] {

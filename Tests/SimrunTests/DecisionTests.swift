@@ -54,7 +54,7 @@ struct DecisionTests {
     let alike = try compare("cdn.edge.disk=40GB,400GB")
     #expect(!alike.contains("over a limit") && !alike.contains("No recommendation") && alike.contains("overloads"))
     #expect(try compare("network.edge_link=4Gbit/s,100Gbit/s", links: nil).contains("over a limit"))
-    #expect(try compare("cdn.edge.disk=40GB,400GB", links: "100Mbit/s").contains("every design is over a limit"))
+    #expect(try compare("cdn.edge.disk=40GB,400GB", links: "100Mbit/s").contains(", and add "))
   }
 
   @Test("the only eligible configuration is not said to lead in cost")

@@ -77,7 +77,7 @@ struct PartVerdictTests {
     arguments: [
       ("ingest-backlog", "ingest.workers.count=300,900 --until 3h", "p95 time to publish", "900"),
       ("ingest-backlog", "ingest.upload=synchronous,asynchronous", "p95 time to publish", "asynchronous"),
-      ("search-meltdown", "services.gateway.service.mean=5ms,50ms --until 15min", "p95 latency", "5ms"),
+      ("search-meltdown", "services.gateway.service.mean=5ms,50ms --until 15min", "mean wait", "5ms"),
     ])
   func slowTierRanking(name: String, varied: String, criterion: String, winner: String) throws {
     let scratch = try example(name)

@@ -100,7 +100,7 @@ struct VendorPlanTests {
     #expect(text.contains("Recommended") || text.contains("Best so far"))
     try call(
       "compare", options + ["--vary", "cdn.providers.0.share=0.5,0.2"], set: ["cdn.providers.2.share=null"], into: "b")
-    #expect(try scratch.rows("b/ranking.csv").contains { $0["objection"]?.contains("Gbit/s at vendors for $") == true })
+    #expect(try scratch.rows("b/ranking.csv").contains { $0["upgrade"]?.contains("Gbit/s at vendors for $") == true })
   }
 
   @Test("a platform with regional caches, shared links and a failing site can be bought instead")

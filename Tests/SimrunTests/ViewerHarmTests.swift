@@ -4,8 +4,6 @@ import Testing
 
 @Suite("What counts as worse for viewers")
 struct ViewerHarmTests {
-  private let same: ViewerHarm.Pair = ([1], [1])
-
   @Test("plays that are lost to late publication count from 0.1 % of the sessions on")
   func lostPlays() {
     #expect(ViewerHarm.reason(lostPlays: ([5], [14]), of: 10_000) == nil)
@@ -14,20 +12,20 @@ struct ViewerHarmTests {
 
   @Test("video quality must be over 0.1 points lower, beyond its interval")
   func quality() {
-    #expect(ViewerHarm.reason(quality: ([85], [84.95]), rebuffering: same, toleratedLoss: 0.1) == nil)
+    #expect(ViewerHarm.reason(quality: ([85], [84.95]), toleratedLoss: 0.1) == nil)
     #expect(
-      ViewerHarm.reason(quality: ([85], [84.5]), rebuffering: same, toleratedLoss: 0.1)
+      ViewerHarm.reason(quality: ([85], [84.5]), toleratedLoss: 0.1)
         == "video quality 0.5 points lower")
-    #expect(ViewerHarm.reason(quality: ([85, 85, 85], [80, 86, 85]), rebuffering: same, toleratedLoss: 0.1) == nil)
-    #expect(ViewerHarm.reason(quality: ([85], [.nan]), rebuffering: ([0.001], [.nan]), toleratedLoss: 0.1) == nil)
+    #expect(ViewerHarm.reason(quality: ([85, 85, 85], [80, 86, 85]), toleratedLoss: 0.1) == nil)
+    #expect(ViewerHarm.reason(quality: ([85], [.nan]), toleratedLoss: 0.1) == nil)
   }
 
   @Test("rebuffering must be both 10 % and 0.01 points higher")
   func rebuffering() {
-    #expect(ViewerHarm.reason(quality: same, rebuffering: ([0.00001], [0.00009]), toleratedLoss: 0.1) == nil)
-    #expect(ViewerHarm.reason(quality: same, rebuffering: ([0.01], [0.0105]), toleratedLoss: 0.1) == nil)
+    #expect(ViewerHarm.reason(rebuffering: ([0.00001], [0.00009])) == nil)
+    #expect(ViewerHarm.reason(rebuffering: ([0.01], [0.0105])) == nil)
     #expect(
-      ViewerHarm.reason(quality: same, rebuffering: ([0.001], [0.00125]), toleratedLoss: 0.1)
+      ViewerHarm.reason(rebuffering: ([0.001], [0.00125]))
         == "rebuffering 0.025 points higher")
   }
 }

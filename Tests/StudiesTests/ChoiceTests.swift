@@ -124,7 +124,9 @@ struct ChoiceTests {
       words.contains(
         "Over a limit: rows 2-3 (an upgrade costs $25,000 to $50,000 a month). Worse for viewers: rows 2-3."))
     let verbose = RankedChoices(compared).screen(name: "x", isVerbose: true, width: width).text
-    #expect(!verbose.contains("...") && verbose.contains("\nRuled out, row 2: link at 150"), "\(verbose)")
+    #expect(
+      !verbose.contains("...") && verbose.contains("\nRuled out, row 2: video quality 5 points lower, link at 150"),
+      "\(verbose)")
   }
 
   @Test("a saving of fixed costs has no interval from rounding errors")

@@ -5,10 +5,11 @@ package import Findings
 extension TableSchema {
   private static let designNote = "A column for each varied key follows, named by that key."
 
-  /// The columns of the ranked metrics stand before the last one.
+  /// The columns of the ranked metrics stand before `cure_per_month`.
   package static let ranking = TableSchema(
     "ranking", "the designs, the best first, with their cost and main metrics",
-    notes: "The ranked metrics, such as cost_per_month, stand before cure_per_month. \(designNote) The figures are "
+    notes: "The ranked metrics, such as cost_per_month, stand before cure_per_month, and the results of a varied back "
+      + "end after upgrade. \(designNote) The figures are "
       + "those of the summary: they include the extra runs of the finalists, and the other designs are scaled to keep "
       + "their distance from these. Bounds come last, without a rank.",
     fields: [
@@ -19,7 +20,9 @@ extension TableSchema {
       .integer("is_contender", "1 for the best design, and for those that are not significantly worse."),
       .text("ranked_by", "The metric that decides on the order."),
       .text("objection", "Why the design is not recommended."),
-      .number("cure_per_month", "The cost of the equipment that would remove the objection."),
+      .number("cure_per_month", "The cost of the upgrade, for a design that is over a limit."),
+      .number("ranked_cost_per_month", "The bill plus the upgrade, which a ranking by cost compares."),
+      .text("upgrade", "The exceeded limits, and what to add."),
     ])
 
   private static let ofComparison: [Field] = [
@@ -153,5 +156,7 @@ extension TableSchema {
       .number("unserved_gbps", "The demand that nobody serves."),
       .text("busiest_link", "The busiest of the links whose load the failure raises."),
       .number("busiest_utilisation", "Its demand over its capacity."),
+      .number("outage_cost", "What vendors bill if this site is down for its busiest hour.", unit: "$"),
+      .number("break_even_outages", "The number of such outages a year from which spare capacity costs less."),
     ])
 }

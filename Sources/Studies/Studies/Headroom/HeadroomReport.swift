@@ -42,7 +42,7 @@ package struct HeadroomReport {
           : "\(portCount > 1 ? "in total " : "")to \(portCount) of \(study.links.count { $0.link.kind != .provider }) links",
         reserved: isAll ? "more \(place)" : place)
       return "\(isAll ? "Reserve" : "Add") \(items)\(isSlice ? " on the whole platform" : ""), to keep each within "
-        + target + when
+        + target + when + (study.fallback?.replacesPurchase == true ? ", or leave outages of sites to a vendor" : "")
     }
     let strands = study.failures.contains { $0.unserved > 0 }
     guard study.growth == nil else {
@@ -66,9 +66,11 @@ package struct HeadroomReport {
   }
 
   private func facts(isBrief: Bool = false) -> [Fact] {
-    [("Today", effects), ("Vendors", unlimitedVendors), ("Incident", incident), ("Steering", noSteering)].compactMap {
-      label, text in text.map { Fact(label, $0) }
-    } + assumptions.facts(isBrief: isBrief)
+    let facts = [
+      ("Outage", study.fallback?.text(in: currency)), ("Today", effects), ("Vendors", unlimitedVendors),
+      ("Incident", incident), ("Steering", noSteering),
+    ]
+    return facts.compactMap { label, text in text.map { Fact(label, $0) } } + assumptions.facts(isBrief: isBrief)
   }
 
   /// What to reserve at the providers that have no capacity.
@@ -85,8 +87,11 @@ package struct HeadroomReport {
     let all = study.failures
     guard let worst = all.dropFirst().first, let name = worst.failed?.name else { return nil }
     func losses(_ effect: Headroom.FailureEffect) -> String? {
-      let parts = [(effect.unserved, "would go unserved"), (effect.overflow, "would go to a third-party CDN")]
-        .filter { $0.0 > 0 }.map { "\(Self.gbps($0)) \($1)" }
+      let parts = [
+        (effect.unserved, "would go unserved" + upstreamCause(effect)),
+        (effect.overflow, "would go to a third-party CDN"),
+      ]
+      .filter { $0.0 > 0 }.map { "\(Self.gbps($0)) \($1)" }
       return parts.isEmpty ? nil : parts.joined(separator: " and ")
     }
     guard let lost = losses(worst) else {
@@ -95,6 +100,14 @@ package struct HeadroomReport {
     }
     return "if \(name) fails, \(lost)"
       + (losses(all[0]).map { "; without any failure, \($0)" } ?? "")
+  }
+
+  /// Names the upstream link that is too small, where sites and vendors have room for all viewers.
+  private func upstreamCause(_ effect: Headroom.FailureEffect) -> String {
+    guard let site = effect.failed, study.fallback?.cost(of: site) != nil,
+      let need = study.headroom.links.first(where: { $0.link.name == effect.busiest?.name })
+    else { return "" }
+    return " at the link of \(need.link.name)" + (need.isAtReturn ? " when the site returns with empty disks," : "")
   }
 
   /// What the scenario's failure of several sites needs, for which the additions are not sized.
@@ -269,6 +282,9 @@ package struct HeadroomReport {
     chart.target = 100 * study.target
     var figures = [(purchase?.items() ?? "nothing", "to add")]
     if let purchase, purchase.monthly > 0 { figures.append((currency.text(purchase.monthly), "a month for it")) }
+    if let amount = study.failures.compactMap({ $0.failed.flatMap { study.fallback?.cost(of: $0)?.amount } }).max() {
+      figures.append((currency.text(amount), "at vendors for an hour's outage of a site"))
+    }
     figures.append((Self.gbps(study.failures.map(\.unserved).max() ?? 0), "unserved in the worst failure today"))
     if scenario.cdn.edge.ownsSites {
       figures.append((Self.gbps(study.failures.map(\.overflow).max() ?? 0), "most overflow to a third-party CDN today"))

@@ -13,6 +13,7 @@ package final class HeadroomStudy {
   let file: ScenarioFile
   let plan: CapacityPlan
   package let headroom: Headroom
+  let fallback: VendorFallback?
   /// The cache run that the failures start from.
   package let simulated: Scenario
   /// `nil` unless a growth rate was given.
@@ -46,6 +47,7 @@ package final class HeadroomStudy {
     simulated = source.file.scenario
     headroom = today.headroom
     plan = CapacityPlan(loads.worst, of: file.scenario)
+    fallback = VendorFallback(today.results, headroom: headroom, plan: plan, of: file.scenario)
     run = ResultFiles.Configuration(file, replications: [Replication(today.results)])
     // Overloaded links are the result here, and the bills of growth come from runs with enlarged links.
     warnings = run.warnings.filter { $0.code != "overloaded-link" }
@@ -138,10 +140,15 @@ package final class HeadroomStudy {
   var failureTable: Table {
     var table = Table(fields: TableSchema.failures.fields)
     for effect in failures {
+      let cost = effect.failed.flatMap { fallback?.cost(of: $0) }
+      let outcome: [Table.Cell] = [
+        .text(effect.busiest?.name ?? ""), .known(effect.busiest?.use), .known(cost?.amount),
+        .known(cost.flatMap { fallback?.breakEven($0) }),
+      ]
       table.append(
         [.text(effect.failed?.name ?? ""), .text(effect.failed?.kind.rawValue ?? "none")]
           + [effect.displaced, effect.overflow, effect.unserved].map { .number($0 / 1e9) }
-          + [.text(effect.busiest?.name ?? ""), .known(effect.busiest?.use)])
+          + outcome)
     }
     return table
   }
