@@ -24,7 +24,7 @@ package struct ScenarioFile: Sendable {
   /// The capacity trace that edge links follow, if it names one.
   package let edgeTrace: CapacityTrace?
   /// How its traces and tables of viewers were read, for the user.
-  package let notes: [String]
+  package private(set) var notes: [String]
   /// Every file that was opened to make it, apart from the scenario itself.
   private(set) var openedFiles: [OpenedFile] = []
   /// The checksum of the scenario's own text, before any override.
@@ -94,7 +94,15 @@ package struct ScenarioFile: Sendable {
       OpenedFiles.note(base?.openedFiles ?? [])
       var document = text
       try document.apply(overrides, scenarioAt: text.source, inputs: inputs)
-      return try ScenarioFile(path: text.source, document: document, inputs: inputs)
+      do {
+        return try ScenarioFile(path: text.source, document: document, inputs: inputs)
+      } catch let refusal as InputError {
+        guard let shares = try document.balanceVendorShares(after: (base?.overrides ?? []) + overrides),
+          var balanced = try? ScenarioFile(path: text.source, document: document, inputs: inputs)
+        else { throw refusal }
+        balanced.notes.append("so that the vendors' shares add up, \(shares)")
+        return balanced
+      }
     }
     var file = loaded.value
     file.openedFiles = loaded.files
@@ -165,7 +173,8 @@ package struct ScenarioFile: Sendable {
     media.reportNotes()
     try media.checkLanguages()
     try media.checkLadders(of: scenario.catalog)
-    try checkRules(of: scenario, media.document, path: path, qualities: media.mostRungs)
+    let qualities = media.titles.reduce(0) { max($0, $1.pattern.keptRungs(in: scenario.catalog)) }
+    try checkRules(of: scenario, media.document, path: path, qualities: qualities)
     media.warnOfUnusedSettings(in: scenario)
   }
 
@@ -251,9 +260,18 @@ extension ScenarioFile {
     for file in openedFiles { hash.update(" \(file.checksum)".utf8) }
     hash.update(sizeHashes.joined().utf8)
     if let keyframes = pattern.keyframes { hash.update("\(keyframes)".utf8) }
+    if let period = purpose.requestedPeriod {
+      hash.update(" \(period.duration.nanoseconds) \(period.warmup.nanoseconds) \(period.weekday.rawValue)".utf8)
+    }
     return hash.hexadecimal()
   }
 
   /// The scenario with all its defaults, as JSON that decodes to the same scenario.
-  package var resolvedText: String { Scenario.settings.resolved(scenario).text(indented: true) }
+  ///
+  /// It leaves out the omitted prices whose defaults depend on other keys, so that an edit has the same effect on both.
+  package var resolvedText: String {
+    var resolved = Scenario.settings.resolved(scenario)
+    for key in scenario.cdn.prices.keysWithDependentDefaults { resolved["cdn"]?["prices"]?[key] = nil }
+    return resolved.text(indented: true)
+  }
 }
