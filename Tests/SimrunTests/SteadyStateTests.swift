@@ -41,7 +41,7 @@ struct SteadyStateTests {
   private func simrun(_ arguments: String) throws -> String {
     let result = try scratch.shell("simrun \(arguments) -j 1 --no-html --force -o out")
     try #require(result.status == 0, "\(arguments): \(result.errors)")
-    return result.output.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+    return (result.errors + result.output).split(whereSeparator: \.isWhitespace).joined(separator: " ")
   }
 
   /// A metric of the last command, or of a new run.
