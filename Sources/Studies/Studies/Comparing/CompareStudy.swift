@@ -192,7 +192,6 @@ package struct CompareStudy {
       var followUp = FollowUpStudy(self, results: results, on: scheduler)
       try followUp.run(references: references.filter { !$0.isCompared }.map(\.configuration))
       results = followUp.results
-      PrefillCheck.warnings(of: results).forEach(WarningLog.post)
     }
     let content = ResultWriter.Content(
       scenario: scenario, configurations: results.configurations, sources: kept.map { runs.request.sources[$0] },
