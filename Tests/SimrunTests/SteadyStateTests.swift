@@ -11,7 +11,7 @@ struct SteadyStateTests {
     scratch = try Scratch()
     let service = """
       {
-        "fidelity": "caches", "duration": "4d", "warmup": "2d", "today": { "byte_hit_ratio": 0.6 },
+        "name": "s", "fidelity": "caches", "duration": "4d", "warmup": "2d", "today": { "byte_hit_ratio": 0.6 },
         "catalog": {
           "titles": 2000, "lengths": [{ "share": 1, "mean": "40min" }], "manifest": "none", "rungs": ["6Mbps"],
           "popularity": { "exponent": 0.8 }
@@ -22,8 +22,9 @@ struct SteadyStateTests {
       """
     let match = """
       {
-        "fidelity": "fast", "start": "20:50", "duration": "8min", "warmup": "0s",
-        "catalog": { "titles": 10, "manifest": "none", "rungs": ["400kbps", "3Mbps"] },
+        "name": "match", "fidelity": "fast", "start": "20:50", "duration": "8min", "warmup": "0s",
+        "catalog": { "titles": 10, "lengths": [{ "share": 1, "mean": "40min" }],
+          "manifest": "none", "rungs": ["400kbps", "3Mbps"] },
         "live": [{
           "name": "final", "start": "20:50", "length": "7min", "segment": "4s", "latency": "14s",
           "audience": { "viewers": 100, "rise": "20s", "fall": "20s", "drop_out": 0 }

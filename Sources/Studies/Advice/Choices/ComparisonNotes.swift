@@ -23,7 +23,7 @@ extension ComparisonResults {
       "a link was full, so viewers would request less than in the cache runs that rank the designs. Compare without "
         + "--shadow")
     return failures + (hasShadows && wasLinkFull ? [fullLink] : []) + (backTest?.warnings ?? [])
-      + configurations.flatMap(\.warnings)
+      + PrefillCheck.warnings(of: self) + configurations.flatMap(\.warnings)
   }
 
   private var wasLinkFull: Bool {

@@ -3,10 +3,10 @@ import Platform
 import Reporting
 import Runs
 import SimEngine
-package import TextFormats
+import TextFormats
 
 /// How much one design owes to the prefill of its caches, which no real cache starts with.
-package struct PrefillCheck {
+struct PrefillCheck {
   /// The share of the upstream traffic that the prefill saves, and the most that this lowers the monthly cost.
   private let share: Double
   private let monthlyBias: Double
@@ -41,7 +41,7 @@ package struct PrefillCheck {
   }
 
   /// The warning of a comparison of cache settings whose savings the prefill could change.
-  package static func warnings(of results: ComparisonResults) -> [RunWarning] {
+  static func warnings(of results: ComparisonResults) -> [RunWarning] {
     guard results.contains(Metrics.monthCaches.prefillShare) else { return [] }
     let decisions = Decision.all(of: results, by: .init(metric: Metrics.monthlyCost.total, guardsViewers: false))
     let doubtful = decisions.flatMap(doubtfulDesigns)

@@ -86,6 +86,7 @@ extension Law {
       ["fidelity": "fast", "start": "20:00", "duration": "1h", "warmup": "10min"],
       ["fidelity": "caches", "duration": "14d", "warmup": "7d"],
       ["fidelity": "caches", "duration": "6d", "warmup": "3d"])
+    service["name"] = "service"
     service["seed"] = .integer(Int64(trial.seed))
     service["catalog"] = [
       "titles": pick(1_000, 3_000), "lengths": [["share": 1, "mean": "40min"]], "manifest": "none",

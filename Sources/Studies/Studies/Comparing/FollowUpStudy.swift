@@ -35,7 +35,6 @@ struct FollowUpStudy {
     try simulate(references.map { try add(reference: $0) }, 0..<study.replications, for: "the unchanged scenario")
     if study.mayRepeat || study.replications > 1 { try runShapes() }
     if study.repeatsFinalists { try repeatFinalists() }
-    PrefillCheck.warnings(of: results).forEach(WarningLog.post)
     if study.stresses { try stressFinalists() }
     guard (study.configurations + references).contains(where: { $0.file.scenario.viewers.recording != nil }) else {
       return
