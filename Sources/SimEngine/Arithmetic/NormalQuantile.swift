@@ -10,10 +10,7 @@ extension DeterministicMath {
       return probability == 1 ? .infinity : .nan
     }
     let q = probability - 0.5
-    if q.magnitude <= 0.425 {
-      let r = 0.180625 - q * q
-      return q * ratio(r, centralNumerator, centralDenominator)
-    }
+    if q.magnitude <= centralWidth { return centralQuantile(offset: q) }
     var r = (-log(q < 0 ? probability : 1 - probability)).squareRoot()
     let magnitude: Double
     if r <= 5 {
@@ -26,13 +23,24 @@ extension DeterministicMath {
     return q < 0 ? -magnitude : magnitude
   }
 
+  /// The largest distance from 1/2 for which `centralQuantile` holds.
+  static var centralWidth: Double { 0.425 }
+
+  /// The normal quantile of 1/2 plus an offset; it has no branch, so loops over it are vectorised.
+  @inline(always)
+  static func centralQuantile(offset: Double) -> Double {
+    offset * ratio(0.180625 - offset * offset, centralNumerator, centralDenominator)
+  }
+
   /// Eight coefficients from the constant term up.
   private typealias Coefficients = (Double, Double, Double, Double, Double, Double, Double, Double)
 
+  @inline(always)
   private static func ratio(_ r: Double, _ numerator: Coefficients, _ denominator: Coefficients) -> Double {
     polynomial(r, numerator) / polynomial(r, denominator)
   }
 
+  @inline(always)
   private static func polynomial(_ r: Double, _ c: Coefficients) -> Double {
     ((((((c.7 * r + c.6) * r + c.5) * r + c.4) * r + c.3) * r + c.2) * r + c.1) * r + c.0
   }

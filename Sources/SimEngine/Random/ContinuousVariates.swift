@@ -52,17 +52,13 @@ extension RandomStream {
       let boosted = gamma(shape: shape + 1, scale: scale)
       return boosted * DeterministicMath.pow(uniformOpen(), 1 / shape)
     }
-    let d = shape - 1.0 / 3
-    let c = 1 / (9 * d).squareRoot()
+    let method = GammaMethod(shape: shape)
     while true {
       let z = normal()
-      let root = 1 + c * z
-      guard root > 0 else { continue }
-      let v = root * root * root
+      let v = method.cube(z)
+      guard v > 0 else { continue }
       let u = uniformOpen()
-      let square = z * z
-      if u < 1 - 0.0331 * square * square { return d * v * scale }
-      if DeterministicMath.log(u) < 0.5 * square + d * (1 - v + DeterministicMath.log(v)) { return d * v * scale }
+      if u < GammaMethod.squeeze(z) || method.accepts(z, uniform: u) { return method.d * v * scale }
     }
   }
 

@@ -23,7 +23,7 @@ struct NumberedLog: Sendable {
   /// Whether all requests are of the kind `demand`.
   let hasOnlyDemands: Bool
 
-  /// The requests by which the load of a title's row runs ahead of its use.
+  /// The prefetch distance for the rows of titles, in requests.
   private static var lead: Int { 12 }
 
   /// - Parameter cache: one of the caches that will take the log; all have the same catalog, sample and ranks.

@@ -106,5 +106,19 @@ struct SizeTable: BitwiseCopyable {
     load_line(running + row(at: position + count))
   }
 
+  /// Starts to load the sums for segments that begin in a low file, and soon rise to another one.
+  @inline(always)
+  func prefetchSums(rampFrom lowestFile: Int, to file: Int, position: Int, count: Int) {
+    guard isLong else { return }
+    let span = span(position: position, count: count)
+    let stride = rows &+ 1
+    // A fixed number of files needs no branch.
+    for step in 0..<4 { prefetch_line(sums + min(file, lowestFile &+ step) &* stride + span.first + step) }
+    prefetch_line(sums + file &* stride + span.first + 4)
+    prefetch_line(sums + file &* stride + span.end)
+    prefetch_line(sums + videoFiles &* stride + span.first)
+    prefetch_line(sums + videoFiles &* stride + span.end)
+  }
+
   func mean(ofColumn column: Int) -> Double { sums[column * (rows + 1) + rows] / Double(rows) }
 }

@@ -1,5 +1,6 @@
 import Scenarios
 import SimEngine
+import ViewingData
 
 /// Who goes on to the next episode of a series.
 ///
@@ -65,26 +66,42 @@ struct SessionSequence {
   private let episodes: EpisodeChains?
   /// The time of the run at which the process has its time zero.
   private let start: SimDuration
-  private var nextArrival: SimTime?
+  /// The first episodes of the next arrivals, the earliest last; empty when the process has no more.
+  private var planned: [Session] = []
+  private static var batchSize: Int { 64 }
   /// Later episodes, the earliest last.
   private var pending: [Session] = []
 
   init(_ demand: SiteDemand, start: SimDuration) {
     (planner, arrivals, self.start) = (demand.planner, demand.arrivals, start)
     episodes = EpisodeChains(planner.audience.viewers, planner.catalog)
-    nextArrival = arrivals.next().map { $0 + start }
+    planBatch()
+  }
+
+  private mutating func planBatch() {
+    var coming: [SessionPlanner.Arrival] = []
+    var recorded: [RecordedSession] = []
+    coming.reserveCapacity(Self.batchSize)
+    while coming.count < Self.batchSize, let at = arrivals.next() {
+      coming.append((arrivals.count, at + start))
+      if let session = arrivals.session { recorded.append(session) }
+    }
+    let catalog = planner.catalog
+    planned = planner.plan(coming.reversed(), recorded: recorded.reversed(), prefetch: catalog.prefetch(title:)) {
+      Session(at: $1.at, number: $1.number, plan: $0)
+    }
   }
 
   /// The later episodes whose predecessor has ended by a time that the sequence has reached.
   func pausing(at time: SimTime) -> [Session] { pending.filter { $0.at <= time + (episodes?.pause ?? .zero) } }
 
   mutating func next(before end: SimTime = .distantFuture) -> Session? {
+    let nextArrival = planned.last?.at
     guard min(nextArrival ?? .distantFuture, pending.last?.at ?? .distantFuture) < end else { return nil }
     let session: Session
     if let at = nextArrival, at <= pending.last?.at ?? .distantFuture {
-      let plan = planner.plan(arrival: arrivals.count, at: at, recorded: arrivals.session)
-      session = Session(at: at, number: arrivals.count, plan: plan)
-      nextArrival = arrivals.next().map { $0 + start }
+      session = planned.removeLast()
+      if planned.isEmpty { planBatch() }
     } else {
       session = pending.removeLast()
     }

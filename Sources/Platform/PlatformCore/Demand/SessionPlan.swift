@@ -276,9 +276,21 @@ struct SessionPlanner {
 
   private func drawShares(_ draws: UnsafeMutableBufferPointer<Draws>) {
     let used = [Int](indicesBelow: draws.count) { !draws[$0].completes }
-    for index in drawsUnusedShares ? Array(draws.indices) : used { drawShare(&draws[index]) }
-    guard splitsShare else { return }
+    let drawn = drawsUnusedShares ? Array(draws.indices) : used
+    guard splitsShare else {
+      for index in drawn { drawShare(&draws[index]) }
+      return
+    }
     let alpha = audience.viewers.partial.alpha
+    var streams = [RandomStream](count: drawn.count) { draws[drawn[$0]].stream }
+    let raisedGammas = GammaMethod(shape: alpha + 1).draw(from: &streams)
+    for place in drawn.indices { draws[drawn[place]].share.correction = streams[place].uniformOpen() }
+    let secondGammas = GammaMethod(shape: audience.viewers.partial.beta).draw(from: &streams)
+    for (place, index) in drawn.enumerated() {
+      draws[index].stream = streams[place]
+      draws[index].share.raisedGamma = raisedGammas[place]
+      draws[index].share.secondGamma = secondGammas[place]
+    }
     for index in used { draws[index].share.takeLogarithm(alpha: alpha) }
     for index in used { draws[index].share.finish() }
   }

@@ -155,7 +155,7 @@ extension SeekSettings {
   /// Draws the target of a seek; it lies no further than `last`, unless the playhead does.
   func target(from playhead: SimDuration, last: SimDuration, _ stream: inout RandomStream) -> SimDuration {
     let isForward = stream.uniform() < forwardShare
-    let distance = SimDuration.seconds(stream.exponential(mean: distance.seconds))
+    let distance = SimDuration(nearestToSeconds: stream.exponential(mean: distance.seconds))
     return isForward ? max(playhead, min(last, playhead + distance)) : max(.zero, playhead - distance)
   }
 }

@@ -1,3 +1,4 @@
+internal import CPrefetch
 import SimEngine
 
 /// How one played viewer fared, alone on the line: what the visits of similar viewers are modelled on.
@@ -32,13 +33,29 @@ struct PlaybackTemplate: BitwiseCopyable {
   var longestStall = (length: SimDuration.zero, at: SimDuration.zero)
   /// One for each segment, at least one; `PlaybackTemplates` owns the memory.
   let choices: UnsafeMutableBufferPointer<Choice>
+  /// The same in a third of the cache lines: the quality, or -1 where a download was abandoned.
+  private let qualities: UnsafeMutablePointer<Int8>
   /// The last choice, and the segment from which on it never changes; most visits therefore need not read `choices`.
   private let settled: (choice: Choice, from: Int)
 
   init(choices all: [Choice]) {
     choices = .allocate(capacity: all.count)
     _ = choices.initialize(fromContentsOf: all)
+    qualities = UnsafeMutableRawPointer.allocate(byteCount: all.count, alignment: 64)
+      .bindMemory(to: Int8.self, capacity: all.count)
+    for (index, choice) in all.enumerated() { qualities[index] = choice.abandoned == nil ? choice.quality : -1 }
     settled = (all[all.count - 1], all.lastIndex { $0 != all.last }.map { $0 + 1 } ?? 0)
+  }
+
+  func deallocate() {
+    choices.deallocate()
+    qualities.deallocate()
+  }
+
+  @inline(always)
+  func prefetchChoices() {
+    guard settled.from > Self.rampLength else { return }
+    for line in 0..<Self.longest / 64 { prefetch_line(qualities + 64 * line) }
   }
 
   /// The choice for a segment, counted from the start of the session.
@@ -46,6 +63,7 @@ struct PlaybackTemplate: BitwiseCopyable {
   func choice(ofSegment segment: Int) -> Choice {
     let half = choices.count / 2
     if settled.from <= min(segment, half) { return settled.choice }
-    return choices[segment < choices.count ? segment : half + segment % (choices.count - half)]
+    let index = segment < choices.count ? segment : half + segment % (choices.count - half)
+    return qualities[index] >= 0 ? Choice(quality: qualities[index]) : choices[index]
   }
 }

@@ -112,7 +112,7 @@ final class PlaybackTemplates: @unchecked Sendable {
   }
 
   private static func release(_ template: Template) {
-    template.pointee.choices.deallocate()
+    template.pointee.deallocate()
     template.deallocate()
   }
 
@@ -189,12 +189,17 @@ final class PlaybackTemplates: @unchecked Sendable {
   @inline(always)
   func preload(_ variants: Variants) {
     var variants = variants
-    for _ in 0..<3 {
+    for part in 0..<3 {
       guard let template = slots[variants.firstSlot + variants.member].load(ordering: .relaxed) else { return }
-      load_line(template)
+      if part == 0 { load_line(template) }
       load_line(UnsafeRawPointer(template) + 64)
       variants.advance()
     }
+  }
+
+  @inline(always)
+  func prefetchChoices(of variants: Variants) {
+    slots[variants.firstSlot + variants.member].load(ordering: .acquiring)?.pointee.prefetchChoices()
   }
 
   /// The first child of a key whose stream begins in one of `count` strata.

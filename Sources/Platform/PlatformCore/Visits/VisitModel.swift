@@ -85,12 +85,14 @@ final class VisitModel: Sendable {
   func prefetch(title: Int) {
     catalog.prefetch(title: title)
     templates.prefetch(title: title)
+    if !codecs.isEmpty { codecs.prefetch(title * startFailures.count) }
   }
 
   /// Loads what the later stages read of a title.
   @inline(always)
   func preload(title: Int) {
     templates.preload(title: title)
+    catalog.prefetch(title: title)
     codecs.preload(title * startFailures.count)
     if hasEpisodes { catalog.preloadNextEpisode(of: title) }
   }
@@ -102,6 +104,10 @@ final class VisitModel: Sendable {
 
   @inline(always)
   func preload(_ variants: PlaybackTemplates.Variants) { templates.preload(variants) }
+
+  /// The stage after `preload`.
+  @inline(always)
+  func prefetchChoices(of variants: PlaybackTemplates.Variants) { templates.prefetchChoices(of: variants) }
 
   /// Gives new runs the mean size of their segments.
   func setSizes(of runs: inout [VisitRun], from first: Int) {

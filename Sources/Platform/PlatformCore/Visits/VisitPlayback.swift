@@ -78,7 +78,7 @@ struct VisitPlayback {
       repeated.isAbandoned = true
       runs.addIrregular(repeated)
     }
-    runs.beginRuns(run, audioFile: audioFile)
+    runs.beginRuns(part(of: run, count: run.count, quality: Int(choice.quality)), lowestFile: lowestFile)
     while run.count > 0 {
       let quality = quality(ofSegment: requested)
       let count = segmentCount(keeping: quality, atMost: run.count)

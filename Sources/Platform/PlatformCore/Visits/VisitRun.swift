@@ -129,14 +129,16 @@ struct VisitRun: BitwiseCopyable {
 /// Takes the runs of a visit while `VisitPlayback` makes them.
 protocol RunSink {
   /// Announces the requests up to the next seek, pause or departure; `add` then gets them file by file.
-  mutating func beginRuns(_ all: VisitRun, audioFile: UInt8?)
+  ///
+  /// - Parameter all: those requests, as if all had the quality that follows the ramp.
+  mutating func beginRuns(_ all: VisitRun, lowestFile: Int)
   mutating func add(_ run: VisitRun)
   /// Takes a run that may be abandoned, or that was not announced.
   mutating func addIrregular(_ run: VisitRun)
 }
 
 extension [VisitRun]: RunSink {
-  func beginRuns(_ all: VisitRun, audioFile: UInt8?) {}
+  func beginRuns(_ all: VisitRun, lowestFile: Int) {}
 
   @inline(always)
   mutating func add(_ run: VisitRun) { append(run) }

@@ -230,9 +230,11 @@ final class VisitStream: @unchecked Sendable {
   /// Makes the requests of the runs from an index on, and keeps those runs that are still under way.
   private func request(from first: Int, before end: SimTime, _ sink: inout some VisitSink) {
     var count = runs.count
+    let catalog = model.profile.catalog
     runs.withUnsafeMutableBufferPointer { runs in
       // Backwards, so that the run which fills a gap has had its turn.
       for index in (first..<runs.count).reversed() {
+        catalog.prefetch(title: runs[max(first, index &- 6)].next.title)
         let isAllDue = runs[index].time(ofSegment: runs[index].count - 1) < end
         let due = isAllDue ? runs[index].count : runs[index].count(before: end)
         if due > 0 { sink.request(due, of: &runs[index]) }
@@ -308,6 +310,7 @@ final class VisitStream: @unchecked Sendable {
       return Start(stream: stream, admission: admission, variants: variants)
     }
     for start in starts { model.preload(start.variants) }
+    for start in starts { model.prefetchChoices(of: start.variants) }
     return starts
   }
 

@@ -58,9 +58,13 @@ struct VisitFinisher: RunSink {
   }
 
   @inline(always)
-  mutating func beginRuns(_ all: VisitRun, audioFile: UInt8?) {
-    audioSample = if let audioFile { sample.nextAudio(from: all.next.inFile(audioFile)) } else { .max }
-    if needsSizes { period = counts.periods.index(at: all.time(ofSegment: 0)) }
+  mutating func beginRuns(_ all: VisitRun, lowestFile: Int) {
+    audioSample = if let audioFile = all.audioFile { sample.nextAudio(from: all.next.inFile(audioFile)) } else { .max }
+    guard needsSizes else { return }
+    visit.table.pointee.prefetchSums(
+      rampFrom: lowestFile, to: all.next.representation, position: Int(visit.title.patternStart) &+ all.next.segment,
+      count: all.count)
+    period = counts.periods.index(at: all.time(ofSegment: 0))
   }
 
   @inline(always)
