@@ -8,6 +8,9 @@ struct StoreLog {
     /// A miss for which nothing was offered; the initial value for the requests that reach the reactive share.
     case missed
     case stored, refused
+
+    /// 1 from `missed` on, else 0; a comparison would be compiled to a branch.
+    @inline(__always) var missCount: Int { (Int(rawValue) &+ 6) &>> 3 }
   }
 
   let requests: UnsafeBufferPointer<NumberedRequest>
@@ -79,7 +82,7 @@ extension EdgeCache {
       for index in log.requests.indices {
         outcomes[index] = log.results[index] == .pinned ? .pinnedHit : .reactiveHit
         misses[missCount] = index
-        missCount &+= log.results[index].rawValue > StoreLog.Result.hit.rawValue ? 1 : 0
+        missCount &+= log.results[index].missCount
       }
       for place in 0..<missCount {
         seen.prefetch(log.requests[misses[min(missCount &- 1, place &+ 2 * StoreLog.lead)]])

@@ -1,7 +1,7 @@
 /// The steps of Marsaglia and Tsang's rejection method for gamma variates, for a shape of at least 1.
 package struct GammaMethod {
   private let shape: Double
-  /// The constants of the paper. A normal variate z proposes `d * cube(z)`.
+  /// The constants of the paper; a normal variate z proposes `d * cube(z)`.
   let d: Double
   private let c: Double
 

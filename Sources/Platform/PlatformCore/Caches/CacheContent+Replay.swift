@@ -67,7 +67,7 @@ extension CacheContent {
       let request = requests[misses[place]]
       let label = labels[misses[place]]
       tally.values[CacheTally.fetchedBytes(group: Int(label.group))] &+= label.content == .probe ? 0 : request.bytes
-      ofVisits.upstreamRequests &+= label.isVisit && label.content == .video ? 1 : 0
+      ofVisits.upstreamRequests &+= Int64(label.isVisit.bit & (label.content == .video).bit)
       return LoggedRequest(request.key, at: SimTime(nanoseconds: request.now), isVisit: label.isVisit)
     }
     return UpstreamLog(entries: entries, sizes: Array(count: misses.count) { requests[misses[$0]].bytes })

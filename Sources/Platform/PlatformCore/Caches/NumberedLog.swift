@@ -63,7 +63,7 @@ struct NumberedLog: Sendable {
         for (index, entry) in log.enumerated() {
           requests[next] = entry
           starts[index &- next] = NumberedStart(entry.key, now: entry.at.nanoseconds, nextRequest: next)
-          next &+= entry.kind == .sessionStart ? 0 : 1
+          next &+= (entry.kind != .sessionStart).bit
         }
         requestCount = next
         startCount = log.count - next

@@ -21,6 +21,11 @@ extension Array {
   func prefetch(_ index: Int) { withUnsafeBufferPointer { prefetch_line($0.baseAddress?.advanced(by: index)) } }
 }
 
+extension Bool {
+  /// 1 or 0; inside a loop, the compiler turns `self ? 1 : 0` into a branch.
+  @inline(__always) var bit: Int { Int(unsafeBitCast(self, to: UInt8.self) & 1) }
+}
+
 extension [Int] {
   /// `(0..<count).filter(isIncluded)` without a branch, which a random condition would often mispredict.
   @inline(always)
@@ -30,7 +35,7 @@ extension [Int] {
       var next = 0
       for index in 0..<count {
         indices[next] = index
-        next &+= isIncluded(index) ? 1 : 0
+        next &+= isIncluded(index).bit
       }
       initialized = next
     }

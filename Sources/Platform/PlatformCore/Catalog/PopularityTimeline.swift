@@ -212,6 +212,8 @@ final class PopularityTimeline: Sendable {
     var place = Int(
       guides[
         (hour - hours.lowerBound) * PopularityTimeline.guideSize + Int(draw * Double(PopularityTimeline.guideSize))])
+    // The guide is seldom more than a few places short, and these steps need no branch.
+    for _ in 0..<3 where place < sums.count { place &+= (sums[place] <= target).bit }
     while place < sums.count, sums[place] <= target { place += 1 }
     guard place < sums.count else { return nil }
     let age = sums.count - 1 - place
@@ -220,7 +222,9 @@ final class PopularityTimeline: Sendable {
     var (low, high) = (candidates.lowerBound, candidates.upperBound - 1)
     while low < high {
       let middle = (low + high) / 2
-      if factorSums[middle + 1] > sum { high = middle } else { low = middle + 1 }
+      let isBelow = (factorSums[middle + 1] > sum).bit
+      high &-= (high &- middle) &* isBelow
+      low &+= (middle &+ 1 &- low) &* (1 &- isBelow)
     }
     return releases[low].title
   }

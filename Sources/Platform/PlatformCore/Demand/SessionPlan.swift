@@ -251,7 +251,7 @@ struct SessionPlanner {
     return Draws(
       stream: stream, key: key, accessClass: accessClass,
       roundTrip: needsRoundTrip ? Self.roundTrip(roundTrip, &roundTripStream) : .zero,
-      startPoint: resumes ? resumePoint : 0, startupDraw: startupDraw, stallPatience: stallPatience,
+      startPoint: resumePoint * Double(resumes.bit), startupDraw: startupDraw, stallPatience: stallPatience,
       completes: completes, isSampled: isSampled)
   }
 
@@ -315,7 +315,7 @@ struct SessionPlanner {
     let watchNs = min(remainingNs, max(1e9, remainingNs * draws.share.value))
     // This is `rounded()` without its call of the C library.
     let wholeNs = Int64(watchNs)
-    let watch = SimDuration(nanoseconds: wholeNs &+ (watchNs - Double(wholeNs) < 0.5 ? 0 : 1))
+    let watch = SimDuration(nanoseconds: wholeNs &+ Int64((watchNs - Double(wholeNs) >= 0.5).bit))
     var visit = ViewerStreams(key: draws.key)
     visit.seesEnd = draws.completes
     return SessionPlan(

@@ -152,6 +152,8 @@ final class PlaybackTemplates: @unchecked Sendable {
     /// The size of the group less one; 0 if the session has only one template.
     fileprivate let mask: Int
 
+    @inline(__always) var areSeveral: Bool { mask > 0 }
+
     /// Where lines vary, the next variant has a line of the neighbouring stratum.
     @inline(always)
     mutating func advance() { member = member & ~mask | (member + 1) & mask }

@@ -267,6 +267,7 @@ final class VisitModel: Sendable {
       if plan.stallPatience.isExceeded(by: template.pointee.longestStall.length) {
         return played + template.pointee.longestStall.at
       }
+      guard variants.areSeveral else { return nil }
       played += template.pointee.length
       variants.advance()
     }

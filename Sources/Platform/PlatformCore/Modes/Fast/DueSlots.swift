@@ -23,7 +23,7 @@ struct DueSlots {
         var found = 0
         for slot in seconds.indices {
           slots[found] = UInt32(truncatingIfNeeded: slot)
-          found &+= seconds[slot] <= last ? 1 : 0
+          found &+= (seconds[slot] <= last).bit
         }
         count = found
       }

@@ -1,3 +1,4 @@
+internal import CPrefetch
 package import Scenarios
 package import SimEngine
 
@@ -26,7 +27,9 @@ package struct TrafficAccounts: Sendable {
 
   /// The mean rate of some links together in each period, in bit/s.
   package func rates(_ flow: Flow, of links: [Int]) -> [Double] {
-    zip(rows, periods).map { row, period in
+    periods.indices.map { index in
+      prefetch(links, after: index)
+      let row = rows[index]
       let bytes = links.reduce(0.0) { sum, link in
         switch flow {
         case .demand: sum + row[link].demand
@@ -40,7 +43,7 @@ package struct TrafficAccounts: Sendable {
         case .written: sum + row[link].stored + row[link].filled
         }
       }
-      return bytes * 8 / period.seconds
+      return bytes * 8 / periods[index].seconds
     }
   }
 
@@ -59,7 +62,21 @@ package struct TrafficAccounts: Sendable {
 
   /// The highest utilisation of any of some links.
   package func peakUtilisation(of links: [Int]) -> Double {
-    rows.reduce(0) { peak, row in links.reduce(peak) { max($0, row[$1].utilisation) } }
+    rows.indices.reduce(0) { peak, index in
+      prefetch(links, after: index)
+      return links.reduce(peak) { max($0, rows[index][$1].utilisation) }
+    }
+  }
+
+  /// Starts to load the first of some links in a later period; the rows of a large platform lie far apart.
+  @inline(always)
+  private func prefetch(_ links: [Int], after period: Int) {
+    guard let link = links.first, period + 8 < rows.count else { return }
+    rows[period + 8].withUnsafeBytes { row in
+      let offset = link * MemoryLayout<LinkTraffic>.stride
+      prefetch_line(row.baseAddress?.advanced(by: offset))
+      prefetch_line(row.baseAddress?.advanced(by: offset + 64))
+    }
   }
 
   /// The accounts of some of the periods.
