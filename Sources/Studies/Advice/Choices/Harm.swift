@@ -82,9 +82,15 @@ extension ComparisonResults {
       }
     }
     let ofRequests = shown.filter { $0.name == Metrics.gatewayCalls.failedShare.name }.map { metric in
-      harm(.work, in: metric) { shares in
+      let failures = harm(.work, in: metric) { shares in
         ViewerHarm.isHigher(shares, byMoreThan: 0.001) ? "\(Self.percent(shares.other)) of requests failed" : nil
       }
+      // A design that turns viewers away has fewer requests that could fail.
+      let viewers = lostAtStart
+      return Harm(
+        kind: .work, standard: failures.standard,
+        excess: { design, standard in viewers.excess(standard, design) == nil ? failures.excess(design, standard) : nil
+        })
     }
     return ofTitles + ofRequests
   }

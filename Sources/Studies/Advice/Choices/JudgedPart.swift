@@ -143,3 +143,12 @@ extension ComparisonResults {
     return known.count < means.count || most - least > share * most
   }
 }
+
+extension Decision {
+  /// Whether the winner's services lose more viewers than those of the reference, by over 0.1 % of the sessions.
+  var winnerLosesViewers: Bool {
+    guard let winner, candidates.variesServices else { return false }
+    let lost = figures(of: Metrics.serviceUse.lostViewers)
+    return lost[winner] - lost[reference] > 0.001 * figures(of: Metrics.arrivals.sessions)[reference]
+  }
+}

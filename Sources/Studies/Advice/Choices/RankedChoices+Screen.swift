@@ -25,7 +25,7 @@ extension RankedChoices {
     screen.gap()
     let shown = isVerbose ? Array(rows.indices) : shownRows
     let preferred: [ObjectionDetail] = isVerbose ? [.figures] : [.figures, .kinds]
-    let detail = preferred.first { table(objections: $0).fits(screen.width) } ?? .markOnly
+    let detail = preferred.first { table(objections: $0, keepsOutcomes: true).fits(screen.width) } ?? .markOnly
     let ranking = table(objections: detail)
     screen.table(ranking, rows: shown + (rows.count..<ranking.rows.count), continues: isVerbose)
     if shown.count < rows.count { screen.paragraph("... and \(rows.count - shown.count) more in \(Self.fileName)") }

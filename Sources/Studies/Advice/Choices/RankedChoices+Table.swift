@@ -13,7 +13,9 @@ extension RankedChoices {
   }
 
   /// A row for each design: its settings, its figures, and its change against the reference.
-  package func table(objections detail: ObjectionDetail = .figures) -> MarkedTable {
+  ///
+  /// - Parameter keepsOutcomes: whether a narrow table must keep the results that the varied parts are judged by.
+  package func table(objections detail: ObjectionDetail = .figures, keepsOutcomes: Bool = false) -> MarkedTable {
     let bounds = results.boundRows
     var headings = [Table.Column("")] + settings.keys.map { Table.Column($0.isEmpty ? "scenario" : $0, .text) }
     var fields = rows.map { row in
@@ -37,7 +39,10 @@ extension RankedChoices {
       let isKept = index == 0 || hasOwnColumns || hasBounds || JudgedPart.viewerMetrics.contains(metric)
       guard isKept || Set(texts).count > 1 && !shown.contains(texts) else { continue }
       shown.append(texts)
-      if index > 0, !hasBounds { optional.append((importance(of: metric), headings.count)) }
+      let isOutcome = results.outcomeColumns.contains(metric) || clusterImportance(of: metric) ?? 0 >= 2
+      if index > 0, !hasBounds, !(keepsOutcomes && isOutcome) {
+        optional.append((importance(of: metric), headings.count))
+      }
       let hasUpgrades = index == 0 && rows.contains { $0.score > $0.figures[0] }
       if hasUpgrades { add(Table.Column(heading(metric)), texts.map { .init($0) }) }
       let cells = rows.map { row in

@@ -67,10 +67,15 @@ package struct RankedChoices {
     let isByCost = columns.first?.component == Metrics.cost.total.component && columns.first?.unit == "$"
     let guardsViewers =
       asked == nil && (isByCost || metrics.isEmpty || JudgedPart.all.contains { $0.time == columns.first })
-    let decisions =
-      columns.first.map {
-        Decision.all(of: results, by: .init(metric: $0, guardsViewers: guardsViewers, showsBill: showsBill))
-      } ?? []
+    func decide(by metric: Metric) -> [Decision] {
+      Decision.all(of: results, by: .init(metric: metric, guardsViewers: guardsViewers, showsBill: showsBill))
+    }
+    var decisions = columns.first.map(decide) ?? []
+    // Lost viewers have no wait, so losing them must not pass for speed, even where the loss is not yet significant.
+    if asked == nil, metrics.isEmpty, !showsBill, decisions.contains(where: \.winnerLosesViewers) {
+      columns = ([Metrics.serviceUse.lostViewers] + columns).withoutRepeats
+      decisions = decide(by: columns[0])
+    }
     var designs = results.configurations
     var rows: [Row] = []
     if decisions.contains(where: { $0.runs.count > 1 }) {

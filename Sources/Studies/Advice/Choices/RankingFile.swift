@@ -101,6 +101,7 @@ extension ComparisonResults {
     results.takeScope(
       scenario: folder.manifest?["scenario"], warnings: RunWarning.list(folder.manifest?["warnings"]) ?? [])
     let metric = Metrics.all.first { $0.fullName == ranking.first?["ranked_by"] }
-    return (results, metric == results.partCriterion ?? results.defaultColumns.first ? nil : metric)
+    let usual = results.partCriterion == nil ? results.defaultColumns : RankedChoices(results).columns
+    return (results, metric == usual.first ? nil : metric)
   }
 }

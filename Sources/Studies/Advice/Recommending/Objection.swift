@@ -5,7 +5,7 @@ package struct Objection {
     case limit = "over a limit"
     case viewers = "worse for viewers"
     case data = "less durable"
-    case work = "behind with its work"
+    case work = "leaving work undone"
     case oracle = "an oracle"
 
     var isHarm: Bool { [.viewers, .data, .work].contains(self) }

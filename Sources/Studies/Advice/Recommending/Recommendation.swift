@@ -48,7 +48,7 @@ package struct Recommendation {
     let steps = decision.contributions.map(\.words)
     var action = steps.isEmpty ? decision.steps(from: reference, to: winner) : steps.joined(separator: ", ")
     if winner == reference { action = "keep \(decision.words(winner))" }
-    if !decision.isByCost { action += ", by \(ranking.name)" }
+    if !decision.isByCost, decision.eligible.count > 1 { action += ", by \(ranking.name)" }
     if let upgrade = decision.upgrades[winner] {
       action += ", and add \(decision.showsBill ? upgrade.order : upgrade.items)"
     }

@@ -61,6 +61,6 @@ struct VendorFallback {
     let purchase =
       isAll ? "the purchase" : "the part of the purchase for outages, \(currency.text(sparePrice)) a month,"
     guard let count = breakEven(cost) else { return "\(outage), so \(purchase) does not pay" }
-    return "\(outage); \(purchase) pays from \(DisplayNumber.amount(count, "")) such outages a year"
+    return "\(outage); \(purchase) pays off above \(DisplayNumber.amount(count, "")) such outages a year"
   }
 }
