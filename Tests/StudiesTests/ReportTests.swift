@@ -196,7 +196,7 @@ struct ReportTests {
         "viewers,gateway,lost_share,,0.026", "viewers,search,lost_share,,0.002", "viewers,all,left_in_stall,,0",
         "viewers,all,sessions,,2000")
         == "search took 120 s to respond, with 179 queued on average; 2 % of the requests to "
-        + "history failed; 10 % of session start attempts failed at the gateway; 2.6 % of sessions were abandoned "
+        + "history failed; 10 % of session start attempts failed; 2.6 % of sessions were abandoned "
         + "while waiting for the gateway")
     // Most of them had come before the observed time.
     let abandoned = [

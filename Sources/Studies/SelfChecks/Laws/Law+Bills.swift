@@ -35,7 +35,10 @@ extension Law {
     let scaled = try trial.simrun("run", set: ["scale.viewers=0.5"])
     try trial.expectBill("with scale.viewers", scaled, equals: reference, delivery: 0.15)
     // Viewers on full links get lower bit rates than a cache run gives them.
-    guard try ["edge", "provider"].allSatisfy({ try reference.metric($0 + "_utilisation_peak") ?? 0 < 1 }) else {
+    // The peak of a played event stays below the capacity, even where its demand does not.
+    let isPlayed = try reference.metric("cost_played_provider_peak_gbps") != nil
+    let loads = ["edge_utilisation_peak", "provider_utilisation_peak"] + (isPlayed ? ["overload_utilisation"] : [])
+    guard try loads.allSatisfy({ try reference.metric($0) ?? 0 < 1 }) else {
       return
     }
     try trial.expectBill("of a played evening", trial.simrun("run", days: nil), equals: reference)

@@ -15,7 +15,9 @@ extension Law {
       ($0.overflow, $0.hasWeekend) = (nil, false)
       if $0.steering != nil { $0.steering = [:] }
     }
-    platform.spare *= try trial.simrun("run", platform).value("edge_utilisation_peak") / 1.3
+    // A played event cannot exceed a link, so its demand is measured on ample ones.
+    let ample = platform.ample
+    platform.spare = try ample.spare * trial.simrun("run", ample).value("edge_utilisation_peak") / 1.3
     let whole = try trial.simrun("run", platform).value("overload_utilisation")
     let played = try trial.simrun("run", platform, days: nil).metric("overload_utilisation") ?? 0
     trial.expect("the overload of a run that plays the first minutes", played, equals: whole, within: 0.15)
