@@ -20,6 +20,7 @@ extension RequestTrace {
     for (index, id) in ids.enumerated() where numbers[Int(id)] >= 0 {
       kept.ids.append(numbers[Int(id)])
       kept.bytes.append(bytes[index])
+      kept.copyPart(of: index, from: self)
       if !times.isEmpty { kept.times.append(times[index]) }
       if index < warmUpCount { kept.warmUpCount += 1 }
     }

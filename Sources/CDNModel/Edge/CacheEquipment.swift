@@ -14,6 +14,8 @@ public struct CacheEquipment: Sendable, Equatable {
   public var replicaShare = 0.0
   /// How long a stored object may be served without asking the tier above, in nanoseconds; nil for always.
   public var timeToLive: Int64?
+  /// Whether an expired object is revalidated; otherwise it misses.
+  package var revalidates = true
 
   /// One server, no memory, objects that never expire.
   public init() {}

@@ -127,6 +127,7 @@ public struct CacheServers: ~Copyable, @unchecked Sendable {
     spillShares[holder] += ((holder == server ? 0 : 1) - spillShares[holder]) / Self.spillMemory
     var outcome = caches[server].find(key, bytes: bytes, now: now)
     if !outcome.isHit, holder != server, caches[holder].contains(key) { outcome = .healthMiss }
+    if outcome == .reactiveHit, needsRefetch(key, now: now) { outcome = .capacityMiss }
     caches[server].counters.count(outcome, bytes: bytes)
     var answer = CacheAnswer(outcome)
     answer.server = UInt8(server)
@@ -156,6 +157,7 @@ public struct CacheServers: ~Copyable, @unchecked Sendable {
     guard let (holder, server) = likelyTakers(of: standIn, now: now) else { return .unserved }
     var answer = CacheAnswer(caches[server].peek(key, standIn: standIn, findsCause: findsCause))
     if !answer.outcome.isHit, holder != server, caches[holder].contains(standIn) { answer.outcome = .healthMiss }
+    if answer.outcome == .reactiveHit, needsRefetch(standIn, now: now) { answer.outcome = .capacityMiss }
     answer.server = UInt8(server)
     answer.isInMemory = answer.outcome.isHit && memories?[server].contains(standIn) == true
     answer.isStale = answer.outcome == .reactiveHit && !isFresh(standIn, now: now)
@@ -242,6 +244,7 @@ public struct CacheServers: ~Copyable, @unchecked Sendable {
   public mutating func admit(_ key: SegmentKey, bytes: Int64, to server: Int? = nil, now: Int64) -> Bool {
     if isPlain { return caches[0].admit(key, bytes: bytes, now: now) }
     guard let server = server ?? holder(of: key), ring.isUp(server) else { return false }
+    if needsRefetch(key, now: now), caches[server].holds(key) { caches[server].written += bytes }
     let stored = caches[server].admit(key, bytes: bytes, now: now)
     if stored { confirm(key, now: now) }
     return stored
@@ -346,6 +349,8 @@ public struct CacheServers: ~Copyable, @unchecked Sendable {
   }
 
   private func isFresh(_ key: SegmentKey, now: Int64) -> Bool { now < expiry(of: key) }
+
+  private func needsRefetch(_ key: SegmentKey, now: Int64) -> Bool { !equipment.revalidates && !isFresh(key, now: now) }
 
   // MARK: - Copies
 

@@ -61,6 +61,8 @@ public struct ReplayInput: Sendable {
 final class MissRecorder: @unchecked Sendable {
   /// Numbers of the requests, 0-based.
   var indices: [Int32] = []
+  /// Those of them that fetched only their range.
+  var passedRanges: [Int] = []
 }
 
 /// Replays a trace through a policy: looks every request up, offers what was missed.
@@ -140,6 +142,7 @@ private func replay<Policy: EvictionPolicy & ~Copyable>(
   var admittedBytes: Int64 = 0
   var writtenBytes: Int64 = 0
   let overhead = ignoresSizes ? ObjectOverhead() : Policy.description.writeOverhead
+  let passesRanges = !ignoresSizes && !trace.parts.isEmpty && Policy.description.name == NginxPolicy.description.name
   trace.ids.withUnsafeBufferPointer { ids in
     trace.bytes.withReader(ignoringSizes: ignoresSizes) { sizes in
       trace.nextRequests.withUnsafeBufferPointer { nexts in
@@ -166,6 +169,9 @@ private func replay<Policy: EvictionPolicy & ~Copyable>(
               if admission?.admits(request) ?? true, policy.admit(request) {
                 admittedBytes += bytes
                 writtenBytes &+= overhead.added(to: bytes)
+              } else if passesRanges, let part = trace.passedPart(of: index) {
+                missBytes -= bytes - part.bytes
+                recorder?.passedRanges.append(index)
               }
             }
           }

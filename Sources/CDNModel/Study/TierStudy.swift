@@ -77,7 +77,9 @@ public enum TierStudy {
     let footprint = options.ignoresSizes ? Int64(trace.objectCount) : trace.footprintBytes
     var rows: [CacheTierRow] = []
     var arriving = Array(0..<Int32(truncatingIfNeeded: trace.count))
+    var trace = trace
     for (number, tier) in tiers.enumerated() {
+      var passedRanges: Set<Int> = []
       let size = tier.capacity.resolved(footprint: footprint)
       var whole = CacheStudyRow(
         trace: trace.name, policy: tier.policy.entry.description.name, parameters: tier.policy.arguments.label,
@@ -97,9 +99,13 @@ public enum TierStudy {
         whole.counts.add(row.counts)
         nanoseconds += (row.cpuNanosecondsPerRequest ?? 0) * Double(part.count)
         missed += recorded.missRecorder?.indices.map { part[Int($0)] } ?? []
+        passedRanges.formUnion(recorded.missRecorder?.passedRanges.map { Int(part[$0]) } ?? [])
       }
-      // The tiers behind the first are asked for whole objects.
-      if number == 0, !options.ignoresSizes, let sent = trace.sentBytes { whole.counts.requestBytes = sent }
+      if !options.ignoresSizes, let sent = trace.sentBytes {
+        whole.counts.requestBytes = rows.last?.run.counts.missBytes ?? sent
+      }
+      // The next tier is asked for whole objects, except for the ranges that were passed on.
+      trace.parts.removeAll { !passedRanges.contains($0.request) }
       let served = Double(whole.counts.requests - whole.counts.misses) / Double(max(trace.count - trace.warmUpCount, 1))
       if whole.status == "ok" { whole.cpuNanosecondsPerRequest = nanoseconds / Double(max(arriving.count, 1)) }
       rows.append(CacheTierRow(tier: number + 1, caches: tier.caches, run: whole, servedShare: served))
@@ -143,6 +149,7 @@ extension RequestTrace {
       }
       selected.ids.append(numbers[id])
       selected.bytes.append(bytes[Int(index)])
+      selected.copyPart(of: Int(index), from: self)
       if !times.isEmpty { selected.times.append(times[Int(index)]) }
       if Int(index) < warmUpCount { selected.warmUpCount += 1 }
       selected.unsampledBytes += bytes[Int(index)]

@@ -12,6 +12,26 @@ extension RequestTrace {
   /// Slices beyond the requests themselves; each takes up to 100 bytes of memory.
   private static let mostSlices: Int64 = 50_000_000
 
+  /// The range that nginx passes upstream if it will not store the object; `nil` if all of that is requested.
+  @inline(never)
+  func passedPart(of request: Int) -> RequestedPart? {
+    guard !isSliced else { return nil }
+    var candidates = parts.indices
+    while !candidates.isEmpty {
+      let middle = candidates.lowerBound + candidates.count / 2
+      if parts[middle].request == request { return parts[middle] }
+      candidates = parts[middle].request < request ? candidates[(middle + 1)...] : candidates[..<middle]
+    }
+    return nil
+  }
+
+  /// Gives the last request the range of one of another trace.
+  mutating func copyPart(of request: Int, from other: RequestTrace) {
+    guard !other.parts.isEmpty, var part = other.passedPart(of: request) else { return }
+    part.request = count - 1
+    parts.append(part)
+  }
+
   mutating func countSentBytes() {
     guard !parts.isEmpty else { return }
     sentBytes = parts.reduce(unsampledBytes) { $1.request < warmUpCount ? $0 : $0 - bytes[$1.request] + $1.bytes }
@@ -89,6 +109,7 @@ extension RequestTrace {
     (trace.unsampledCount, trace.skippedZeroSizes) = (trace.count - trace.warmUpCount, skippedZeroSizes)
     if !videos.isEmpty { trace.setVideos { sliceVideos[$0] } }
     trace.countSentBytes()
+    trace.isSliced = true
     return trace
   }
 }

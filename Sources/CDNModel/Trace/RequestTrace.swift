@@ -24,6 +24,8 @@ public struct RequestTrace: Sendable {
   package internal(set) var parts: [RequestedPart] = []
   /// The bytes that were sent after the warm-up, before sampling; `nil` without parts.
   var sentBytes: Int64?
+  /// Whether the objects are slices, which are always fetched whole.
+  var isSliced = false
   /// Requests at the beginning that fill caches and are not counted.
   public package(set) var warmUpCount = 0
   /// Requests of size zero that were left out.

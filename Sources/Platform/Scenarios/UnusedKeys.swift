@@ -160,14 +160,16 @@ package struct UnusedKeys {
     let hasOnDemand =
       viewers.memberships > 0 || viewers.premiere != nil || !viewers.sessions.isEmpty || !viewers.like.isEmpty
     add(
-      ["policy", "admission", "prefill", "ttl", "stale_if_error", "disk_latency", "prefix_segments", "prefetch"],
+      ["policy", "admission", "prefill", "ttl", "stale_if_error", "disk_latency", "prefix_segments", "prefetch"]
+        + ["revalidate", "session_keys"],
       in: key,
       "it does not apply to live segments, and nobody watches on demand", if: !hasOnDemand && hasLiveViewers)
     add(
-      ["prefill", "ttl"], in: key, "the whole disk holds placed files",
+      ["prefill", "ttl", "revalidate"], in: key, "the whole disk holds placed files",
       if: cache.serverBytes.reactive == 0 && cache.serverBytes.pinned > 0)
     let neverExpires = cache.timeToLive == .zero
-    add(["stale_if_error"], in: key, "without 'ttl' nothing expires", if: neverExpires)
+    add(["revalidate", "stale_if_error"], in: key, "without 'ttl' nothing expires", if: neverExpires)
+    add(["session_keys.content_parameters"], in: key, "no key has a token", if: cache.sessionKeys.token == 0)
     add(["stale_if_error"], in: key, "the origin does not fail", if: !hasOriginFailure)
     add(
       ["stale_while_revalidate"], in: key, "without 'ttl' nothing expires",
@@ -187,7 +189,7 @@ package struct UnusedKeys {
     add(
       ["forecaster", "refill", "inference", "fill_rate", "fill_start", "fill_window", "fill_payback"], in: group,
       "it applies to hot-title-placement only", if: !edge.placesFiles)
-    add(["catalog.rendition_names"], "only hot-title-placement writes a plan", if: !edge.placesFiles)
+    add(["catalog.rendition_names", "viewers.record.date"], "only hot-title-placement writes a plan", if: !edge.placesFiles)
     func unread(of other: Forecaster) -> [String] { other.keys.filter { !edge.forecasterKind.keys.contains($0) } }
     add(["fill_rate"], in: group, "the oracle's fills take no time", if: edge.forecasterKind == .oracle)
     add(["inference"], in: group, "the forecaster is not learned", if: (try? edge.forecasterChoice)?.precision == nil)
@@ -201,7 +203,7 @@ package struct UnusedKeys {
       ["weekday"], "viewers.weekly is the same on all days",
       if: Set(viewers.weekly).count == 1 && scenario.liveCycleDays == 1)
     guard let period = RecordedPeriod(scenario) else {
-      let keys = scenario.live.contains(where: \.audience.followsRecord) ? [".length", ".start", ".skip_days"] : [""]
+      let keys = scenario.live.contains(where: \.audience.followsRecord) ? [".length", ".start", ".date", ".skip_days"] : [""]
       return add(keys.map { "viewers.record" + $0 }, "there is no table of sessions")
     }
     let arrivals = "the table of sessions gives the arrivals"

@@ -26,7 +26,7 @@ struct FittedContent: Sendable {
     for (position, rung) in catalog.ladder.enumerated() { rungs[rung.rendition] = position }
     var isKnown = [Set<Int32>](repeating: [], count: log.sites.count)
     var segments: [(key: [Int32], row: Row)] = []
-    for request in log.requests where request.answer != .unknown {
+    for request in log.requests where request.answer != .unknown && request.variant.bits == 0 {
       let entry = log.addresses.entries[Int(request.object)]
       let isAudio = entry.kind == .audio
       guard entry.kind == .video || isAudio, entry.segment >= catalog.firstSegment, entry.title >= 0,

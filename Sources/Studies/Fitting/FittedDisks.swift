@@ -27,8 +27,7 @@ struct FittedDisks: Sendable {
     for (index, request) in log.requests.enumerated() where request.answer != .unknown {
       requests[Int(request.site)].append(index)
     }
-    var numbers = [Int32](repeating: -1, count: log.objects.bytes.count)
-    let ofLRU = zip(known, requests).map { $0 ?? Self.estimate(log, $1, &numbers) }
+    let ofLRU = zip(known, requests).map { $0 ?? Self.estimate(log, $1) }
     policy = FittedPolicy(log, requests: requests, given: known, ofLRU: ofLRU)
     estimated = zip(known, policy.disks).map { $0 == nil ? $1 : nil }
   }
@@ -36,21 +35,17 @@ struct FittedDisks: Sendable {
   /// The disk of a site, `nil` where nothing tells it.
   func known(ofSite site: Int) -> Int64? { given[site] ?? estimated[site] }
 
-  /// - Parameter numbers: room for the numbers that objects have at this site, all -1.
-  private static func estimate(_ log: ViewingLog.Content, _ requests: [Int], _ numbers: inout [Int32]) -> Int64? {
-    var objects: [Int] = []
-    for index in requests where numbers[Int(log.requests[index].object)] < 0 {
-      let object = Int(log.requests[index].object)
-      numbers[object] = Int32(objects.count)
-      objects.append(object)
+  private static func estimate(_ log: ViewingLog.Content, _ requests: [Int]) -> Int64? {
+    var numbers: [UInt64: Int32] = [:]
+    for index in requests where numbers[log.requests[index].cacheKey] == nil {
+      numbers[log.requests[index].cacheKey] = Int32(numbers.count)
     }
-    defer { for object in objects { numbers[object] = -1 } }
-    var distances = StackDistances(objects: objects.count, ignoringSizes: false)
+    var distances = StackDistances(objects: numbers.count, ignoringSizes: false)
     var again: [(bytes: Int64, isHit: Bool)] = []
     for index in requests {
       let request = log.requests[index]
       let object = Int(request.object)
-      guard let bytes = distances.note(numbers[object], bytes: log.objects.bytes[object]) else { continue }
+      guard let bytes = distances.note(numbers[request.cacheKey] ?? 0, bytes: log.objects.bytes[object]) else { continue }
       // Playlists are asked for again because they are old, not because they are gone.
       let kind = log.addresses.entries[object].kind
       if kind == .video || kind == .audio { again.append((bytes, request.answer == .hit)) }

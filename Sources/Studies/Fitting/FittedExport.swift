@@ -84,7 +84,7 @@ struct FittedExport {
   // MARK: - Files
 
   func writeTables(to output: OutputDirectory, progress: (Double) throws -> Void) throws {
-    var titles = Table(fields: TableSchema.fittedTitles.fields)
+    var titles = Table(fields: TableSchema.fittedTitles.fields.dropLast())
     for title in self.titles {
       titles.append([
         .text(record.titleNames[title]), .number(record.lengths.seconds[title]),

@@ -58,16 +58,16 @@ struct LoggedCache {
   /// - Parameter requests: those of the site that have a cache status.
   init(_ log: ViewingLog.Content, requests: [Int]) {
     let rate = min(1, Self.mostRequests / Double(max(1, requests.count)))
-    var objects: [Int32: (number: Int32, last: Int64, wasHit: Bool, firstMisses: Int)] = [:]
+    var objects: [UInt64: (number: Int32, last: Int64, wasHit: Bool, firstMisses: Int)] = [:]
     var (firstHits, idleS) = (0, [Double]())
     for index in requests {
       let request = log.requests[index]
       let (object, isHit) = (Int(request.object), request.answer == .hit)
-      let draw = Double((UInt64(object) &* 0x9E37_79B9_7F4A_7C15) >> 11) * 0x1p-53
+      let draw = Double((request.cacheKey &* 0x9E37_79B9_7F4A_7C15) >> 11) * 0x1p-53
       guard draw < rate, log.objects.bytes[object] > 0 else { continue }
-      let known = objects[request.object]
+      let known = objects[request.cacheKey]
       let number = known?.number ?? Int32(objects.count)
-      if known == nil { trace.keys.append(UInt64(object)) }
+      if known == nil { trace.keys.append(request.cacheKey) }
       if known == nil, isHit { firstHits += 1 }
       // Playlists miss because they expire, and a request may miss while the fetch of another is under way.
       if let known, [.video, .audio].contains(log.addresses.entries[object].kind),
@@ -84,7 +84,7 @@ struct LoggedCache {
         trace.bytes.append(min(1 << 40, log.objects.bytes[object]))
         trace.times.append(request.begin - log.requests[requests[0]].begin)
       }
-      objects[request.object] = (number, request.begin, isHit, isHit ? Self.afterHit : (known?.firstMisses ?? 0) + 1)
+      objects[request.cacheKey] = (number, request.begin, isHit, isHit ? Self.afterHit : (known?.firstMisses ?? 0) + 1)
     }
     trace.sampleRate = rate
     startsWarm = firstHits * 100 > objects.count

@@ -30,6 +30,7 @@ extension TableSchema {
       .text("kind", "Its kind, guessed from an access log; the simulation ignores it."),
       .number("segment_s", "The length of its segments; empty for that of ladder.json."),
       .number("rate", "Its bit rates, relative to those of ladder.json."),
+      .text("paths", "From an access log: the path prefix of each rendition that was delivered, for placement.csv."),
     ])
 
   static let fittedSessions = TableSchema(

@@ -109,7 +109,7 @@ enum CompareVerb {
     let implied = try isBare ? ImpliedOptions(invocation) { try read(paths[0], $0) } : nil
     let invocation = implied?.invocation ?? invocation
     let files = try implied.map { [$0.file] } ?? paths.map { try read($0, invocation) }
-    let study = try study(of: files, varying: implied?.variations, invocation)
+    let study = try study(of: files, implied: implied, invocation)
     let file = files.first { $0.path == study.configurations[study.baseline].file.path } ?? files[0]
     try PluginOptions.checkUse(invocation, by: study.configurations.flatMap(\.file.scenario.cachePolicies))
     let thresholds = try RunVerb.thresholds(invocation)
@@ -141,7 +141,9 @@ enum CompareVerb {
     var deployment = Deployment()
     let name = file.scenario.name + (kind == .compare ? "-compare" : "")
     let finished = try StudyOptions.run(kind, named: name, invocation) { scheduler, writer in
-      try study.run(on: scheduler, writer: writer) { results, folder in
+      var writer = writer
+      writer.previousPlan = try PreviousPlan(in: writer.directory, for: study.configurations.map(\.file))
+      return try study.run(on: scheduler, writer: writer) { results, folder in
         // With a wrong metric the tables are kept, so that the corrected command reuses the runs.
         guard asked.allSatisfy({ results.contains($0.0 == "metric" ? $0.1 : results.metric(standingFor: $0.1)) })
         else { return }
@@ -149,7 +151,7 @@ enum CompareVerb {
         try choices.write(to: folder)
         if results.replications == study.replications {
           deployment = try Deployment(
-            choices, of: study.configurations, original: study.original, isPlanRequested: isPlanRequested)
+            choices, of: study.configurations, original: study.original, isPlanRequested: isPlanRequested, previousPlan: writer.previousPlan)
           try deployment.write(to: folder)
         }
         guard writer.hasPage else { return }
@@ -202,11 +204,11 @@ enum CompareVerb {
   }
 
   private static func study(
-    of files: [ScenarioFile], varying implied: [ExperimentDesign.Variation]?, _ invocation: Invocation
+    of files: [ScenarioFile], implied: ImpliedOptions?, _ invocation: Invocation
   ) throws -> CompareStudy {
     let file = files[0]
     let isOneScenario = files.count == 1
-    let variations = try implied ?? variations(invocation, allowsRanges: !isOneScenario || invocation.isGiven("vary"))
+    let variations = try implied?.variations ?? variations(invocation, allowsRanges: !isOneScenario || invocation.isGiven("vary"))
     if !isOneScenario, invocation.flag("shadow") {
       throw invocation.error("shadow", "each scenario needs its own simulation", suggestion: "remove --shadow")
     }
@@ -235,7 +237,11 @@ enum CompareVerb {
         "shadow", "'\(refused.path)' is not a cache content setting, so it needs its own simulation",
         suggestion: "remove --shadow, or vary only keys such as cdn.edge.policy and cdn.edge.disk")
     }
-    let configurations = try CompareStudy.configurations(of: files, varying: variations)
+    let rows = implied?.rows ?? []
+    let configurations =
+      try rows.isEmpty
+      ? CompareStudy.configurations(of: files, varying: variations)
+      : CompareStudy.configurations(of: file, rows: rows, varying: variations)
     let isSampled = configurations.allSatisfy { $0.file.needsOneReplication }
     let variesCachesOnly = isOneScenario && refused == nil
     if !usesShadows, !isSampled, variesCachesOnly, file.scenario.runsFast, !invocation.flag("quiet") {

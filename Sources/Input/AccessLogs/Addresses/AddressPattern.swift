@@ -76,6 +76,7 @@ public struct AddressPattern: Sendable, Equatable {
     var rendition: Range<Int>?
     var earlierRendition: Range<Int>?
     var segment: Int64?
+    var segmentStart: Int?
   }
 
   /// Matches a whole address.
@@ -118,7 +119,9 @@ public struct AddressPattern: Sendable, Equatable {
       switch parts[part] {
       case .title: found.title = start..<end
       case .rendition: (found.earlierRendition, found.rendition) = (before.rendition, start..<end)
-      case .segment: found.segment = DecimalText.whole(UnsafeRawBufferPointer(rebasing: bytes[start..<end]))
+      case .segment:
+        found.segmentStart = found.segmentStart ?? start
+        found.segment = DecimalText.whole(UnsafeRawBufferPointer(rebasing: bytes[start..<end]))
       case .text, .anything, .part: break
       }
       if match(bytes, part + 1, end, &found) { return true }

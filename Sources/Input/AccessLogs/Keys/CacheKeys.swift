@@ -54,6 +54,8 @@ struct CacheKeys: Sendable {
   var hasSessionSuffixes = false
   /// Whether a token was taken out of a path.
   private(set) var hasPathTokens = false
+  /// What `write` has left out of the last key.
+  private(set) var variant = KeyVariant()
 
   init(choice: CacheKeyChoice?) {
     self.choice = choice
@@ -83,9 +85,11 @@ struct CacheKeys: Sendable {
     } else {
       key.copyMemory(from: address.path)
     }
+    variant = KeyVariant()
+    if count < address.path.count { variant.add(address.path) }
     var separator = UInt8(ascii: "?")
     Self.forEachParameter(in: address.query) { name, whole in
-      guard isKept(name) else { return }
+      guard isKept(name) else { return variant.add(whole) }
       key[count] = separator
       UnsafeMutableRawBufferPointer(rebasing: key[(count + 1)...]).copyMemory(from: whole)
       count += 1 + whole.count

@@ -28,6 +28,14 @@ enum CacheWords {
     }
   }
 
+  /// Whether the cache had an expired copy, which it then revalidated or fetched again.
+  static func showsExpiry(_ word: String) -> Bool {
+    let text = word.lowercased()
+    let status = status(in: text)
+    return text.hasPrefix("conditional cache hit")
+      || !status.has("client") && ["expired", "revalidated", "refresh", "fwd=stale"].contains(where: status.has)
+  }
+
   /// The part of a text that says what happened, without the names of servers, keys and reasons around it.
   private static func status(in text: String) -> String {
     // With several caches on the way there is an entry for each, the edge's last (Fastly's X-Cache, RFC 9211).

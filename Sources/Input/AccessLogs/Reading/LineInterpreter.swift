@@ -15,6 +15,7 @@ struct LineInterpreter {
   /// What each word of a cache, with the route beside it, stands for.
   private var cacheWords = NameTable(keepsNames: false)
   private var answers: [LoggedAnswer] = []
+  private var showsExpiry: [Bool] = []
   private var sessions = NameTable(keepsNames: false)
   var sites = NameTable(keepsNames: true)
   /// The first user agent that was taken for a program's.
@@ -74,7 +75,8 @@ struct LineInterpreter {
     readClient(slices, &request)
     let site = slices[.site].isEmpty ? slices[.virtualHost] : slices[.site]
     request.site = site.isEmpty ? -1 : sites.number(hash: NameTable.hash(site), name: site)
-    request.cache = answer(slices)
+    request.wasExpired = false
+    request.cache = answer(slices, wasExpired: &request.wasExpired)
     request.missesIfCached = cutter.awaitsCache && request.cache == .miss && !hasCacheServer
     if request.missesIfCached { request.cache = .unknown }
     address = RequestAddress(url, startsWithHost: startsWithHost)
@@ -118,7 +120,7 @@ struct LineInterpreter {
 
   /// Hit or miss; a log has few words for it, so each is understood once.
   @inline(__always)
-  private mutating func answer(_ slices: LineSlices) -> LoggedAnswer {
+  private mutating func answer(_ slices: LineSlices, wasExpired: inout Bool) -> LoggedAnswer {
     let (word, route) = (slices[.cache], slices[.route])
     if word.count == 3 && word[0] == UInt8(ascii: "H") { return .hit }
     if word.count == 4 && word[0] == UInt8(ascii: "M") { return .miss }
@@ -129,10 +131,12 @@ struct LineInterpreter {
     }
     let number = Int(cacheWords.number(hash: NameTable.hash(word, seed: NameTable.hash(route)), name: word))
     if number == answers.count {
+      showsExpiry.append(CacheWords.showsExpiry(String(decoding: word.prefix(400), as: UTF8.self)))
       answers.append(
         CacheWords.answer(
           String(decoding: word.prefix(400), as: UTF8.self), route: String(decoding: route, as: UTF8.self)))
     }
+    wasExpired = showsExpiry[number]
     return answers[number]
   }
 

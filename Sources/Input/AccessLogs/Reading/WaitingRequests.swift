@@ -31,6 +31,7 @@ struct WaitingRequests: ~Copyable {
       to: Entry(
         request: request, name: names.add { keys.write(address, into: $0) }, host: keys.number(ofHost: address.host),
         wholeBytes: interpreter.wholeBytes, fileBytes: interpreter.fileBytes))
+    entries[count].request.variant = keys.variant
     count += 1
   }
 

@@ -24,7 +24,8 @@ extension CacheContent {
     let tracksLoads = end != nil && servers.count > 1
     var keys: [SegmentKey] = []
     var knownSizes = sizes.makeIterator()
-    var announced = end == nil && servers.hasPlugin && workingShare >= 1 ? 0 : log.count
+    let isPredictable = workingShare >= 1 && controls.sessionKeyShare == 0
+    var announced = end == nil && servers.hasPlugin && isPredictable ? 0 : log.count
     for (index, entry) in log.enumerated() {
       if index >= announced { announced += max(1, announce(log[index...])) }
       if index.isMultiple(of: Self.batch) {
@@ -40,6 +41,10 @@ extension CacheContent {
       if let spills, let answer, entry.kind == .demand { spills.add(entry, bytes: bytes, answer, at: self) }
       guard let kind = needed else { continue }
       let (key, server) = (entry.key, answer?.server ?? CacheAnswer.noServer)
+      if answer != nil, keyVariant(of: key, at: entry.at) != nil {
+        fetchUnshared(entry, bytes: bytes, into: &upstream)
+        continue
+      }
       let isBackground = answer?.isStale == true && revalidatesInBackground(key, at: entry.at)
       let count: Int64 = sample.isVideo(key) ? 1 : 0
       if isBackground { tally[.staleHits] += count }
@@ -76,6 +81,19 @@ extension CacheContent {
     }
     if let end { completeFetches(through: end) }
     return upstream
+  }
+
+  /// Counts the fetch of a request with a cache key of its own, whose copy `lookup` has offered to the policy.
+  @inline(never)
+  private func fetchUnshared(_ entry: LoggedRequest, bytes: Int64, into upstream: inout [LoggedRequest]) {
+    if entry.kind != .awaitedDemand { upstream.append(LoggedRequest(entry.key, at: entry.at, isVisit: entry.isVisit)) }
+    let count: Int64 = sample.isVideo(entry.key) ? 1 : 0
+    offered.all += 1
+    offered.uncounted += 1 - Int(count)
+    guard !entry.key.isWhole else { return }
+    if entry.isVisit { ofVisits.upstreamRequests += count }
+    tally.countFetch(bytes: bytes, segments: count)
+    tally.values[CacheTally.fetchedBytes(group: sample.group(of: entry.key))] += bytes
   }
 
   /// The size of each entry's object; faster than one by one.

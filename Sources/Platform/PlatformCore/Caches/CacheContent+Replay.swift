@@ -31,7 +31,7 @@ extension CacheContent {
   /// Whether nothing but the policy of one server has to follow the requests one by one.
   var servesWholeLogs: Bool {
     providerContent == nil && workingShare >= 1 && spills == nil && turnover == nil && pending.isEmpty
-      && prefetched.fetchedBytes == 0 && servers.servesWholeLogs
+      && prefetched.fetchedBytes == 0 && controls.sessionKeyShare == 0 && servers.servesWholeLogs
   }
 
   private typealias Requests = UnsafeBufferPointer<NumberedRequest>

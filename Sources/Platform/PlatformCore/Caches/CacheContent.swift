@@ -108,8 +108,15 @@ final class CacheContent: @unchecked Sendable {
   @inline(__always)
   func lookup(_ key: SegmentKey, bytes: Int64, at now: SimTime) -> CacheAnswer {
     let answer: CacheAnswer =
-      providerContent?.hits(key, at: now) == true
-      ? .held : isUp(serverOf: key) ? servers.lookup(key, bytes: bytes, now: now.nanoseconds) : .unserved
+      if providerContent?.hits(key, at: now) == true {
+        .held
+      } else if !isUp(serverOf: key) {
+        .unserved
+      } else if let variant = keyVariant(of: key, at: now) {
+        servers.miss(key, variant: variant, bytes: bytes, now: now.nanoseconds)
+      } else {
+        servers.lookup(key, bytes: bytes, now: now.nanoseconds)
+      }
     guard !key.isWhole else { return answer }
     if sample.isVideo(key) {
       tally.count(answer.outcome, bytes: bytes)
@@ -151,6 +158,7 @@ final class CacheContent: @unchecked Sendable {
   /// Placed files and prefixes are looked up by the key itself.
   func peek(_ key: SegmentKey, standIn: SegmentKey, findsCause: Bool = false, at now: SimTime) -> CacheAnswer {
     if providerContent?.hits(standIn, at: now) == true { return .held }
+    if keyVariant(of: standIn, at: now) != nil, isUp { return .firstMiss }
     var answer = servers.peek(key, standIn: standIn, findsCause: findsCause, now: now.nanoseconds)
     if answer.isStale, revalidatesInBackground(standIn, at: now) { answer.isStale = false }
     return answer

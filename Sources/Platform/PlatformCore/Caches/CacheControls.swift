@@ -8,8 +8,10 @@ struct CacheControls {
   let staleIfError: SimDuration
   let coalesces: Bool
   let lockTimeout: SimDuration?
+  let sessionKeyShare: Double
 
   init(_ settings: CacheSettings) {
+    sessionKeyShare = settings.sessionKeys.share
     (staleWhileRevalidate, staleIfError) = (settings.staleWhileRevalidate, settings.staleIfError)
     (coalesces, lockTimeout) = (settings.coalesces, settings.lockTimeout.map { SimDuration(nanoseconds: $0) })
   }
@@ -19,6 +21,16 @@ struct CacheControls {
 }
 
 extension CacheContent {
+  /// Random bits for a request that has a cache key of its own; `nil` for any other.
+  ///
+  /// Request logs have no sessions, so each request is drawn by itself, which gives each segment the same hits.
+  @inline(always)
+  func keyVariant(of key: SegmentKey, at now: SimTime) -> UInt64? {
+    guard controls.sessionKeyShare > 0 else { return nil }
+    let bits = StreamKey.mixed(StreamKey.mixed(UInt64(bitPattern: now.nanoseconds)) &+ key.rawValue)
+    return Double(bits >> 11) * 0x1p-53 < controls.sessionKeyShare ? bits : nil
+  }
+
   /// Whether an expired copy is served while it is revalidated in the background.
   func revalidatesInBackground(_ key: SegmentKey, at now: SimTime) -> Bool {
     controls.staleWhileRevalidate > .zero && age(pastExpiryOf: key, at: now) < controls.staleWhileRevalidate

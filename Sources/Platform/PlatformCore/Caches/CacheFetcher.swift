@@ -60,6 +60,8 @@ final class CacheFetcher {
   /// Whom the last answer concerns, and how many of them have been handed out.
   @exclusivity(unchecked) private var concerned: [Waiter] = []
   @exclusivity(unchecked) private var handedOut = 0
+  /// Whether the last answer belongs to a cache key that no other request has.
+  private var answersOwnKey = false
 
   /// A waiter as the table of fetches knows it.
   private struct Waiter: BitwiseCopyable {
@@ -147,8 +149,9 @@ final class CacheFetcher {
     _ request: SegmentRequest, waiter: UInt32, hasCopy: Bool = false, at now: SimTime, _ outbox: inout Outbox
   ) -> RequestRecord.Source {
     let waiter = Waiter(waiter, isConditional: hasCopy).raw
-    if !cache.controls.coalesces(revalidation: request.isConditional) {
-      separate.start(request.key, waiter: waiter)
+    let hasOwnKey = cache.keyVariant(of: request.key, at: now) != nil
+    if hasOwnKey || !cache.controls.coalesces(revalidation: request.isConditional) {
+      separate.start(request.key, waiter: waiter, hasOwnKey: hasOwnKey)
       return send(request, at: now, &outbox)
     }
     guard case .started = fetches.join(request.key, waiter: waiter) else {
@@ -269,7 +272,7 @@ final class CacheFetcher {
 
   /// Stores the segment of the last answer, or renews its copy; before the waiters are served.
   func keep(_ reply: SegmentReply, at now: SimTime, _ outbox: inout Outbox) {
-    if reply.outcome == .segment { store(reply.request.key, at: now) }
+    if reply.outcome == .segment, !answersOwnKey { store(reply.request.key, at: now) }
     if reply.outcome == .unchanged { confirm(reply, at: now, &outbox) }
     guard reply.outcome == .segment, let stale = reply.staleness.duration else { return }
     cache.servers.expire(reply.request.key, at: (now - stale).nanoseconds)
@@ -285,9 +288,12 @@ final class CacheFetcher {
   private func takeConcerned(by reply: SegmentReply) {
     concerned.removeAll(keepingCapacity: true)
     handedOut = 0
+    answersOwnKey = false
     guard var waiters = fetches.complete(reply.request.key) else {
       guard separate.isInFlight(reply.request.key) else { return counters.unaskedAnswers += 1 }
-      if let waiter = separate.complete(reply.request.key) { concerned.append(Waiter(raw: waiter)) }
+      let fetch = separate.complete(reply.request.key)
+      answersOwnKey = fetch.hasOwnKey
+      if let waiter = fetch.waiter { concerned.append(Waiter(raw: waiter)) }
       return
     }
     while let waiter = fetches.next(&waiters) { concerned.append(Waiter(raw: waiter)) }

@@ -1,21 +1,23 @@
 import CDNModel
 
-/// Fetches that each serve one request: without request coalescing, or after a lock timeout.
+/// Fetches that each serve one request: without request coalescing, after a lock timeout, or for a session's own key.
 ///
 /// Responses for one segment are alike, so they go to its waiters in the order of the requests.
 struct SeparateFetches {
-  /// `nil` for a waiter who has left.
-  private var waiters: [SegmentKey: ArraySlice<UInt32?>] = [:]
+  /// `waiter` is `nil` once it has left.
+  typealias Fetch = (waiter: UInt32?, hasOwnKey: Bool)
+
+  private var waiters: [SegmentKey: ArraySlice<Fetch>] = [:]
   private(set) var count = 0
 
-  mutating func start(_ key: SegmentKey, waiter: UInt32) {
-    waiters[key, default: []].append(waiter)
+  mutating func start(_ key: SegmentKey, waiter: UInt32, hasOwnKey: Bool = false) {
+    waiters[key, default: []].append((waiter, hasOwnKey))
     count += 1
   }
 
   /// Gives the newest fetch of a segment, which has no waiter, to one.
   mutating func joinLast(_ key: SegmentKey, waiter: UInt32) {
-    if let last = waiters[key]?.indices.last { waiters[key]?[last] = waiter }
+    if let last = waiters[key]?.indices.last { waiters[key]?[last].waiter = waiter }
   }
 
   func isInFlight(_ key: SegmentKey) -> Bool { count > 0 && waiters[key] != nil }
@@ -23,19 +25,19 @@ struct SeparateFetches {
   /// Ends the oldest fetch of a segment, and returns who still waits for it.
   ///
   /// - Precondition: there is one in flight.
-  mutating func complete(_ key: SegmentKey) -> UInt32? {
+  mutating func complete(_ key: SegmentKey) -> Fetch {
     defer { if waiters[key]?.isEmpty == true { waiters[key] = nil } }
     count -= 1
     return waiters[key, default: []].removeFirst()
   }
 
   mutating func leave(_ key: SegmentKey, waiter: UInt32) {
-    if count > 0, let place = waiters[key]?.firstIndex(of: waiter) { waiters[key]?[place] = nil }
+    if count > 0, let place = waiters[key]?.firstIndex(where: { $0.waiter == waiter }) { waiters[key]?[place].waiter = nil }
   }
 
   /// Ends a fetch of a segment that nobody waits for; returns `false` if there is none.
   mutating func cancelUnwanted(_ key: SegmentKey) -> Bool {
-    guard let place = waiters[key]?.firstIndex(of: nil) else { return false }
+    guard let place = waiters[key]?.firstIndex(where: { $0.waiter == nil }) else { return false }
     waiters[key]?.remove(at: place)
     if waiters[key]?.isEmpty == true { waiters[key] = nil }
     count -= 1

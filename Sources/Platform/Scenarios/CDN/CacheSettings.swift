@@ -61,6 +61,10 @@ public struct CacheSettings: SettingsGroup, Equatable {
   /// For how long after that it is still served: during a revalidation, and when the origin fails.
   package var staleWhileRevalidate = SimDuration.zero
   package var staleIfError = SimDuration.zero
+  /// Whether an expired segment is revalidated, and not fetched again.
+  package var revalidates = true
+  /// Only the edge has this key.
+  package var sessionKeys = SessionKeySettings()
   /// Whether requests for a segment in flight share its fetch.
   package var coalesces = true
   /// How long they wait for it before they go upstream themselves, in nanoseconds.
@@ -122,6 +126,12 @@ public struct CacheSettings: SettingsGroup, Equatable {
         "ttl", \.timeToLive.nanoseconds, 0...2_592_000_000_000_000,
         "Time to live, after which a stored segment is revalidated upstream; 0s: never revalidate."
       )
+      .flag(
+        "revalidate", \.revalidates,
+        "Whether an expired segment is revalidated. With false, it misses and is fetched whole, as in nginx without "
+          + "proxy_cache_revalidate."
+      )
+      .marked(.called("{} revalidation"))
       .duration(
         "stale_while_revalidate", \.staleWhileRevalidate.nanoseconds, 0...2_592_000_000_000_000,
         "Time after 'ttl' in which a segment is served at once and revalidated in the background. At the edge it also "
@@ -170,6 +180,13 @@ public struct CacheSettings: SettingsGroup, Equatable {
       let isAdmission = (try? EdgePolicy(policy)) != nil && (try? EdgePolicy(policy, admission: admission)) == nil
       return [places.finding(isAdmission ? "admission" : "policy", error.description)]
     }
+    if refetches, max(staleWhileRevalidate, staleIfError) > .zero {
+      return [
+        places.finding(
+          "revalidate", "stale copies are simulated only with revalidation",
+          suggestion: "\"revalidate\": true, or remove stale_while_revalidate and stale_if_error")
+      ]
+    }
     if replicaShare > 0, !placesFiles {
       return [
         places.finding(
@@ -191,6 +208,9 @@ public struct CacheSettings: SettingsGroup, Equatable {
     }
     return []
   }
+
+  /// Whether segments expire, and are then fetched whole.
+  package var refetches: Bool { timeToLive > .zero && !revalidates }
 
   /// The empty cache of one server.
   package func makeCache(for load: CacheLoad = CacheLoad(), seed: UInt64) throws(PolicyFailure) -> EdgeCache {
@@ -225,6 +245,7 @@ public struct CacheSettings: SettingsGroup, Equatable {
     equipment.promotionHits = promotionHits
     equipment.replicaShare = replicaShare
     equipment.timeToLive = timeToLive > .zero ? timeToLive.nanoseconds : nil
+    equipment.revalidates = revalidates
     return equipment
   }
 }

@@ -80,6 +80,7 @@ public struct EdgeSettings: SettingsGroup, Equatable {
       )
       .marked(.assumption)
       .including(\.cache)
+      .group("session_keys", \.cache.sessionKeys, "Sessions whose tokens or CMCD are part of the cache key.")
       .number(
         "disk_factor", \.diskFactor, 0.001...1_000,
         "Factor on the disk size of every site, for sites that each have their own."

@@ -109,8 +109,8 @@ extension Feature {
       "The content of caches",
       keys: inTiers(
         "disk", "policy", "admission", "prefill", "servers", "spread", "replica_share", "memory", "promotion_hits",
-        "ttl", "prefix_segments", "prefix_share", "server_throughput", "drive_writes_per_day")
-        + inGroup("cdn.edge", "disk_factor", "sites[].disk", "sites[].servers"), keepsRequests: true,
+        "ttl", "revalidate", "prefix_segments", "prefix_share", "server_throughput", "drive_writes_per_day")
+        + inGroup("cdn.edge", "disk_factor", "session_keys", "sites[].disk", "sites[].servers"), keepsRequests: true,
       fast: .approximated(warnings: ["unscalable-policy"])),
     Feature(
       "Pre-positioning",

@@ -17,11 +17,13 @@ public struct ListedTitle: Sendable, Equatable {
   package var manifestPlace: InputPlace?
   /// The number of its own encode, once the manifests have been read.
   package var encode: Int?
+  /// Its video renditions and then its audio languages, as a log shows them; empty without a log.
+  package var files: [ListedFile?] = []
 
   /// Most titles of a catalog.
   static let limit = 2_000_000
 
-  /// Reads `name,length_s,weight` and, where they are there, `segment_s`, `rate` and `manifest`; `kind` is for people.
+  /// Reads `name,length_s,weight` and, where they are there, `segment_s`, `rate`, `manifest` and `paths`; `kind` is for people.
   ///
   /// The titles come out as a catalog wants them: the most popular first. A length that is left to the manifest is 0.
   ///
@@ -29,7 +31,7 @@ public struct ListedTitle: Sendable, Equatable {
   public static func table(_ bytes: [UInt8], source: String) throws -> [ListedTitle] {
     let required = ["name", "length_s", "weight"]
     let reader = try TableReader(TextInput(bytes: bytes, source: source), columns: required)
-    let (columns, more) = try reader.header.find(required, optional: ["segment_s", "rate", "manifest", "kind"])
+    let (columns, more) = try reader.header.find(required, optional: ["segment_s", "rate", "manifest", "kind", "paths"])
     var titles: [ListedTitle] = []
     var names: Set<String> = []
     while let row = try reader.next() {
@@ -46,6 +48,7 @@ public struct ListedTitle: Sendable, Equatable {
       }
       if let column = more[0], !row[column].isEmpty { title.segmentS = try row.double(column, in: 0.1...60) }
       if let column = more[1], !row[column].isEmpty { title.rate = try row.double(column, in: 0.001...1000) }
+      if let column = more[4], !row[column].isEmpty { title.files = ListedFile.list(row[column]) }
       title.manifest = manifest
       if !manifest.isEmpty { title.manifestPlace = more[2].map { row.place($0) } }
       titles.append(title)

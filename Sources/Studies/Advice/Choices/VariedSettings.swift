@@ -45,7 +45,9 @@ package struct VariedSettings: Sendable {
   /// The last two words of a path; more where these are a number, or the same as another path's.
   private static func short(_ path: String, among paths: [String]) -> String {
     let words = path.split(separator: ".")
-    for count in stride(from: 2, to: words.count, by: 1) {
+    // These come as columns beside the policy, where a table has little room.
+    let isCure = path.hasPrefix("cdn.edge.session_keys.") || path == "cdn.edge.revalidate"
+    for count in stride(from: isCure ? 1 : 2, to: words.count, by: 1) {
       let end = words.suffix(count)
       let others = paths.filter { $0 != path && $0.split(separator: ".").suffix(count) == end }
       if others.isEmpty, Int(end[end.startIndex]) == nil { return end.joined(separator: ".") }

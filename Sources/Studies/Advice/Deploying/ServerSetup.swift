@@ -9,6 +9,22 @@ struct ServerSetup {
     case nginx, varnish, trafficserver
   }
 
+  /// What the lines must respect of the server that they are for.
+  struct Today {
+    var keys = SessionKeySettings()
+    /// What a key without tokens gains, in words.
+    var tokenGain = ""
+    var isRecognised = true
+
+    /// A longer lifetime would outlast tokens, and an unknown cache may not store anything for a reason.
+    var mayExtendLifetime: Bool { keys.token == 0 && isRecognised }
+
+    var tokenAdvice: [String] {
+      guard keys.token > 0 else { return [] }
+      return ["# A key without tokens \(tokenGain).", "# Take them out ONLY IF the edge checks every token. A new key empties the cache."]
+    }
+  }
+
   let software: Software
   /// For a sentence: `nginx with proxy_cache_min_uses 3, inactive=30d`.
   let words: String
@@ -49,10 +65,10 @@ struct ServerSetup {
     }
   }
 
-  /// The lines for one server.
+  /// The lines for one server, by the endings of their files' names.
   ///
   /// - Parameter names: the most names that it holds.
-  func directives(diskBytes: Int64, names: Double) -> [String] {
+  func directives(diskBytes: Int64, names: Double, today: Today) -> [(ending: String, lines: [String])] {
     let disk =
       diskBytes >= 1 << 30 || diskBytes % (1 << 20) == 0 ? "\(diskBytes >> 20)m" : "\(max(1, diskBytes >> 10))k"
     switch software {
@@ -63,27 +79,46 @@ struct ServerSetup {
         ? "\((arguments.bytes("keys-zone") + 1_023) >> 10)k"
         : "\(Int64((KeyZoneUse.zoneBytes(for: names * Self.zoneMargin) / 0x1p20).rounded(.up)))m"
       let validity = cache.timeToLive > .zero ? cache.timeToLive : .day * 365
-      return [
-        "# Include this file in the http block, and write \"proxy_cache video;\" in the location of on-demand segments.",
-        "# The key zone is shared memory. max_size must leave some of the file system free.",
-        "proxy_cache_path /var/cache/nginx/video levels=1:2 use_temp_path=off keys_zone=video:\(zone) max_size=\(disk) "
-          + "inactive=\(Self.time(arguments.nanoseconds("inactive")));",
-        "proxy_cache_min_uses \(arguments.integer("min-uses"));",
-        "# The simulation also assumes these in that location; they do not suit live playlists:",
-        "#   proxy_cache_valid 200 206 \(Self.time(validity.nanoseconds));",
-        "#   proxy_cache_lock \(cache.coalesces ? "on" : "off");",
+      let includes = NginxIncludes(
+        sizes: "\(zone) max_size=\(disk) inactive=\(Self.time(arguments.nanoseconds("inactive")))",
+        minUses: arguments.integer("min-uses"), validity: Self.time(validity.nanoseconds), cache: cache, today: today)
+      let policy = [
+        "# These lines give only the policy, for the http block of a new server with a single zone.",
+        "# On a running server, use the files that end in -http.conf and -location.conf.",
+        "proxy_cache_path /var/cache/nginx/video levels=1:2 use_temp_path=off keys_zone=video:\(includes.sizes);",
+        "proxy_cache_min_uses \(includes.minUses);",
       ]
+      return [("", policy), ("-http", includes.http), ("-location", includes.location)]
     case .varnish:
-      return [
-        "# Options of varnishd. The simulated storage is malloc; file storage hits about two points less.",
-        "-s malloc,\(disk)",
+      let options = [
+        "# Options of varnishd. YOUR_PATH is a file on the cache disk.",
+        "# File storage fragments, and hits about two points less than was simulated.",
+        "-s file,YOUR_PATH,\(disk)",
         "-p lru_interval=\(NumberText.shortest(Double(arguments.nanoseconds("lru-interval")) / 1e9))",
       ]
+      let keep = cache.timeToLive > .zero ? ["# Keeps expired objects for revalidation.", "-p default_keep=2592000"] : []
+      let cmcd = [
+        "# In vcl_recv, take CMCD out of the key:",
+        #"#   set req.url = regsub(req.url, "(?<=[?&])CMCD=[^&]*&|[?&]CMCD=[^&]*$", "");"#,
+      ]
+      return [("", options + keep + (today.keys.cmcd > 0 ? cmcd : []) + today.tokenAdvice)]
     case .trafficserver:
       let plugin = "@plugin=cache_promote.so " + promotion.map { "@pparam=\($0)" }.joined(separator: " ")
-      return ["# In storage.config:", "/var/cache/trafficserver \(disk.uppercased())"]
-        + (promotion.isEmpty ? [] : ["# In remap.config, at the end of the rule for video:", plugin])
+      let plugins = (today.keys.cmcd > 0 ? ["@plugin=cachekey.so @pparam=--exclude-params=CMCD"] : []) + (promotion.isEmpty ? [] : [plugin])
+      let storage = ["# In storage.config, with your own path; a new size empties the cache:", "/var/cache/trafficserver \(disk.uppercased())"]
+      let remap = [
+        "# In remap.config, at the end of the rule for video\(today.keys.cmcd > 0 ? "; a new key empties the cache" : ""):",
+        plugins.joined(separator: " "),
+      ]
+      return [("", storage + (plugins.isEmpty ? [] : remap) + today.tokenAdvice)]
     }
+  }
+
+
+  /// The active lines that remove misses which no policy causes, in words.
+  static func cures(from old: CacheSettings, to new: CacheSettings) -> [String] {
+    (old.refetches && new.revalidates ? ["revalidation"] : [])
+      + (new.sessionKeys.cmcd < old.sessionKeys.cmcd ? ["a cache key without CMCD"] : [])
   }
 
   /// A duration as nginx writes it.

@@ -40,6 +40,8 @@ package struct RunManifest: Sendable {
   package var configurations: [JSONValue] = []
   /// The files that were read, each with its checksum.
   package var inputs: [JSONValue] = []
+  /// The placement plan that was read from the output folder.
+  package var previousPlan: JSONValue?
   package var warnings: [RunWarning] = []
   /// Clock, processor time and memory; differs between runs.
   package var machine: ProcessMeasure
@@ -139,7 +141,7 @@ package struct RunManifest: Sendable {
   /// The text of `run.json`.
   @_optimize(none)
   package var text: String {
-    let json: JSONValue = [
+    var json: JSONValue = [
       FormatVersion.key: .integer(FormatVersion.runManifest.current),
       "tool_version": .text(toolVersion), "git_revision": .text(gitRevision),
       "argv": .array(arguments.map { .text($0) }), "scenario_name": .text(scenarioName),
@@ -157,6 +159,7 @@ package struct RunManifest: Sendable {
         "host": .text(machine.host), "system": .text(machine.system), "program": .text(machine.program),
       ],
     ]
+    if let previousPlan { json["previous_plan"] = previousPlan }
     return json.text(indented: true) + "\n"
   }
 }

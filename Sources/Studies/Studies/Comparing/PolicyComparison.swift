@@ -1,3 +1,4 @@
+import Advice
 import Platform
 package import ScenarioFiles
 import Scenarios
@@ -10,7 +11,11 @@ package struct PolicyComparison {
   /// `PATH=VALUE`, for all designs.
   package private(set) var settings: [String] = []
 
-  private static let policies = ["lru", "nginx:inactive=30d,min-uses=3", "s3fifo", "video-aware"]
+  /// Further designs, with a value for each varied key; they come before the grid.
+  package private(set) var rows: [[ExperimentDesign.Setting]] = []
+
+  static let tunedNginx = "nginx:inactive=30d,min-uses=3"
+  private static let policies = ["lru", tunedNginx, "s3fifo", "video-aware"]
   /// A run with more sessions, those of its history included, is not repeated with other catalogs.
   private static let mostRepeatedSessions = 1e7
   /// A cache has warmed up when it has been asked for so many times its content.
@@ -29,6 +34,11 @@ package struct PolicyComparison {
     ].filter(\.2).map { (path: "\(tier).\($0.0)", values: [$0.1]) }
     let policies = (resets.isEmpty ? [cache.policy] : []) + Self.policies + (isEdge ? ["hot-title-placement"] : [])
     variations = [("\(tier).policy", policies.withoutRepeats)] + resets
+    let changes = Self.addCures(to: &variations, tier: tier, cache: cache)
+    let today = Scenario.settings.resolved(scenario)
+    rows = changes.map { change in
+      variations.map { ($0.path, change[$0.path] ?? UnchangedScenario.text(at: $0.path, in: today) ?? $0.values[0]) }
+    }
     if isEdge, !edge.placesFiles, edge.forecasterKind != .nightly,
       !file.overrides.contains(where: { $0.path == "cdn.edge.forecaster" })
     {

@@ -38,6 +38,16 @@ extension CompareStudy {
       })
   }
 
+  /// Some single designs, and then the rest of a grid.
+  package static func configurations(
+    of file: ScenarioFile, rows: [[ExperimentDesign.Setting]], varying variations: [ExperimentDesign.Variation]
+  ) throws -> [Configuration] {
+    let grids = rows.map { $0.map { (path: $0.path, values: [$0.value]) } } + [variations]
+    let all = try grids.flatMap { try variants(of: file, varying: $0, design: .grid) }
+    var names: Set<String> = []
+    return try sharingRates(all.filter { names.insert($0.name).inserted })
+  }
+
   /// The unchanged scenario, and then a single design.
   private static func besideToday(_ design: Configuration, _ original: ScenarioFile) throws -> [Configuration] {
     guard !design.file.equals(original) else {

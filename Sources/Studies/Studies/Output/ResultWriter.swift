@@ -1,3 +1,4 @@
+package import Advice
 package import Reporting
 package import Runs
 import ScenarioFiles
@@ -14,6 +15,8 @@ package struct ResultWriter {
   package var hasPage = true
   /// Whether the results are also appended to results.sqlite.
   package var appendsToDatabase = false
+  /// The plan that placement.csv starts from.
+  package var previousPlan: PreviousPlan?
   private let kind: ResultKind
   private let arguments: [String]
   private let version: ToolVersion
@@ -124,6 +127,7 @@ package struct ResultWriter {
     manifest.tables = tables
     manifest.configurations = (content.configurations + content.references).map(\.json)
     manifest.inputs = content.files.withoutRepeats.map(\.json)
+    manifest.previousPlan = previousPlan?.json
     manifest.warnings = WarningLog.all + content.warnings
     manifest.runs = zip(content.configurations, content.sources).flatMap { configuration, source in
       (configuration.replications + [configuration.unfinished].compactMap(\.self)).map {

@@ -43,6 +43,8 @@ package struct RunStudy {
   package func run(on scheduler: RunScheduler, writer: ResultWriter) throws -> Outcome {
     let source = RunSource(name: configuration, file: file)
     try writer.check(for: file.scenario, sources: [source])
+    var writer = writer
+    if testsRecord || isPlanRequested { writer.previousPlan = try PreviousPlan(in: writer.directory, for: [file]) }
     var base = ResultFiles.Configuration(file, name: configuration)
     let report = try replicate(source, into: &base, on: scheduler)
     let isComplete = base.replications.count == numbers.count || report != nil
@@ -53,7 +55,7 @@ package struct RunStudy {
       try isComplete && testsRecord ? RecordBackTest(file, configuration: configuration, on: scheduler) : nil
     let warnings = base.warnings + (backTest?.warnings ?? [])
     let makesPlan = isComplete && (testsRecord || isPlanRequested)
-    let plan = try makesPlan ? PlacementPlan(file, isRequested: isPlanRequested) : nil
+    let plan = try makesPlan ? PlacementPlan(file, isRequested: isPlanRequested, previous: writer.previousPlan) : nil
     let interruption = isComplete ? nil : "interrupted"
     let summary = EndSummary(
       scenario: file.scenario, media: file.mediaDescription, defaults: base.defaults, replications: base.replications,

@@ -10,11 +10,18 @@ package struct ComingNight {
   package enum Action: String { case add, keep, remove }
 
   package struct File {
-    package let server: Int
-    package let title: String
-    package let rendition: String
-    package let bytes: Int64
-    package let action: Action
+    package var server = 0
+    package var title = ""
+    package var rendition = ""
+    /// The prefix of the paths of its segments; empty if it is not known.
+    package var path = ""
+    package var bytes: Int64 = 0
+    package var action = Action.add
+
+    package init() {}
+
+    /// What two fits have in common, which may name the title differently.
+    fileprivate var identity: [String] { path.isEmpty ? [title, rendition] : [path] }
   }
 
   package let siteNames: [String]
@@ -23,11 +30,14 @@ package struct ComingNight {
   /// By site and server.
   private var before: [[PlacedTitles]] = []
   private var after: [[PlacedTitles]] = []
+  /// By site, what the real disks hold; `nil` if they are taken to hold what the simulated nights have left.
+  private var held: [[File]]?
 
   /// `nil` if it was stopped.
   ///
+  /// - Parameter disks: returns the files that the sites with some names hold, if that is known.
   /// - Precondition: `run.hasPlacementPlan`.
-  package init?(after run: Scenario, pattern: SegmentPattern, identity: RunIdentity, keepsGoing: () -> Bool)
+  package init?(after run: Scenario, pattern: SegmentPattern, identity: RunIdentity, disks: ([String]) -> [[File]]?, keepsGoing: () -> Bool)
     throws(PolicyFailure)
   {
     scenario = run.untilComingNight
@@ -51,25 +61,69 @@ package struct ComingNight {
     }
     // The oracle of a short run places once, on empty disks.
     before = caches.map { $0.planner == nil ? $0.allServers.map { _ in PlacedTitles() } : placed($0) }
+    held = disks(siteNames)
+    resume(caches)
     caches.forEach(passNight)
     after = caches.map(placed)
   }
 
+  /// Gives the caches what the real disks hold; an empty site starts with all that the simulated nights have chosen.
+  private func resume(_ caches: [CacheContent]) {
+    guard let held, !held.joined().isEmpty else { return }
+    var keys: [[String]: SegmentKey] = [:]
+    for title in scenario.catalog.listed.indices {
+      for representation in 0..<catalog.fileCount {
+        let key = SegmentKey.wholeFile(title: title, representation: representation)
+        guard listed.mayExist(key), let file = file(key, on: 0) else { continue }
+        for name in [file.identity, [file.title, file.rendition]] where keys[name] == nil { keys[name] = key }
+      }
+    }
+    for (cache, files) in zip(caches, held) where !files.isEmpty {
+      guard var planner = cache.planner as? DailyPlacement else { continue }
+      for server in cache.allServers {
+        planner.resume(from: files.filter { $0.server == server }.compactMap { keys[$0.identity] }, on: server, of: cache)
+      }
+      cache.planner = planner
+    }
+  }
+
   /// The files of a site, server by server; those to remove come first.
   package func files(ofSite site: Int) -> [File] {
-    zip(before[site], after[site]).enumerated().flatMap { server, placed in
-      let (old, new) = placed
-      let actions: [(SegmentKey, Action)] =
-        old.files.filter { !new.contains($0) }.map { ($0, .remove) }
-        + new.files.map { ($0, old.contains($0) ? .keep : .add) }
-      return actions.compactMap { file, action in
-        name(ofTitle: file.title).map {
-          File(
-            server: server, title: $0, rendition: rendition(of: file),
-            bytes: catalog.fileBytes(title: file.title, representation: file.representation), action: action)
+    func files(_ servers: [PlacedTitles]) -> [File] {
+      servers.enumerated().flatMap { server, placed in 
+        placed.files.compactMap { key -> File? in
+          var sized = file(key, on: server)
+          sized?.bytes = catalog.fileBytes(title: key.title, representation: key.representation)
+          return sized
         }
       }
     }
+    var old = held?[site] ?? files(before[site])
+    var new = files(after[site])
+    let places = Dictionary(grouping: old.indices) { old[$0].identity }
+    for index in old.indices { old[index].action = .remove }
+    for (index, file) in new.enumerated() {
+      // The plans of earlier releases have no paths.
+      for same in places[file.identity] ?? places[[file.title, file.rendition]] ?? [] where old[same].server == file.server {
+        old[same].action = .keep
+        new[index].action = .keep
+      }
+    }
+    return (old.filter { $0.action == .remove } + new).sorted { $0.server < $1.server }
+  }
+
+  private var listed: ListedFiles { ListedFiles(titles: scenario.catalog.listed, catalog: catalog) }
+
+  /// A file without its size.
+  private func file(_ key: SegmentKey, on server: Int) -> File? {
+    guard let title = name(ofTitle: key.title) else { return nil }
+    let logged = catalog.isAudio(key) || key.representation < catalog.renditionCount ? listed[key] : nil
+    var file = File()
+    file.server = server
+    file.title = title
+    file.rendition = logged?.rendition ?? rendition(of: key)
+    file.path = logged?.path ?? ""
+    return file
   }
 
   /// `nil` for a title that was made up beside those of the user.
@@ -83,7 +137,7 @@ package struct ComingNight {
   private func rendition(of file: SegmentKey) -> String {
     let (encode, names) = (catalog.encode(ofTitle: file.title), scenario.catalog.renditionNames)
     if catalog.isAudio(file) {
-      let language = encode.trackOfLanguage.firstIndex(of: file.representation - catalog.representationCount) ?? 0
+      let language = listed.position(of: file) - catalog.renditionCount
       return names.dropFirst(catalog.renditionCount + language).first
         ?? scenario.catalog.audio.languages.dropFirst(language).first.map { "audio-\($0.name)" } ?? "audio"
     }

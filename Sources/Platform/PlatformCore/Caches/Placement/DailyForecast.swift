@@ -26,6 +26,7 @@ final class DailyForecast: @unchecked Sendable {
   let uses: FileUses
   let counts: any PlayCounts
   private let hotSets: HotSets?
+  private let listed: ListedFiles
   private let state: Mutex<State>
 
   /// - Parameters:
@@ -35,6 +36,7 @@ final class DailyForecast: @unchecked Sendable {
 
     self.uses = uses
     self.counts = counts
+    listed = ListedFiles(titles: scenario.catalog.listed, catalog: world.catalog)
     hotSets = world.titleRouting?.hotSets[site]
     firstNight = scenario.firstNight(ofSite: site)
     let isOracle = scenario.cdn.edge.forecasterKind == .oracle
@@ -57,8 +59,9 @@ final class DailyForecast: @unchecked Sendable {
       for title in sessions.indices where sessions[title] * largestShare > floor {
         for representation in 0..<uses.fileCount {
           let worth = sessions[title] * uses.share(ofTitle: title, representation: representation)
-          guard worth > floor else { continue }
-          files.append(RankedFile(.wholeFile(title: title, representation: representation), worth: worth))
+          let file = SegmentKey.wholeFile(title: title, representation: representation)
+          guard worth > floor, listed.mayExist(file) else { continue }
+          files.append(RankedFile(file, worth: worth))
         }
       }
       files.rank()

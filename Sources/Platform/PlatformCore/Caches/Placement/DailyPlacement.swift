@@ -11,6 +11,7 @@ struct DailyPlacement: PlacementPlanner {
   private let paybackDays: Double
   /// The number of the next night.
   private var night = 0
+  private var continuesPlan = false
 
   init(_ forecast: DailyForecast, scenario: Scenario, site: Int) {
     let edge = scenario.cdn.edge
@@ -28,6 +29,25 @@ struct DailyPlacement: PlacementPlanner {
   var countsSessions: Bool { false }
   func count(title: Int) {}
   func totals(at now: SimTime) -> FillTotals { FillTotals() }
+
+  /// Replaces the placed files of a server by those of an earlier plan; the least valuable may no longer fit.
+  mutating func resume(from files: [SegmentKey], on server: Int, of cache: CacheContent) {
+    func bytes(_ file: SegmentKey) -> Int64 {
+      cache.catalog.fileBytes(title: file.title, representation: file.representation)
+    }
+    continuesPlan = true
+    for file in cache.servers.placed(on: server).files { cache.servers.withdraw(file, bytes: bytes(file), from: server) }
+    let sessions = forecast.night(night).sessions
+    var ranking = files.sorted().map { file in
+      let share = forecast.uses.share(ofTitle: file.title, representation: file.representation)
+      return RankedFile(file, worth: sessions[file.title] * share)
+    }
+    ranking.rank()
+    var room = cache.servers.pinnedCapacityBytes(of: server)
+    for file in ranking.map(\.file) where bytes(file) <= room {
+      if cache.servers.place(file, bytes: bytes(file), on: server) { room -= bytes(file) }
+    }
+  }
 
   /// Plans the next night for all servers; one that is down may return within the window.
   mutating func step(for servers: borrowing CacheServers, _ catalog: Catalog) -> PlannedFills? {
@@ -71,6 +91,11 @@ struct DailyPlacement: PlacementPlanner {
       if servers.count > 1 {
         ranking = servers.share(of: server).placeable(candidates, copies: copies).map {
           RankedFile($0.file, worth: $0.expectedBytesServed / Double($0.storedBytes))
+        }
+        // An earlier plan may have put a file on another server.
+        if copies == nil, continuesPlan {
+          let elsewhere = (0..<servers.count).map { servers.placed(on: $0) }
+          ranking.removeAll { entry in elsewhere.contains { $0.contains(entry.file) } }
         }
         ranking.rank()
       }

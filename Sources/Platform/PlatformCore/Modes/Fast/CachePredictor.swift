@@ -226,7 +226,7 @@ struct CachePredictor {
   ///
   /// - Returns: the remaining time of the fetch that the request joins.
   mutating func share(_ key: SegmentKey, _ answer: inout Answer, at now: SimTime) -> SimDuration? {
-    guard cache.controls.coalesces else { return nil }
+    guard cache.controls.coalesces, cache.keyVariant(of: key, at: now) == nil else { return nil }
     var rest: SimDuration
     let isStored: Bool
     if let fetch = fetched[key] {
@@ -256,6 +256,7 @@ struct CachePredictor {
   }
 
   private mutating func remember(_ key: SegmentKey, isRevalidation: Bool, from begins: SimTime, to ends: SimTime) {
+    guard cache.keyVariant(of: key, at: begins) == nil else { return }
     let misses = fetched[key]?.misses ?? 0
     let isStored =
       isRevalidation ? cache.upstreamExpiry(of: key, at: ends) == nil : cache.wouldStore(key, earlierMisses: misses)

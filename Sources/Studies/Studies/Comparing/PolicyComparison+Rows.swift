@@ -1,0 +1,34 @@
+import CDNModel
+import ScenarioFiles
+import Scenarios
+import TextFormats
+
+extension PolicyComparison {
+  /// Gives all policies the cures for misses that no policy causes, and returns the designs that the grid lacks.
+  ///
+  /// These are today's design, the cures alone, Traffic Server's `cache_promote`, and real servers that keep their tokens.
+  static func addCures(to variations: inout [ExperimentDesign.Variation], tier: String, cache: CacheSettings)
+    -> [[String: String]]
+  {
+    let policy = "\(tier).policy"
+    let admission = "\(tier).admission"
+    let cures = [
+      (path: "\(tier).revalidate", value: "true", isNeeded: cache.refetches),
+      (SessionKeySettings.cmcdPath, "0", cache.sessionKeys.cmcd > 0),
+      (SessionKeySettings.tokenPath, "0", cache.sessionKeys.token > 0),
+    ].filter(\.isNeeded)
+    variations += cures.map { ($0.path, [$0.value]) }
+    let cured = Dictionary(uniqueKeysWithValues: cures.map { ($0.path, $0.value) })
+    var servers: [[String: String]] = []
+    if ["trafficserver", "fifo"].contains(cache.policyDescription?.name) {
+      if cache.admission == "none" { variations.append((admission, ["none"])) }
+      servers = ["none", "promote"].map { [admission: $0] }
+    } else if cache.sessionKeys.token > 0 {
+      let resets = Dictionary(uniqueKeysWithValues: variations.map { ($0.path, $0.values[0]) })
+      servers = [resets.merging([policy: tunedNginx]) { $1 }]
+    }
+    guard !cures.isEmpty || !servers.isEmpty else { return [] }
+    let designs = [cured] + servers.map { $0.merging(cured) { $1 } }
+    return [[:]] + designs + designs.map { $0.filter { $0.key != SessionKeySettings.tokenPath } }
+  }
+}

@@ -1,0 +1,143 @@
+import Foundation
+import Testing
+
+@Suite("From a log with expiry and tokens to directives and plans")
+struct RealServerAdviceTests {
+  private let scratch: Scratch
+
+  private static let fit = "simrun fit edge.log --disk edge=300MB --no-html -o m/s.json"
+  private static let compare = "simrun compare m/s.json -j 1 --days 4 --replications 1 --no-html -o a"
+  private static let plan = "simrun m/s.json -j 1 --days 2 --no-html --set cdn.edge.policy=hot-title-placement -o p"
+
+  init() throws { scratch = try Scratch() }
+
+  @discardableResult
+  private func shell(_ script: String) throws -> String {
+    let result = try scratch.shell("set -e; exec 2>&1\n" + script)
+    #expect(result.status == 0, "\(result.output)")
+    return result.output
+  }
+
+  /// Writes four days of an LRU of 300 segments, whose copies expire after six hours.
+  private func writeLog(
+    firstDay: Int = 0, expired: String = "EXPIRED", keyHasQuery: Bool = true,
+    path: (_ title: Int, _ rung: Int, _ segment: Int) -> String = { "/vod/t\($0)/r\($1)/seg-\($2).m4s" },
+    query: (_ session: Int) -> String = { _ in "" }
+  ) throws {
+    var cache: [(key: String, fetched: Int)] = []
+    var lines = ""
+    for session in 60 * firstDay..<60 * (firstDay + 4) {
+      let draw = session * session * 7_919 % 1_009
+      let title = draw * draw / 25_000
+      let rung = title % 2 == 0 && session % 3 > 0 ? 1 : 0
+      for segment in 0..<12 {
+        let time = 1_772_409_600 + session * 1_439 + 4 * segment
+        let url = path(title, rung, segment) + query(session)
+        let key = keyHasQuery ? url : path(title, rung, segment)
+        let fetched = cache.firstIndex { $0.key == key }.map { cache.remove(at: $0).fetched }
+        let status = fetched.map { time - $0 > 21_600 ? expired : "HIT" } ?? "MISS"
+        cache = cache.suffix(299) + [(key, status == "HIT" ? fetched ?? time : time)]
+        let client = "10.0.\(session / 250).\(session % 250)"
+        lines += "\(time).000 \(client) \"GET \(url) HTTP/1.1\" 200 \(900_000 + rung * 300_000) \(status)\n"
+      }
+    }
+    _ = try scratch.write(lines, to: "edge.log")
+  }
+
+  private static func mixedQuery(_ session: Int) -> String {
+    "?v=2" + ["&token=a\(session)", "&CMCD=sid%3D%22\(session)%22", "", ""][session % 4]
+  }
+
+  /// The paths of the plan's rows with some actions.
+  private func paths(_ actions: String) throws -> Set<Substring> {
+    Set(try shell("awk -F, '$5 ~ /\(actions)/ { print $7 }' p/placement.csv").split(separator: "\n"))
+  }
+
+  @Test("expiry is no eviction", arguments: [("EXPIRED", false), ("REVALIDATED", true)])
+  func expiry(status: String, revalidates: Bool) throws {
+    try writeLog(expired: status)
+    let scenario = try shell("\(Self.fit) > said; cat m/s.json")
+    #expect(scenario.contains(#""ttl": "6h""#))
+    #expect(scenario.contains(#""revalidate": \#(revalidates)"#))
+    #expect(!scenario.contains("inactive"))
+  }
+
+  @Test("a query is blamed only if it never hits", arguments: [false, true])
+  func queries(keyHasQuery: Bool) throws {
+    try writeLog(keyHasQuery: keyHasQuery, query: Self.mixedQuery)
+    let output = try shell("\(Self.fit); cat m/s.json")
+    #expect(output.matches(of: /"(cmcd|token)": 0\.2/).count == (keyHasQuery ? 2 : 0))
+    #expect(!output.contains("not recognised"))
+  }
+
+  @Test("the cure is a row of its own, and no active line drops a token")
+  func slowTierDirectives() throws {
+    try writeLog(query: Self.mixedQuery)
+    let output = try shell("\(Self.fit); \(Self.compare)").unwrapped
+    #expect(output.contains(/lru +true +0 +0\.2/))
+    #expect(output.contains("a cache key without them saves another $"))
+    let location = try shell("cat a/nginx-edge-location.conf")
+    let active = location.split(separator: "\n").filter { !$0.hasPrefix("#") }
+    #expect(active.contains("proxy_cache_revalidate on;"))
+    #expect(active.filter { $0.contains("_key") } == ["proxy_cache_key $scheme$proxy_host/$host$uri_without_cmcd;"])
+    #expect(!active.contains { $0.contains("proxy_cache_valid") })
+    #expect(location.contains("\n# proxy_cache_key $scheme$proxy_host/$host$uri?v=$arg_v;"))
+  }
+
+  @Test("Traffic Server is offered cache_promote, and Varnish gets a file")
+  func slowTierOtherServers() throws {
+    try writeLog()
+    try shell("\(Self.fit); \(Self.compare) --set cdn.edge.policy=trafficserver; grep -q admission=promote a/ranking.csv")
+    let options = try shell("\(Self.compare) -q --vary cdn.edge.policy=lru,varnish; cat a/varnish-edge.conf")
+    #expect(options.contains("\n-s file,YOUR_PATH,"))
+  }
+
+  @Test("a plan continues the night before, and replaces one for the same night", arguments: [1, 3])
+  func slowTierNights(servers: Int) throws {
+    let plan = "\(Self.plan) --set cdn.edge.servers=\(servers)"
+    try writeLog()
+    try shell("\(Self.fit); \(plan)")
+    #expect(try paths("keep|remove").isEmpty)
+    let first = try paths("add")
+    try writeLog(firstDay: 2)
+    try shell("\(Self.fit); \(plan)")
+    #expect(try paths("keep|remove") == first)
+    #expect(try paths("add").isDisjoint(with: first))
+    #expect(try 2 * paths("keep").count > first.count)
+    #expect(try shell("grep -A3 previous_plan p/run.json").contains(#""night": "2026-03-06""#))
+    try shell("cp p/placement.csv second; \(plan); cmp second p/placement.csv")
+  }
+
+  @Test("paths are decoded, safe, and only those that were delivered")
+  func plannedPaths() throws {
+    let names = [0: "a%20b", 3: "%2e%2e", 5: "x%0Ay"]
+    try writeLog(path: { "/vod/\(names[$0] ?? "t\($0)")/r\($1)/seg-\($2).m4s" }, query: { "?token=a\($0)" })
+    let redirect = #"1772409900.000 10.9.9.9 "GET /vod/t1/r1/seg-0.m4s HTTP/1.1" 302 150 MISS"#
+    let output = try shell("echo '\(redirect)' >> edge.log; \(Self.fit); \(Self.plan) --set cdn.edge.disk_factor=9")
+    let planned = try paths("add")
+    #expect(planned.contains("/vod/a b/r1/seg-"))
+    #expect(planned.allSatisfy { $0.wholeMatch(of: #//vod/(a b/r.|t\d*[02468]/r1|t\d+/r0)/seg-/#) != nil })
+    #expect(output.unwrapped.contains("control characters in the path: 2"))
+  }
+
+  @Test("renditions that share a prefix get no path")
+  func sharedPrefix() throws {
+    try writeLog(path: { "/vod/t\($0)/seg-\($2)-r\($1).ts" })
+    let output = try shell("\(Self.fit) --url '/vod/{title}/seg-{segment}-{rendition}.ts'; \(Self.plan)")
+    #expect(output.unwrapped.contains("no path could be derived"))
+    #expect(try paths("add").isEmpty)
+  }
+
+  @Test(
+    "below min-uses, nginx fetches only the range",
+    arguments: [
+      ("--size 1MB --policy nginx:min-uses=3", "30000,125000"), ("--size 1MB --policy nginx", "30000,100000"),
+      ("--size 1MB --policy nginx:min-uses=3 --slice 10kB", "30000,50000"),
+      ("--tiers nginx:min-uses=3@1MB,lru@1MB", "125000,100000"),
+    ])
+  func ranges(options: String, sentAndFetched: String) throws {
+    let requests = "0,a,15000,bytes=0-14999\n1,a,10000,bytes=5000-14999\n2,a,5000,bytes=95000-\n"
+    _ = try scratch.write("time,id,size,range\n" + requests, to: "input")
+    #expect(try shell("simrun cache input \(options)").contains(",\(sentAndFetched),"))
+  }
+}
