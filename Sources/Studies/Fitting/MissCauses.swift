@@ -121,8 +121,9 @@ struct MissCauses: Sendable {
       least = max(least, least * Int64(older) / Int64(expired.count))
       most = 2 * least
     }
-    // People choose round lifetimes, and a log has the time of a request only to a second or so.
-    let round = [86_400, 3_600, 600, 60].map { (most + 2) / $0 * $0 }.first { $0 > 0 && $0 >= least - 2 }
+    // People choose round lifetimes, and the clocks of the origin and the log may differ a little.
+    let slack = 2 + least / 200
+    let round = [86_400, 3_600, 600, 60].map { (most + slack) / $0 * $0 }.first { $0 > 0 && $0 >= least - slack }
     expiry = (min(30 * 86_400, round ?? most), revalidates)
   }
 
