@@ -12,11 +12,12 @@ extension PolicyComparison {
   {
     let policy = "\(tier).policy"
     let admission = "\(tier).admission"
-    let cures = [
-      (path: "\(tier).revalidate", value: "true", isNeeded: cache.refetches),
+    let known: [(path: String, value: String, isNeeded: Bool)] = [
+      ("\(tier).revalidate", "true", cache.refetches),
       (SessionKeySettings.cmcdPath, "0", cache.sessionKeys.cmcd > 0),
       (SessionKeySettings.tokenPath, "0", cache.sessionKeys.token > 0),
-    ].filter(\.isNeeded)
+    ]
+    let cures = known.filter(\.isNeeded)
     variations += cures.map { ($0.path, [$0.value]) }
     let cured = Dictionary(uniqueKeysWithValues: cures.map { ($0.path, $0.value) })
     var servers: [[String: String]] = []
