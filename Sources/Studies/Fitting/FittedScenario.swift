@@ -18,6 +18,7 @@ struct FittedScenario {
   let content: FittedContent
   let measured: MeasuredFigures
   let disks: FittedDisks
+  let causes: MissCauses
   /// Viewers of the time that is foretold: only their arrivals are known.
   let foretold: [ListedSession]
   /// Begin of the run, in microseconds since 1970.
@@ -35,10 +36,10 @@ struct FittedScenario {
 
   func writeTables(to output: OutputDirectory) throws {
     var titles = Table(fields: TableSchema.fittedTitles.fields)
-    for title in catalog.titles {
+    for (title, paths) in zip(catalog.titles, catalog.paths(in: log)) {
       titles.append([
         .text(title.name), .number(rounded(title.lengthS)), .number(rounded(title.weight)), .text(title.kind),
-        .number(title.segmentS), .number(rounded(title.rate)),
+        .number(title.segmentS), .number(rounded(title.rate)), paths.isEmpty ? .empty : .text(paths),
       ])
     }
     if !isAllLive {
@@ -165,7 +166,7 @@ struct FittedScenario {
       [
         "name": .text("up to \(catalog.ladder[rung].name)"),
         "share": .number(rounded(Double(known.count { $0 == rung }) / Double(max(1, known.count)))),
-        "height": .integer(heights[rung]),
+        "height": .integer(heights[rung]), "codecs": [.text(DeviceSettings.everyCodec)],
       ]
     }
     var edge: JSONValue = [
@@ -177,7 +178,10 @@ struct FittedScenario {
       edge["//content"] = "initial cache content, inferred from the first responses in the log"
       edge["content"] = "content.csv"
     }
-    if !isAllLive { disks.policy.addKeys(to: &edge) }
+    if !isAllLive {
+      disks.policy.addKeys(to: &edge)
+      causes.addKeys(to: &edge)
+    }
     var scenario: JSONValue = [
       "format_version": .integer(FormatVersion.scenario.current), "name": .text(name),
       "description": .text("Fitted to \(sessions.all.count) sessions at \(log.sites.count) sites."),
@@ -278,7 +282,7 @@ struct FittedScenario {
     } else {
       lines.append("hits        not in the log")
     }
-    if !isAllLive { lines += disks.policy.findings }
+    if !isAllLive { lines += causes.findings + disks.policy.findings }
     lines += ["recorded    \(record.days)"] + (isAllLive ? [] : record.findings + disksInWords)
     lines.append(
       "assumed     latencies, ABR algorithm and patience; link capacities and prices, until you set "

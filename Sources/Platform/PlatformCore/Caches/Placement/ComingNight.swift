@@ -27,6 +27,7 @@ package struct ComingNight {
   package let siteNames: [String]
   private let scenario: Scenario
   private let catalog: Catalog
+  private let listed: ListedFiles
   /// By site and server.
   private var before: [[PlacedTitles]] = []
   private var after: [[PlacedTitles]] = []
@@ -42,6 +43,7 @@ package struct ComingNight {
   {
     scenario = run.untilComingNight
     catalog = Catalog.shared(scenario: scenario, pattern: pattern, identity: identity)
+    listed = ListedFiles(titles: scenario.catalog.listed, catalog: catalog)
     let world = WorldPlan(
       scenario: scenario, scale: PlatformScale(scenario: scenario), catalog: catalog, pattern: pattern,
       identity: identity)
@@ -112,8 +114,6 @@ package struct ComingNight {
     return (old.filter { $0.action == .remove } + new).sorted { $0.server < $1.server }
   }
 
-  private var listed: ListedFiles { ListedFiles(titles: scenario.catalog.listed, catalog: catalog) }
-
   /// A file without its size.
   private func file(_ key: SegmentKey, on server: Int) -> File? {
     guard let title = name(ofTitle: key.title) else { return nil }
@@ -137,8 +137,8 @@ package struct ComingNight {
   private func rendition(of file: SegmentKey) -> String {
     let (encode, names) = (catalog.encode(ofTitle: file.title), scenario.catalog.renditionNames)
     if catalog.isAudio(file) {
-      let language = listed.position(of: file) - catalog.renditionCount
-      return names.dropFirst(catalog.renditionCount + language).first
+      let language = listed.language(of: file)
+      return names.dropFirst(listed.videoCount + language).first
         ?? scenario.catalog.audio.languages.dropFirst(language).first.map { "audio-\($0.name)" } ?? "audio"
     }
     let (codec, rung) = file.representation.quotientAndRemainder(dividingBy: catalog.renditionCount)
