@@ -238,6 +238,7 @@ struct JSONParser {
       let keyPath = JSONText.joined(path, key.shortened(to: 80))
       keyPlace.path = keyPath
       try passColon(after: key, path: keyPath)
+      try refuseSeparatedNumber(path: keyPath)
       let member = JSONMember(key: key, keyPlace: keyPlace, value: try value(depth: depth + 1, path: keyPath))
       if let first = keys.firstLine(of: key, line: keyPlace.line ?? 0, among: members) {
         try report(
@@ -247,6 +248,19 @@ struct JSONParser {
       }
       comma = try passComma()
     }
+  }
+
+  /// Stops at a value like `4,200,000`, whose later groups would be taken for keys.
+  private mutating func refuseSeparatedNumber(path: String) throws(Halt) {
+    let digits = bytes[offset...].prefix(40).prefix { $0.isDigit || ".,_' $".utf8.contains($0) }
+    guard let last = digits.lastIndex(where: \.isDigit), !JSONNumber.isNumber(digits[...last]) else { return }
+    let unit = bytes[(last + 1)...].prefix(12).prefix { $0.isLetter || " /%".utf8.contains($0) }
+    let typed = String(decoding: digits[...last] + unit, as: UTF8.self).replacing(#///.*/#, with: "").trimmed
+    guard let plain = TypedNumber.corrected(typed) else { return }
+    try report(
+      "'\(typed)' is not a JSON number", at: here(path: path),
+      suggestion: Double(plain) == nil ? "write \"\(plain)\"" : "write \(plain)")
+    throw Halt()
   }
 
   private mutating func key(path: String, place: InputPlace) throws(Halt) -> String {

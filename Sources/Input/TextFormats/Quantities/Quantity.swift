@@ -126,7 +126,7 @@ struct QuantityTerm {
     guard let number = ExactDecimal(bytes[..<end]) else {
       throw QuantityError(
         "the number in '\(shown)' is malformed or has more than \(ExactDecimal.digitLimit) digits",
-        suggestion: kind.advice)
+        suggestion: TypedNumber.corrected(text).map { "write '\($0)'" } ?? kind.advice)
     }
     guard !number.isNegative else { throw QuantityError("'\(shown)' is negative", suggestion: kind.advice) }
     self.number = number
@@ -173,6 +173,15 @@ struct QuantityTerm {
     }
     if symbol == "%", kind != .fraction {
       return QuantityError("'\(shown)' is a fraction, not \(kind.phrase)", suggestion: kind.advice)
+    }
+    if symbol.first?.isLetter == false, let plain = TypedNumber.corrected(text) {
+      return QuantityError("the number in '\(shown)' has a separator", suggestion: "write '\(plain)'")
+    }
+    if kind == .bitRate, let size = text.trimmed.wholeMatch(of: #/(.*B)(?:ytes?)?(?:/s|/sec|ps)/#)?.1,
+      let bytes = try? Quantity.bytes(String(size.replacing("KB", with: "kB"))), bytes < .max / 8
+    {
+      return QuantityError(
+        "'\(shown)' is in bytes a second, not bits", suggestion: "write '\(Quantity.text(baseUnits: 8 * bytes, kind))'")
     }
     let near = nearest(in: kind)
     let other = QuantityKind.allCases.lazy.filter { $0 != kind }.compactMap { nearest(in: $0) == nil ? nil : $0 }.first

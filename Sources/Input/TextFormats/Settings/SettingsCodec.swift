@@ -63,8 +63,13 @@ public struct SettingsCodec<Value: Sendable>: Sendable {
 
   /// Reports a value of the wrong kind.
   static func mismatch(_ node: JSONNode, _ shape: SettingsShape, _ findings: inout SettingsFindings) -> Value? {
-    findings.report(
-      node.place, "expected \(shape.phrase), found \(node.kindPhrase)", suggestion: "for example \(shape.example)")
+    var suggestion = "for example \(shape.example)"
+    if case .text(let text) = node.content, Double(shape.example) != nil,
+      let number = TypedNumber.corrected(text), Double(number) != nil
+    {
+      suggestion = "write \(number)"
+    }
+    findings.report(node.place, "expected \(shape.phrase), found \(node.kindPhrase)", suggestion: suggestion)
     return nil
   }
 }
@@ -137,7 +142,13 @@ extension SettingsCodec<Double> {
         default: return mismatch(node, shape, &findings)
         }
         guard range.contains(value) else {
-          findings.report(node.place, "\(node.kindPhrase) is out of range", suggestion: shape.allowed)
+          var suggestion = shape.allowed
+          if case .number = node.content, value >= 2, range.contains(value / 100),
+            case let percent = NumberText.shortest(value), let share = Double(percent + "e-2")
+          {
+            suggestion = "write \(NumberText.shortest(share)) or \"\(percent)%\""
+          }
+          findings.report(node.place, "\(node.kindPhrase) is out of range", suggestion: suggestion)
           return nil
         }
         return value

@@ -24,7 +24,11 @@ struct ScenarioText: Equatable {
       }
       range = entry.value
     }
-    bytes.replaceSubrange(range, with: nested().utf8)
+    guard steps.isEmpty, case .array(let items) = value, isOne(of: "[", at: range.lowerBound),
+      entries(from: range.lowerBound).all.count <= items.count
+    else { return bytes.replaceSubrange(range, with: nested().utf8) }
+    // Item by item, so that the comments between them stay.
+    for (number, item) in items.enumerated() { set("\(path).\(number)", to: item) }
   }
 
   /// The new entry gets a line of its own if the last one ends its line, so that a comment there keeps its subject.
