@@ -19,6 +19,8 @@ package final class AtomicFile {
   private let cleanupSlot: Int?
   private var descriptor: Int32
   private var buffer: [UInt8] = []
+  /// `nil` unless it is a CSV file.
+  private var quotes: LateQuotes?
   private static let bufferSize = 1 << 18
   static let temporarySuffix = ".partial"
 
@@ -26,6 +28,7 @@ package final class AtomicFile {
   /// - Throws: `FileError` when the folder does not exist or may not be written.
   package init(_ path: String) throws(FileError) {
     self.path = path
+    quotes = path.hasSuffix(".csv") ? LateQuotes() : nil
     let slash = path.lastIndex(of: "/")
     let folder = slash.map { path[...$0] } ?? ""
     let name = slash.map { path[path.index(after: $0)...] } ?? path[...]
@@ -34,7 +37,7 @@ package final class AtomicFile {
     var number = 0
     while true {
       let candidate = "\(folder).\(name).\(getpid()).\(number)\(Self.temporarySuffix)"
-      let opened = open(candidate, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o666)
+      let opened = open(candidate, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0o666)
       if opened >= 0 {
         descriptor = opened
         temporaryPath = candidate
@@ -95,6 +98,7 @@ package final class AtomicFile {
   /// Writes the buffered bytes to the temporary file.
   package func flush() throws(FileError) {
     precondition(descriptor >= 0, "the file was committed or discarded before")
+    quotes?.note(buffer)
     var written = 0
     while written < buffer.count {
       let count = buffer.withUnsafeBytes { bytes in
@@ -107,6 +111,31 @@ package final class AtomicFile {
       written += count
     }
     buffer.removeAll(keepingCapacity: true)
+    if let cell = quotes?.cellToQuote {
+      quotes = nil
+      try putInQuotes(cell)
+    }
+  }
+
+  /// Inserts quotes around bytes that have been written.
+  private func putInQuotes(_ cell: Range<Int>) throws(FileError) {
+    try move(cell.upperBound..<lseek(descriptor, 0, SEEK_END), by: 2)
+    try move(cell, by: 1)
+    for offset in [cell.lowerBound, cell.upperBound + 1] where pwrite(descriptor, "\"", 1, offset) != 1 {
+      throw failed()
+    }
+    lseek(descriptor, 0, SEEK_END)
+  }
+
+  /// Moves written bytes towards the end of the file.
+  private func move(_ range: Range<Int>, by distance: Int) throws(FileError) {
+    var block = [UInt8](repeating: 0, count: Self.bufferSize)
+    for start in stride(from: range.lowerBound, to: range.upperBound, by: block.count).reversed() {
+      let count = min(block.count, range.upperBound - start)
+      guard pread(descriptor, &block, count, start) == count,
+        pwrite(descriptor, block, count, start + distance) == count
+      else { throw failed() }
+    }
   }
 
   private func failed() -> FileError {
