@@ -22,7 +22,7 @@ struct LoggedTrace {
   /// The order of the lines.
   private(set) var order = RequestOrder.ascending
   /// How often an address got new content.
-  private(set) var changes = 0
+  private(set) var versionNote: String?
   private var trace: RequestTrace
   private let limit: Int
   private let keepsTimes: Bool
@@ -46,7 +46,7 @@ struct LoggedTrace {
     waiting.append(
       Waiting(
         begin: request.begin, object: request.object,
-        bytes: request.status == 200 && request.rangeStart < 0 ? UInt32(clamping: request.bytes) : 0,
+        bytes: request.isWhole ? UInt32(clamping: request.bytes) : 0,
         answer: request.cache, missesIfCached: request.missesIfCached,
         part: isPart ? Int32(clamping: parts.count - 1) : -1))
     if waiting.count == 2 * limit + 1 << 16 { keepEarliest() }
@@ -77,11 +77,10 @@ struct LoggedTrace {
     if keepsTimes { trace.times = waiting.map { $0.begin - waiting[0].begin } }
     let versions = ContentVersions(objects: objects.count, requests: waiting.count) {
       let request = waiting[$0]
-      return .init(
-        object: Int(request.object), begin: request.begin, bytes: Int64(request.bytes), isMiss: request.answer == .miss)
+      return (Int(request.object), request.begin, Int64(request.bytes), request.answer)
     }
     var newContent = versions.starts[...]
-    changes = versions.changes
+    versionNote = versions.note
     let partNumbers = parts.isEmpty ? [] : waiting.map(\.part)
     waiting = []
     let files = objects.filesOfFreeRanges()

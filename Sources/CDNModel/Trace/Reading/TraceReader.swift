@@ -127,9 +127,7 @@ public struct TraceReader: Sendable {
     if reader.hasCacheServer { requests.confirmCache() }
     let trace = try requests.finish(reader.objects, addresses: keepsFiles ? learner.addresses(of: reader.objects) : nil)
     let skipped = reader.leftOut.adding(requests.leftOut)
-    let reuse =
-      requests.changes > 0 ? "an address got new content \(requests.changes) times; each is a new object" : nil
-    summary?(reader.report.summary + [requests.order.note, reuse].compactMap { $0 })
+    summary?(reader.report.summary + [requests.order.note, requests.versionNote].compactMap { $0 })
     leftOut?(skipped.texts)
     skipped.warnOfLargeShares(source: source)
     if trace.count == 0 {

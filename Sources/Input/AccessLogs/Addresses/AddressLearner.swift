@@ -35,9 +35,28 @@ public struct AddressLearner: Sendable {
       patterns = learning.patterns()
     }
     var addresses = MediaAddresses(objects: objects, patterns: patterns)
+    if case let formats = formats(of: addresses), Set(formats).count > 1 {
+      addresses = MediaAddresses(objects: objects, patterns: patterns, formats: formats)
+    }
     for rendition in audioRenditions(addresses, objects) { addresses.setAudio(rendition: rendition) }
     addresses.mergeRenditions(objects)
     return addresses
+  }
+
+  /// A number for each pattern; those that players combine, such as audio and video, have the same, and HLS and DASH do not.
+  private func formats(of addresses: MediaAddresses) -> [Int] {
+    var viewings = addresses.patterns.map { _ in Set<SIMD2<Int32>>() }
+    for (client, object) in pairs where viewings.count > 1 && addresses.entries[Int(object)].segment >= 0 {
+      viewings[Int(addresses.patternNumbers[Int(object)])].insert([client, addresses.entries[Int(object)].title])
+    }
+    var formats = Array(viewings.indices)
+    for (one, own) in viewings.enumerated() {
+      for (two, other) in viewings[..<one].enumerated()
+      where own.intersection(other).count * 4 > min(own.count, other.count) {
+        formats = formats.map { $0 == formats[one] ? formats[two] : $0 }
+      }
+    }
+    return zip(formats, viewings).map { $1.isEmpty ? formats[0] : $0 }
   }
 
   /// The renditions that are audio although their names do not say so.

@@ -36,6 +36,11 @@ public struct MediaAddresses: Sendable {
   private var renditionParts: [[String]] = []
   /// The objects that are parts of a segment.
   private(set) var parts: [Int] = []
+  /// The pattern that each object matches.
+  private(set) var patternNumbers: [Int16]
+  /// The titles whose segments differ in length, and those whose addresses got new content.
+  private(set) var unevenTitles: Set<Int32> = []
+  private(set) var restartedTitles: Set<Int32> = []
   /// Patterns that the addresses follow.
   public let patterns: [AddressPattern]
 
@@ -43,7 +48,13 @@ public struct MediaAddresses: Sendable {
   ///
   /// - Complexity: O(objects log objects).
   public init(objects: LoggedObjects, patterns: [AddressPattern]) {
+    self.init(objects: objects, patterns: patterns, formats: patterns.map { _ in 0 })
+  }
+
+  /// - Parameter formats: a number for each pattern. A title in two formats becomes two titles, as it is for a cache.
+  init(objects: LoggedObjects, patterns: [AddressPattern], formats: [Int]) {
     self.patterns = patterns
+    patternNumbers = Array(repeating: 0, count: objects.count)
     let objects = objects.named(withHost: patterns.contains { $0.text.hasPrefix("//") }, withQuery: true)
     entries = [Entry](repeating: Entry(), count: objects.count)
     var titleNumbers = NameTable(keepsNames: true)
@@ -56,13 +67,14 @@ public struct MediaAddresses: Sendable {
       let name = objects.names.name(object)
       entries[object].kind = Self.kind(name)
       if entries[object].kind == .manifest || entries[object].kind == .other { continue }
-      for pattern in patterns {
+      for (number, pattern) in patterns.enumerated() {
         guard let match = pattern.match(name), let title = match.title else { continue }
         let isWhole = objects.starts[object] < 0
         if match.segment == nil && isWhole && entries[object].kind == .initialisation { break }
         name.withUnsafeBytes { bytes in
           let text = UnsafeRawBufferPointer(rebasing: bytes[title])
-          entries[object].title = titleNumbers.number(hash: NameTable.hash(text), name: text)
+          let hash = NameTable.hash(text) ^ NameTable.mix(Int64(formats[number]), 0)
+          entries[object].title = titleNumbers.number(hash: hash, name: text)
           folders.add(UnsafeRawBufferPointer(rebasing: bytes[..<title.upperBound]), entries[object].title)
           if let rendition = match.rendition {
             let text = UnsafeRawBufferPointer(rebasing: bytes[rendition])
@@ -78,6 +90,7 @@ public struct MediaAddresses: Sendable {
           }
         }
         numbers[object] = match.segment ?? -1
+        patternNumbers[object] = Int16(clamping: number)
         if pattern.parts.contains(.part) { parts.append(object) }
         break
       }
@@ -99,10 +112,14 @@ public struct MediaAddresses: Sendable {
       let isMedia = Self.kind(objects.names.name(object)) == .video
       if entries[object].title >= 0 && isMedia { entries[object].kind = .initialisation }
     }
-    titles = (0..<titleNumbers.count).map(titleNumbers.text)
+    var uses: [String: Int] = [:]
+    for name in (0..<titleNumbers.count).map(titleNumbers.text) {
+      titles.append(uses[name].map { "\(name) (format \($0 + 1))" } ?? name)
+      uses[name, default: 0] += 1
+    }
     let isUnique = Set(renditionNames.map(\.last)).count == renditionNames.count
     renditions = renditionNames.map { isUnique ? $0.last : $0.whole }
-    numberSegments(numbers, objects)
+    numberSegments(numbers, objects, formats: formats)
   }
 
   /// Makes one rendition of copies, and of those that are the same rung under another name in each title.
@@ -180,79 +197,45 @@ public struct MediaAddresses: Sendable {
       || name.wholeMatch(of: /a(ud)?\d*|(aac|e?ac-?3|mp4a)([^a-z].*)?/) != nil
   }
 
-  /// Turns what stands for the segment into its position: media times by their step, ranges by their place in the file.
-  private mutating func numberSegments(_ numbers: [Int64], _ objects: LoggedObjects) {
+  /// Turns what stands for the segment into its position: media times by their rank, ranges by their place in the file.
+  private mutating func numberSegments(_ numbers: [Int64], _ objects: LoggedObjects, formats: [Int]) {
+    func groups(_ objects: [Int], by key: (Int) -> Int) -> [[Int]] {
+      Dictionary(grouping: objects, by: key).values.sorted { ($1.count, $0[0]) < ($0.count, $1[0]) }
+    }
     // What nobody was ever sent anything of may not exist: it has no position.
-    let tracks = entries.indices.filter {
+    let segments = entries.indices.filter {
       entries[$0].title >= 0 && (numbers[$0] >= 0 || objects.starts[$0] >= 0) && objects.bytes[$0] > 0
     }
-    let sorted = tracks.sorted { left, right in
-      let (one, two) = (entries[left], entries[right])
-      if (one.title, one.rendition) != (two.title, two.rendition) {
-        return (one.title, one.rendition) < (two.title, two.rendition)
+    var timelines = titles.map { _ in [SegmentTimeline]() }
+    var counted: [Int] = []
+    for rendition in groups(segments, by: { Int(patternNumbers[$0]) << 32 + Int(entries[$0].rendition) }) {
+      let files = groups(rendition) { Int(entries[$0].title) }
+      guard rendition.allSatisfy({ numbers[$0] >= 0 }) else {
+        for file in files { numberByPlace(file.sorted { objects.starts[$0] < objects.starts[$1] }[...], objects) }
+        continue
       }
-      return (numbers[left], objects.starts[left], left) < (numbers[right], objects.starts[right], right)
-    }
-    var running: [SIMD2<Int>: [Int]] = [:]
-    var start = 0
-    while start < sorted.count {
-      let first = entries[sorted[start]]
-      var end = start
-      while end < sorted.count, entries[sorted[end]].title == first.title,
-        entries[sorted[end]].rendition == first.rendition
-      {
-        end += 1
+      let tracks = SegmentTimeline.readingClocks(files.map { file in file.map { ($0, numbers[$0]) } })
+      let steps = tracks.flatMap(SegmentTimeline.steps).sorted()
+      let hasTimes = !steps.isEmpty && steps[steps.count / 10] >= (steps.count < 20 ? 1_000 : 20)
+      for (file, track) in zip(files, tracks) {
+        let title = Int(entries[file[0]].title)
+        if hasTimes || file.contains(where: { numbers[$0] >= SegmentTimeline.largeNumber }) {
+          let step = steps.isEmpty ? timelines[title].first?.step ?? 1 : steps[steps.count / 2]
+          SegmentTimeline.add(track, usualStep: step, to: &timelines[title])
+        } else {
+          for object in file { entries[object].segment = Int32(numbers[object]) }
+          counted += file
+        }
       }
-      let track = sorted[start..<end]
-      if numbers[sorted[start]] >= 0 { numberByStep(track, numbers) } else { numberByPlace(track, objects) }
-      if numbers[sorted[start]] >= 100_000, entries[sorted[start]].segment >= 20_000 {
-        // Audio may have a timescale of its own.
-        let scale = first.kind == .video ? 0 : 1 + Int(first.rendition)
-        running[
-          SIMD2(Int(first.title), numbers[sorted[end - 1]] - numbers[sorted[start]] < 10 * track.count ? 0 : scale),
-          default: []] += track
-      }
-      start = end
     }
-    // determinism: the groups are disjoint.
-    for objects in running.values { numberFromFirst(objects, numbers) }
-  }
-
-  /// Counts from 1 the segments of a stream whose numbers are large, such as Unix times, and whose steps may vary.
-  private mutating func numberFromFirst(_ objects: [Int], _ numbers: [Int64]) {
-    let written = Set(objects.map { numbers[$0] }).sorted()
-    // Numbers like 20260314200004 end in hours, minutes and seconds.
-    // determinism: the numbers are sorted.
-    let isClock = written.allSatisfy { $0 % 100 < 60 && $0 % 10_000 < 6_000 } && Set(written.map { $0 % 100 }).count > 5
-    // determinism: the numbers are sorted.
-    let times = written.map { number -> Int64 in
-      guard isClock else { return number }
-      let hours: Int64 = number / 1_000_000 * 24 + number / 10_000 % 100
-      return hours * 3_600 + number / 100 % 100 * 60 + number % 100
+    for (title, own) in timelines.enumerated() {
+      for timeline in own where timeline.number({ entries[$0].segment = $1 }) { unevenTitles.insert(Int32(title)) }
     }
-    let steps = zip(times, times.dropFirst()).map { Double(max(1, $1 - $0)) }
-    // The renditions of one segment may be a few ticks apart.
-    let usual = steps.sorted().dropFirst(steps.count * 9 / 10).first ?? 1
-    var (positions, position) = ([written[0]: Int32(1)], 1.0)
-    for (number, step) in zip(written.dropFirst(), steps) {
-      position += min(1e5, (step / usual).rounded())
-      positions[number] = Int32(min(1e9, position))
-    }
-    for object in objects { entries[object].segment = positions[numbers[object]] ?? 0 }
-  }
-
-  /// Numbers that run by one stay; media times are divided by the smallest step between neighbours.
-  private mutating func numberByStep(_ track: ArraySlice<Int>, _ numbers: [Int64]) {
-    var step = Int64.max
-    for (one, two) in zip(track, track.dropFirst()) where numbers[two] > numbers[one] {
-      step = min(step, numbers[two] - numbers[one])
-    }
-    let largest = track.last.map { numbers[$0] } ?? 0
-    // Segment numbers stay far below a million; times have at least a thousand ticks a second.
-    if largest < 100_000 && step < 1000 || step == .max && largest < 100_000 { step = 1 }
-    if step == .max { step = max(largest, 1) }
-    for object in track {
-      entries[object].segment = Int32(truncatingIfNeeded: min((numbers[object] + step / 2) / step, 1 << 30))
+    // One format may count from 1, and another from 0.
+    guard entries.contains(where: { $0.segment == 0 }) else { return }
+    for format in groups(counted, by: { formats[Int(patternNumbers[$0])] }) where format.allSatisfy({ numbers[$0] > 0 })
+    {
+      for object in format { entries[object].segment -= 1 }
     }
   }
 
@@ -345,6 +328,13 @@ extension LoggedObjects {
 }
 
 extension MediaAddresses {
+  /// Adds the entry of an object that has the address of another.
+  mutating func addVersion(of object: Int) {
+    entries.append(entries[object])
+    patternNumbers.append(patternNumbers[object])
+    if entries[object].kind == .video { restartedTitles.insert(entries[object].title) }
+  }
+
   /// Makes the objects of some titles unknown.
   mutating func forget(titles: Set<Int>) {
     for index in entries.indices where titles.contains(Int(entries[index].title)) { entries[index] = Entry() }

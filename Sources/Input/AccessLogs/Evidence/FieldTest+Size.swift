@@ -98,6 +98,17 @@ extension FieldTest {
     format.refineUnit(candidates.rows)
   }
 
+  /// Whether new content explains most of the differing sizes in a field that the format names.
+  private func hasRestarts(_ score: SizeScore) -> Bool {
+    guard !format.sources[score.field].isGuess else { return false }
+    let sizes = sample.column(score.field) { format.size($0, field: score.field) ?? 0 }
+    let numbers = NameTable.numbers(of: objects)
+    let versions = ContentVersions(objects: numbers.count, requests: numbers.count) {
+      (numbers[$0], sample.requests[$0].begin, sizes[$0], sample.requests[$0].cache)
+    }
+    return versions.changes * 10 >= (score.repeats - score.agreeing) * 9
+  }
+
   @_optimize(none)
   private mutating func report(_ score: SizeScore, among all: [SizeScore], rival: Int?) {
     let (field, agreement) = (score.field, Self.percent(score.agreement))
@@ -107,7 +118,7 @@ extension FieldTest {
     var finding = Finding(
       role: .bytes,
       evidence: "\(place(field)): \(own)" + others(all.filter { $0.field != field }.map { ($0.field, $0.text) }))
-    if score.agreement < 0.5 && score.plausible >= 0.4 {
+    if score.agreement < 0.5 && score.plausible >= 0.4 && !hasRestarts(score) {
       finding.doubt = (
         "only \(agreement) of the repeated requests for an object have the same size, so \(place(field)) is probably not the "
           + "size, or the cache key lacks a part", option("bytes", []) + ", or give --cache-key"

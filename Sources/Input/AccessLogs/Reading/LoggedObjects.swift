@@ -82,6 +82,17 @@ public struct LoggedObjects: Sendable {
 
   mutating func setBytes(_ size: Int64, of object: Int) { bytes[object] = size }
 
+  /// Adds an object with the address of another, and returns its number.
+  mutating func addVersion(of object: Int) -> Int {
+    names.appendUnlisted(Array(names.name(object)))
+    bytes.append(bytes[object])
+    starts.append(starts[object])
+    ends.append(ends[object])
+    hosts.append(hosts[object])
+    if rangesAreObjects { fileBytes.append(fileBytes[object]) }
+    return count - 1
+  }
+
   /// For each object the one that it is a part of, itself for most.
   ///
   /// Where segments are ranges of a file, a client may ask for half of one: it lies within the range of another client.

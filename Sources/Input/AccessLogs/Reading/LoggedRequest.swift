@@ -29,6 +29,8 @@ public struct LoggedRequest: Sendable, BitwiseCopyable {
 
   /// Whether the transfer was broken off by the client (nginx notes 499).
   public var isAborted: Bool { status == 499 || status == 0 }
+  /// Whether the response was meant to be the whole object.
+  @inlinable package var isWhole: Bool { status == 200 && rangeStart < 0 }
 }
 
 /// The keys of Common Media Client Data that a fit uses (CTA-5004, 2020).

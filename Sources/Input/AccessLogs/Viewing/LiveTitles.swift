@@ -29,7 +29,8 @@ extension ViewingSessions {
       guard entry.title >= 0, isCandidate[Int(entry.title)], givesPosition(entry) else { continue }
       let key = SIMD2(entry.title, entry.segment)
       var burst = (first: request.begin, last: request.begin)
-      if let last = bursts[key]?.last, request.begin - last.last <= Self.silence {
+      let silence = log.addresses.restartedTitles.contains(entry.title) ? ContentVersions.silence : Self.silence
+      if let last = bursts[key]?.last, request.begin - last.last <= silence {
         burst.first = last.first
         bursts[key]?.removeLast()
       }

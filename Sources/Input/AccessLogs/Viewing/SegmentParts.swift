@@ -29,6 +29,7 @@ extension ViewingLog.Content {
       if owners[Int(part)] >= 0 {
         // A part is sent as it is produced, so its duration says nothing about the line.
         (request.object, request.duration) = (owners[Int(part)], -1)
+        request.isWhole = false
         let track = SIMD3(request.client, entry.title, entry.rendition)
         if let last = open[track], joined[last.index].object == request.object, last.part != part {
           joined[last.index].bytes += request.bytes

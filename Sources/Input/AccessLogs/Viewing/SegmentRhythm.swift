@@ -5,7 +5,7 @@ enum SegmentRhythm {
   /// Players that report say it themselves (CMCD `d`). A player whose buffer is full asks for the next segment when one
   /// has been played, so the most frequent distance between requests is the length. Titles that nobody watched so long
   /// take it from the size of their sound, whose rate is the same for all, or are as most others.
-  static func seconds(of log: ViewingLog.Content, _ found: ViewingSessions) -> [Double] {
+  static func seconds(of log: ViewingLog.Content, _ found: ViewingSessions) -> (byTitle: [Double], areAssumed: Bool) {
     let count = log.addresses.titles.count
     var said = [Int32](repeating: 0, count: count)
     for request in log.requests where request.segmentMilliseconds > 0 {
@@ -31,12 +31,21 @@ enum SegmentRhythm {
       let rate = rates.isEmpty ? 0 : rates[rates.count / 2]
       seconds[title] = rate > 0 && sound[title] > 0 ? sound[title] / rate : usual
     }
-    return seconds.map { length in
+    // The second half of a session has the pace of playback.
+    var paced = [[Double]](repeating: [], count: count)
+    for session in found.sessions where log.addresses.unevenTitles.contains(Int32(session.title)) {
+      guard case let length = seconds[session.title] ?? usual, session.hasSettled(segmentS: length) else { continue }
+      let later = session.intervals.suffix(session.intervals.count / 2).map { Double($0) / 1000 }
+      paced[session.title] += later.filter { $0 < 4 * length }
+    }
+    let lengths = zip(seconds, paced).map { length, paced -> Double in
+      if paced.count >= 30 { return max(0.1, (paced.reduce(0, +) / Double(paced.count) * 1000).rounded() / 1000) }
       // Encoders cut at whole or half seconds; what was measured is a few per cent off.
       let length = length ?? usual
       let whole = max(0.5, (length * 2).rounded() / 2)
       return abs(whole - length) < 0.08 * length ? whole : (length * 1000).rounded() / 1000
     }
+    return (lengths, known.isEmpty)
   }
 
   /// Audio requests for each video request, if the numbers of their segments drift apart.

@@ -34,6 +34,7 @@ public struct ViewingLog: ~Copyable {
     var type = PlayerReport.ObjectType.unknown
     var isAborted = false
     var missesIfCached = false
+    var isWhole = false
   }
 
   /// What was read.
@@ -120,7 +121,8 @@ public struct ViewingLog: ~Copyable {
           client: request.client, object: request.object, session: request.player.session,
           segmentMilliseconds: request.player.segmentMilliseconds,
           site: Int16(clamping: number ?? Int(request.site)), answer: request.cache, isViewer: !request.isProgram,
-          type: request.player.object, isAborted: request.status >= 400, missesIfCached: request.missesIfCached))
+          type: request.player.object, isAborted: request.status >= 400, missesIfCached: request.missesIfCached,
+          isWhole: request.isWhole))
     }
     swap(&self.requests, &requests)
     self.leftOut = leftOut
@@ -253,6 +255,7 @@ public struct ViewingLog: ~Copyable {
       }
     }
     content.joinParts()
+    content.separateVersions()
     content.leftOut = content.skipped.texts
     content.report.notes += notes
     return content

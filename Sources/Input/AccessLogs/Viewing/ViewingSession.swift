@@ -41,6 +41,14 @@ public struct ViewingSession: Sendable {
     end = begin
     segmentsByRendition = [Int32](repeating: 0, count: max(renditions, 1))
   }
+
+  /// Whether its buffer had stopped growing: its last requests, or the later half, came at the pace of playback.
+  package func hasSettled(segmentS: Double) -> Bool {
+    [2, max(2, intervals.count / 2)].contains { count in
+      intervals.count >= count
+        && intervals.suffix(count).reduce(0) { $0 + Double($1) } >= 850 * segmentS * Double(count)
+    }
+  }
 }
 
 /// Finds the sessions of a log.
@@ -53,6 +61,8 @@ public struct ViewingSessions: Sendable {
   public private(set) var sessions: [ViewingSession] = []
   /// Length of the segments of each title, in seconds.
   public private(set) var segmentSeconds: [Double] = []
+  /// Whether nothing in the log shows these lengths.
+  package private(set) var assumesSegmentSeconds = false
 
   /// Audio segments for each video segment; `nil` where both are numbered alike, or there is no separate audio.
   package let audioPerVideo: Double?
@@ -106,7 +116,7 @@ public struct ViewingSessions: Sendable {
     }
     sessions.removeAll { $0.fetchedSegments == 0 }
     sessions.sort { $0.begin < $1.begin }
-    segmentSeconds = SegmentRhythm.seconds(of: log, self)
+    (segmentSeconds, assumesSegmentSeconds) = SegmentRhythm.seconds(of: log, self)
   }
 
   /// Whether an object is a segment whose number counts video segments.

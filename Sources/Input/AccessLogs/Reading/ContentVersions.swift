@@ -1,0 +1,126 @@
+/// Finds the addresses of a log that are used again for new content, as a live packager does when it restarts.
+///
+/// After a silence, such an address has another size. An aborted response has another size too, so a change has to be
+/// confirmed by a second response or by changes of the neighbouring segments, and many addresses of the log have to change.
+package struct ContentVersions {
+  /// The time is in microseconds, and `bytes` is 0 if the response says nothing about the size.
+  package typealias Response = (object: Int, begin: Int64, bytes: Int64, answer: LoggedAnswer)
+
+  /// The first request for each version of the addresses that have several, in order, with its size.
+  package private(set) var starts: [(request: Int, bytes: Int64)] = []
+  private(set) var changes = 0
+
+  /// For the report of how the log was read.
+  package var note: String? {
+    changes > 0 ? "an address got new content \(changes) times; each is a new object" : nil
+  }
+
+  /// The responses of an address between two silences.
+  private struct Stretch {
+    var first = -1
+    var lastBegin: Int64 = 0
+    var bytes: Int64 = 0
+    /// Whether several responses have its largest size.
+    var isConfirmed = false
+    var firstAnswer = LoggedAnswer.unknown
+  }
+
+  static let silence: Int64 = 60_000_000
+  /// Some logs count the headers of a response, whose length varies.
+  private static let headerBytes: Int64 = 1_000
+
+  /// - Parameter response: that of each request, in time order.
+  package init(objects: Int, requests: Int, response: (Int) -> Response) {
+    var open = [Stretch](repeating: Stretch(), count: objects)
+    // The stretches at which the size of an address changes, after its first one.
+    var closed: [Int: [Stretch]] = [:]
+    var last = open
+    func close(_ object: Int) {
+      let (stretch, before) = (open[object], last[object])
+      guard stretch.first >= 0 else { return }
+      if before.first >= 0, Self.differ(before.bytes, stretch.bytes) {
+        closed[object, default: [before]].append(stretch)
+      } else if before.first >= 0 {
+        last[object].isConfirmed = true
+        if let count = closed[object]?.count { closed[object]?[count - 1].isConfirmed = true }
+        return
+      }
+      last[object] = stretch
+    }
+    for index in 0..<requests {
+      let response = response(index)
+      guard response.bytes > 0 else { continue }
+      let object = response.object
+      if open[object].first < 0 || response.begin - open[object].lastBegin > Self.silence {
+        close(object)
+        open[object] = Stretch(first: index, bytes: response.bytes, firstAnswer: response.answer)
+      } else if !Self.differ(open[object].bytes, response.bytes) {
+        open[object].isConfirmed = true
+      } else if response.bytes > open[object].bytes {
+        (open[object].bytes, open[object].isConfirmed) = (response.bytes, false)
+      }
+      open[object].lastBegin = response.begin
+    }
+    for object in 0..<objects { close(object) }
+    Self.confirmByNeighbours(&closed)
+    var certain = 0
+    for object in closed.keys.sorted() {
+      var versions: [Stretch] = []
+      for stretch in closed[object] ?? [] where stretch.isConfirmed || stretch.firstAnswer == .miss {
+        if versions.last.map({ Self.differ($0.bytes, stretch.bytes) }) ?? true { versions.append(stretch) }
+      }
+      guard versions.count > 1, versions.contains(where: \.isConfirmed) else { continue }
+      if versions.count(where: \.isConfirmed) > 1 { certain += 1 }
+      starts += versions.map { ($0.first, $0.bytes) }
+      changes += versions.count - 1
+    }
+    starts.sort { $0.request < $1.request }
+    if certain < 10 || certain * 200 < objects { (starts, changes) = ([], 0) }
+  }
+
+  /// Confirms the changes that only one viewer saw: after a restart, successive segments all change after the same time.
+  private static func confirmByNeighbours(_ stretches: inout [Int: [Stretch]]) {
+    var changes: [(object: Int, index: Int, time: Int64, age: Int64)] = []
+    for (object, own) in stretches.sorted(by: { $0.key < $1.key }) {
+      for index in 1..<own.count where own[index].firstAnswer != .hit {
+        changes.append((object, index, own[index].lastBegin, own[index].lastBegin - own[index - 1].lastBegin))
+      }
+    }
+    changes.sort { $0.time < $1.time }
+    for (place, change) in changes.enumerated() {
+      let alike = changes[max(0, place - 24)...].prefix(49).count {
+        abs($0.time - change.time) <= 2 * silence && abs($0.age - change.age) <= silence / 6
+          && abs($0.object - change.object) <= 500
+      }
+      guard alike >= 8 else { continue }
+      stretches[change.object]?[change.index - 1].isConfirmed = true
+      stretches[change.object]?[change.index].isConfirmed = true
+    }
+  }
+
+  private static func differ(_ one: Int64, _ other: Int64) -> Bool { abs(one - other) > headerBytes }
+}
+
+extension ViewingLog.Content {
+  /// Makes an object of each later version of an address.
+  mutating func separateVersions() {
+    let versions = ContentVersions(objects: objects.count, requests: requests.count) { index in
+      let request = requests[index]
+      return (Int(request.object), request.begin, request.isWhole ? request.bytes : 0, request.answer)
+    }
+    guard let note = versions.note else { return }
+    report.notes.append(note)
+    var starts = versions.starts[...]
+    var current: [Int: Int] = [:]
+    for index in requests.indices {
+      let object = Int(requests[index].object)
+      if starts.first?.request == index {
+        let version = current[object] == nil ? object : objects.addVersion(of: object)
+        if version != object { addresses.addVersion(of: object) }
+        objects.setBytes(starts.removeFirst().bytes, of: version)
+        current[object] = version
+      }
+      requests[index].object = Int32(current[object] ?? object)
+    }
+  }
+}
