@@ -13,6 +13,8 @@ package struct TitlePopularity: Sendable {
     package var riseSteps = 0
     /// What is left of a boost after each further step.
     package var decay = 0.5
+    /// Draws the rank that a release takes; `nil` if all ranks are equally likely.
+    package var releaseRanks: AliasTable?
 
     package init(releasesPerDay: Double, boost: Double, dailyDrift: Double) {
       (self.releasesPerDay, self.boost, self.dailyDrift) = (releasesPerDay, boost, dailyDrift)
@@ -70,7 +72,7 @@ package struct TitlePopularity: Sendable {
       }
       let perStep = dynamics.releasesPerDay / Double(stepsPerDay)
       for _ in 0..<(perStep > 0 ? stream.poisson(mean: perStep) : 0) where titleCount < SegmentKey.titleLimit {
-        let rank = stream.below(count)
+        let rank = dynamics.releaseRanks?.sample(&stream) ?? stream.below(count)
         titles[rank] = titleCount
         changed(rank, titleCount)
         fresh.append((titleCount, rise, step))

@@ -12,6 +12,9 @@ struct FileTotals {
   var sessions: Double
   /// The time of the peak, from the start.
   var peakS = 0.0
+  /// The week that the figures describe, counted from 0, if they do not cover the whole file.
+  var week: Int?
+  var hits: LoggedHits?
   /// What was dropped on purpose.
   var dropped: String?
   /// The share by which a run may have more, because players fetch beyond what is watched.
@@ -53,6 +56,18 @@ extension FileTotals {
       unmatched > 0.05 * bytes
       ? "\(Int(100 * unmatched / bytes)) % of the bytes match no address pattern (--url)"
       : "parts, renditions or viewers are misread (check them with simrun logs; --url, --columns)"
+  }
+
+  /// The totals of a table of viewers; of more than 31 days, which have no events, only the week of the peak.
+  init(_ streams: [RecordedStream], minutes: Int) {
+    var viewers = (0..<minutes).map { minute in streams.reduce(0) { $0 + $1.viewers[minute] } }
+    let weekMinutes = 7 * 1_440
+    let week = minutes > 31 * 1_440 ? (viewers.firstIndex(of: viewers.max() ?? 0) ?? 0) / weekMinutes : nil
+    if let week { viewers = Array(viewers[(week * weekMinutes)...].prefix(weekMinutes)) }
+    let windows = stride(from: 0, to: viewers.count, by: 5).map { viewers[$0...].prefix(5) }
+    let peak = windows.map { $0.reduce(0, +) / Double($0.count) }.max() ?? 0
+    self.init(lengthS: 60 * Double(viewers.count), sessions: peak, week: week)
+    figures = [(.hours, viewers.reduce(0, +) / 60), (.peakViewers, peak)]
   }
 
   init(_ record: ExportRecord, lengthS: Double) {

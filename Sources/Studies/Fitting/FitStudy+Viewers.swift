@@ -48,20 +48,22 @@ extension FitStudy {
     guard minutes <= 365 * 1_440 else {
       throw InputError(source, "a fit of concurrent viewers covers up to 365 days", suggestion: "--from and --to")
     }
-    let (streams, totals) = Self.streams(of: all, from: startS, minutes: minutes)
+    let streams = Self.streams(of: all, from: startS, minutes: minutes)
+    let totals = FileTotals(streams, minutes: minutes)
+    let lengthS = 60 * Double(minutes)
     // A table without dates begins on a Monday, and one of elapsed times at 20:00.
     let localStart = startS + (clock == .dates ? 0 : clock == .elapsed ? 4 * 86_400 + 72_000 : 4 * 86_400)
     guard let live = FittedLive(streams, localStart: localStart, recorded: minutes, segmentS: 4, isAlone: true) else {
       throw InputError(source, "the table has no viewers in the fitted period")
     }
     let record = FittedRecord(
-      curves: ArrivalCurves(localStart: localStart, lengthS: totals.lengthS), lengthS: totals.lengthS)
+      curves: ArrivalCurves(localStart: localStart, lengthS: lengthS), lengthS: lengthS)
     let kbps = exportOptions.kbps ?? Self.assumedKbps
     let link = FittedExport.link(peakMegabits: 3.6 * live.peakViewers * kbps)
     var scenario: JSONValue = [
       "format_version": .integer(FormatVersion.scenario.current), "name": .text(output.name),
       "description": "Fitted to a table of concurrent viewers.", "fidelity": "caches", "start": record.start,
-      "weekday": record.weekday, "duration": FittedRecord.duration(totals.lengthS),
+      "weekday": record.weekday, "duration": FittedRecord.duration(lengthS),
       "catalog": ["manifest": "none", "rungs": [.text("\(Int(kbps))kbit/s")]],
       "viewers": [
         "sample_rate": "auto", "access": [["share": 1, "rate": .text("\(max(50, Int(kbps / 200)))Mbit/s")]],
@@ -87,23 +89,15 @@ extension FitStudy {
     return try lines + output.store(scenario: scenario, totals: totals, page: page, writeTables: live.writeTables)
   }
 
-  private static func streams(of all: [AudienceSeries], from startS: Double, minutes: Int) -> (
-    [RecordedStream], FileTotals
-  ) {
+  private static func streams(of all: [AudienceSeries], from startS: Double, minutes: Int) -> [RecordedStream] {
     let none = [Double](repeating: 0, count: minutes)
     let numbers = FittedLive.streamNumbers(names: all.map(\.name), sizes: all.map { $0.viewers.reduce(0, +) })
     var streams = numbers.names.map { RecordedStream(name: $0, viewers: none, arrivals: none) }
-    var windows = [Double](repeating: 0, count: minutes / 5 + 1)
     for (series, number) in zip(all, numbers.byTitle) where number >= 0 {
       for (minute, viewers) in series.minutes(from: startS, count: minutes).enumerated() {
         streams[number].viewers[minute] += viewers
-        windows[minute / 5] += viewers
       }
     }
-    let peak = windows.indices.map { windows[$0] / Double(max(1, min(5, minutes - 5 * $0))) }.max() ?? 0
-    let totals = FileTotals(
-      lengthS: 60 * Double(minutes), figures: [(.hours, windows.reduce(0, +) / 60), (.peakViewers, peak)],
-      sessions: peak)
-    return (streams, totals)
+    return streams
   }
 }

@@ -195,19 +195,23 @@ package struct FitStudy: Sendable {
         source, "the logs contain no viewing sessions",
         suggestion: "give the URL pattern: --url '/vod/{title}/{rendition}/seg-{segment}.m4s'")
     }
-    let totals = FileTotals(whole, period: start..<end, sessions: found.sessions.count)
+    var totals = FileTotals(whole, period: start..<end, sessions: found.sessions.count)
     let liveTitles = found.liveTitles(in: log)
     let liveSessions = found.sessions.filter { liveTitles.contains($0.title) }
     // Without other sessions, ladder and lines are those of the live ones.
     let isAllLive = liveSessions.count == found.sessions.count
-    let live = fitLive(liveSessions, of: log, segmentSeconds: found.segmentSeconds, in: start..<end, isAlone: isAllLive)
+    let withLive = log
     let leftOut = isAllLive ? [] : liveTitles
     let segmentSeconds = found.segmentSeconds
     if !leftOut.isEmpty {
       log = log.without(titles: leftOut)
       found = ViewingSessions(log)
     }
-    let catalog = FittedCatalog(log, found)
+    var catalog = FittedCatalog(log, found)
+    let live = fitLive(
+      liveSessions, of: withLive, segmentSeconds: segmentSeconds, audio: isAllLive ? catalog.audio : nil,
+      in: start..<end, isAlone: isAllLive)
+    if isAllLive, let kbps = live?.meanKbps { catalog.scaleLadder(toInclude: kbps) }
     ViewingChecks.warn(log, found, catalog, source: source)
     let sessions = FittedSessions(found, catalog, from: start, to: end)
     let fitted = part.upperBound - part.lowerBound
@@ -233,6 +237,7 @@ package struct FitStudy: Sendable {
       sessions: sessions, content: FittedContent(log, catalog, from: start),
       measured: measured, disks: FittedDisks(log, given: disks), foretold: foretold, start: start, timeZone: timeZone,
       hours: run, live: live, isAllLive: isAllLive)
+    totals.hits = LoggedHits(scenario)
     return (scenario, totals)
   }
 
@@ -240,7 +245,8 @@ package struct FitStudy: Sendable {
   ///
   /// - Parameter period: in microseconds since 1970.
   private func fitLive(
-    _ sessions: [ViewingSession], of log: ViewingLog.Content, segmentSeconds: [Double], in period: Range<Int64>,
+    _ sessions: [ViewingSession], of log: ViewingLog.Content, segmentSeconds: [Double], audio: FittedAudio?,
+    in period: Range<Int64>,
     isAlone: Bool
   ) -> FittedLive? {
     let titles = Set(sessions.map(\.title))
@@ -249,7 +255,9 @@ package struct FitStudy: Sendable {
     for request in log.requests where request.isViewer {
       let entry = log.addresses.entries[Int(request.object)]
       guard entry.kind == .video, entry.segment >= 0, titles.contains(Int(entry.title)) else { continue }
-      bytes += Double(request.bytes)
+      let muxedAudio =
+        (audio?.muxedBitsPerSecond(ofTitle: Int(entry.title)) ?? 0) / 8 * segmentSeconds[Int(entry.title)]
+      bytes += max(Double(request.bytes) / 2, Double(request.bytes) - muxedAudio)
       seconds += segmentSeconds[Int(entry.title)]
     }
     let (start, offset) = (Double(period.lowerBound) / 1e6, timeZone.offsets())

@@ -12,6 +12,8 @@ struct FittedAudio: Sendable {
   /// The language of each title and rendition.
   private var numbers: [SIMD2<Int32>: Int] = [:]
   private let segmentS: Double
+  /// By title: whether it has no audio requests.
+  private let isMuxed: [Bool]
 
   /// `nil` if audio is no separate request.
   ///
@@ -37,6 +39,7 @@ struct FittedAudio: Sendable {
     }
     guard seconds > 0 else { return nil }
     bitsPerSecond = min(6_144_000, max(1e3, bits / seconds))
+    isMuxed = tracks.map(\.isEmpty)
     findLanguages(tracks, requests: requests, names: log.addresses.renditions)
   }
 
@@ -61,6 +64,9 @@ struct FittedAudio: Sendable {
       }
     }
   }
+
+  /// The audio within the video segments of a title; a scenario requests it separately for all titles.
+  func muxedBitsPerSecond(ofTitle title: Int) -> Double { isMuxed[title] ? bitsPerSecond : 0 }
 
   func language(of entry: MediaAddresses.Entry) -> Int? { numbers[SIMD2(entry.title, entry.rendition)] }
 

@@ -33,6 +33,7 @@ struct FittedCatalog: Sendable {
   private(set) var ladder: [Rung] = []
   /// Length of the ladder's segments: that of most requests.
   let segmentS: Double
+  let assumesSegmentS: Bool
   /// Relative size of segments one after the other, of the title that was watched most.
   private(set) var pattern: [Double] = [1]
   /// The lowest number of a segment in addresses: 0 or 1.
@@ -59,6 +60,7 @@ struct FittedCatalog: Sendable {
       views[session.title] += 1
     }
     segmentS = requests.max { ($0.value, $1.key) < ($1.value, $0.key) }?.key ?? 6
+    assumesSegmentS = found.assumesSegmentSeconds
     audio = FittedAudio(log, found, videoS: segmentS)
 
     let watched = names.indices.filter { views[$0] > 0 }
@@ -81,6 +83,13 @@ struct FittedCatalog: Sendable {
       title.weight = popularity.unseenViews
       titles.append(title)
     }
+  }
+
+  /// Scales the ladder so that it includes the mean bit rate of live viewers, which may differ between broadcasts.
+  mutating func scaleLadder(toInclude kbps: Double) {
+    guard let lowest = ladder.first?.bitsPerSecond, let highest = ladder.last?.bitsPerSecond, kbps > 0 else { return }
+    let factor = 1_000 * kbps / min(highest, max(lowest, 1_000 * kbps))
+    for rung in ladder.indices { ladder[rung].bitsPerSecond *= factor }
   }
 
   /// Lengths in seconds.
@@ -130,7 +139,9 @@ struct FittedCatalog: Sendable {
     for (object, entry) in log.addresses.entries.enumerated()
     where entry.kind == .video && entry.title >= 0 && entry.segment >= 0 && log.objects.bytes[object] > 0 {
       let title = Int(entry.title)
-      bits[title][Int(max(entry.rendition, 0))] += Double(log.objects.bytes[object]) * 8
+      let whole = Double(log.objects.bytes[object]) * 8
+      let muxedAudio = (audio?.muxedBitsPerSecond(ofTitle: title) ?? 0) * found.segmentSeconds[title]
+      bits[title][Int(max(entry.rendition, 0))] += max(whole / 2, whole - muxedAudio)
       seconds[title][Int(max(entry.rendition, 0))] += found.segmentSeconds[title]
     }
     var rates = [Double](repeating: 0, count: renditions)

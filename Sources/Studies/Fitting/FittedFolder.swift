@@ -48,6 +48,10 @@ struct FittedFolder {
       var scenario = fitted
       let check = try FitCheck(scenario, at: folder.path(of: file), against: totals)
       if let warning = check.warning { FitWarning.post(warning, in: &scenario) }
+      if let logged = totals.hits?.warmRatio {
+        FitWarning.store(hitRatio: logged, in: &scenario)
+        if check.warning == nil, let later = check.laterHitRatio { FitWarning.check(hitRatio: later, against: logged) }
+      }
       if let page { try folder.write(page.html(with: check), to: FitPage.fileName) }
       try folder.write(scenario.editableText() + "\n", to: file)
       return check

@@ -25,7 +25,7 @@ struct FittedLive {
   private let segmentS: Double
   /// Whether the record has nothing on demand.
   private let isAlone: Bool
-  private var meanKbps: Double?
+  private(set) var meanKbps: Double?
 
   /// A scenario has up to 100 channels and events.
   private static let (mostStreams, mostChannels) = (84, 100)

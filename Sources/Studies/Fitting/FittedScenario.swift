@@ -208,7 +208,9 @@ struct FittedScenario {
           ? "the sessions of the log are replayed"
           : "sessions of the fitted hours are replayed; later ones keep only their arrival times",
       "\(table)": "sessions.csv",
-      "//access": "transfer rates of large responses", "access": .array(access),
+      "//access": sessions.all.contains { $0.session.accessMbps != nil }
+        ? "transfer rates of large responses" : "assumed, because the log has no durations of large responses",
+      "access": .array(access),
       "//devices": "the highest rung that players requested", "devices": .array(devices),
       "//sample_rate": "in fast mode, a large audience is played by a sample", "sample_rate": "auto",
     ]
@@ -221,7 +223,9 @@ struct FittedScenario {
       scenario["fidelity"] = "fast"
     }
     scenario["player"] = [
-      "//abr": "assumed", "abr": "dynamic", "//buffer": "media fetched beyond what is watched",
+      "//abr": "assumed", "abr": "dynamic",
+      "//buffer": sessions.bufferRange == nil
+        ? "assumed, because no session filled its buffer" : "media fetched beyond what is watched",
       "buffer": .text("\(Int(sessions.bufferS))s"),
     ]
     scenario["network"] = ["tcp": ["//header_bytes": "logs count payload only", "header_bytes": 0]]
@@ -255,12 +259,16 @@ struct FittedScenario {
       return "\(name) \(share(part, 1))"
         + (halfWidth > 0 ? " +- \(DisplayNumber.significant(halfWidth, digits: 2))" : "")
     }
+    let buffer =
+      sessions.bufferRange == nil
+      ? "a buffer of \(Int(sessions.bufferS)) s is assumed"
+      : "players buffer \(Int(sessions.bufferS))\(range(sessions.bufferRange)) s"
     var lines = [
       "format      \(log.formatName), \(log.lines) lines",
       "addresses   " + log.addresses.patterns.map(\.text).joined(separator: ", "),
       "sites       " + sites.joined(separator: ", "),
       "sessions    \(sessions.all.count), \(DisplayNumber.significant(watch.mean, digits: 3))\(interval) s watched "
-        + "on average; players buffer \(Int(sessions.bufferS))\(range(sessions.bufferRange)) s",
+        + "on average; \(buffer)",
       "titles      \(catalog.seenCount) seen, \(popularity.unseenCount)\(range(unseen)) more estimated; popularity falls like "
         + "(rank + \(DisplayNumber.significant(popularity.shift, digits: 2)))^-"
         + DisplayNumber.significant(popularity.exponent, digits: 3) + range(popularity.exponents),
@@ -280,6 +288,11 @@ struct FittedScenario {
     }
     if !isAllLive { lines += disks.policy.findings }
     lines += ["recorded    \(record.days)"] + (isAllLive ? [] : record.findings + disksInWords)
+    if catalog.assumesSegmentS {
+      lines.append(
+        "assumed     segments of \(NumberText.shortest(catalog.segmentS)) s, and so the bit rates and watch times, because "
+          + "no session requests them at the pace of playback")
+    }
     lines.append(
       "assumed     latencies, ABR algorithm and patience; link capacities and prices, until you set "
         + "network.edge_link (or the column link of sites.csv) and cdn.prices")

@@ -152,15 +152,27 @@ struct FittedSessions: Sendable {
     return Double(session.timedBytes) * 8 / Double(session.timedMicroseconds)
   }
 
-  /// Median of what sessions of some minutes without a jump had fetched more than time had passed.
+  private static let assumedBufferS = 30.0
+
+  /// The median lead of the requests over playback, in the sessions that have settled without a seek or a pause.
   private static func buffer(_ found: ViewingSessions) -> (Double, ClosedRange<Double>?) {
-    let ahead = found.sessions.compactMap { session -> Double? in
-      let fetched = Double(session.fetchedSegments) * found.segmentSeconds[session.title]
+    let leads = found.sessions.compactMap { session -> (seconds: Double, hasSettled: Bool, isLong: Bool)? in
+      let segmentS = found.segmentSeconds[session.title]
+      let fetched = Double(session.fetchedSegments) * segmentS
       let elapsed = Double(session.lastNewSegment - session.begin) / 1e6
-      guard fetched > 180, session.jumps.isEmpty, session.gaps.isEmpty, fetched > elapsed else { return nil }
-      return fetched - elapsed
-    }.sorted()
-    if ahead.isEmpty { return (30, nil) }
+      let pauses = session.gaps.contains { Double($0.length) / 1e6 > max(5, 1.25 * segmentS) }
+      guard session.jumps.isEmpty, !pauses, fetched > elapsed else { return nil }
+      return (fetched - elapsed, session.hasSettled(segmentS: segmentS), fetched > 180)
+    }
+    // On a slow line, a buffer that seems to have settled may grow for minutes.
+    let settled = leads.filter(\.hasSettled)
+    let long = settled.filter(\.isLong)
+    let ahead = (long.count >= 10 ? long : settled).map(\.seconds).sorted()
+    guard !ahead.isEmpty, !found.assumesSegmentSeconds else {
+      // The buffer holds at least what players fetched at once.
+      let fetched = leads.map(\.seconds).sorted().dropLast(leads.count / 10).last ?? 0
+      return (min(240, max(assumedBufferS, fetched.rounded())), nil)
+    }
     // The median lies between two of the values by their order alone.
     let reach = Int(Double(ahead.count).squareRoot().rounded(.up))
     let range = ahead[max(0, ahead.count / 2 - reach)]...ahead[min(ahead.count - 1, ahead.count / 2 + reach)]

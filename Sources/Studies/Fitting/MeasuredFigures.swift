@@ -124,6 +124,18 @@ struct MeasuredFigures: Sendable {
     return total
   }
 
+  /// The byte hit ratio after a share of the bytes; `nil` unless nearly all responses have a cache status.
+  func byteHitRatio(after share: Double = 0) -> Double? {
+    var skipped = share * total().bytes
+    var sum = Window()
+    for number in windows[0].indices {
+      for site in windows {
+        if skipped > 0 { skipped -= site[number].bytes } else { sum += site[number] }
+      }
+    }
+    return tellsHits && sum.toldBytes > Self.toldShare * sum.bytes ? sum.hitBytes / sum.toldBytes : nil
+  }
+
   /// The figures of a stretch of time.
   private func rows(_ window: Window, _ entity: String, seconds: Double, at time: Double?) -> [MetricRow] {
     func row(_ metric: Metric, _ value: Double) -> MetricRow {

@@ -141,13 +141,7 @@ enum ScenarioOptions {
       (isExact ? ["--exact"] : []) + (invocation.isGiven("until") ? ["--until"] : [])
       + others.filter { ["fidelity", "duration"].contains($0.path) }.map(\.origin)
     if let conflict = conflicts.first { throw invocation.error("days", "cannot be combined with \(conflict)") }
-    let warmupHours = days * 24 - min(7 * 24, days * 12)
-    return [("fidelity", "caches"), ("duration", "\(days)d"), ("warmup", "\(warmupHours)h"), ("cdn.history", "0s")].map
-    {
-      var override = ScenarioOverride(path: $0, value: $1, origin: "--days \(days)", cause: .days)
-      override.isDefault = !["fidelity", "duration"].contains($0)
-      return override
-    }
+    return ScenarioOverride.cacheRun(days: Int(days))
   }
 
   /// Threads to use: as many as asked for, or one a processor.

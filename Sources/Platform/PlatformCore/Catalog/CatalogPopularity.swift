@@ -13,6 +13,8 @@ package struct CatalogPopularity: Sendable {
   let timeline: PopularityTimeline?
   /// The titles of a record's repetitions; `nil` where there are none.
   let succession: TitleSuccession?
+  /// For each release that takes over the plays of a recorded title, that title.
+  let replacedTitles: [Int: Int]
   /// Titles that viewers choose among at some time.
   let titleCount: Int
 
@@ -24,7 +26,11 @@ package struct CatalogPopularity: Sendable {
       ?? (settings.listed.isEmpty ? settings.popularity.weights(ranks: settings.titles) : settings.listed.map(\.weight))
     ranks = AliasTable(weights: rankWeights)
     succession = recorded?.succession
-    timeline = PopularityTimeline(settings, period: inputs.period, key: inputs.key("releases"))
+    // A record's curve already contains its releases, so those without a boost take over ranks in proportion to the plays.
+    let keepsCurve = recorded != nil && settings.releases?.boost == 0
+    timeline = PopularityTimeline(
+      settings, period: inputs.period, key: inputs.key("releases"), releaseRanks: keepsCurve ? ranks : nil)
+    replacedTitles = keepsCurve ? timeline?.ranksOfReleases ?? [:] : [:]
     titleCount = timeline?.titleCount ?? settings.titles + (recorded?.succession?.originals.count ?? 0)
     let others = (inputs.premiere == nil ? 0 : 1) + inputs.regionalPremieres.count + inputs.live.count
     let regular: [Double] = timeline?.weights(ranks: rankWeights, at: .zero) ?? rankWeights

@@ -54,13 +54,16 @@ final class PopularityTimeline: Sendable {
 
   /// `nil` where popularity is fixed.
   ///
-  /// - Parameter period: the time for which popularity is asked for; it includes the start of the run.
-  init?(_ settings: CatalogSettings, period: ClosedRange<SimTime>, key: StreamKey) {
+  /// - Parameters:
+  ///   - period: the time for which popularity is asked for; it includes the start of the run.
+  ///   - releaseRanks: draws the rank that a release takes; `nil` if all ranks are equally likely.
+  init?(_ settings: CatalogSettings, period: ClosedRange<SimTime>, key: StreamKey, releaseRanks: AliasTable? = nil) {
     guard settings.isDynamic else { return nil }
     let (shape, ranks) = (settings.releases ?? ReleaseSettings(), settings.titles)
     var dynamics = TitlePopularity.Dynamics(
       releasesPerDay: settings.releases?.perDay ?? 0, boost: 0, dailyDrift: settings.drift)
     dynamics.stepsPerDay = 24
+    dynamics.releaseRanks = releaseRanks
     var model = TitlePopularity(titles: ranks, dynamics, stream: RandomStream(key.child(0)), shuffles: false)
     let hours = max(-Self.lead, Self.hour(of: period.lowerBound))...Self.hour(of: period.upperBound)
 
@@ -232,6 +235,9 @@ final class PopularityTimeline: Sendable {
   var releaseTimes: [(title: Int, time: SimTime)] {
     releases.map { ($0.title, SimTime.seconds(Double(releaseHours[$0.title]) * 3_600)) }
   }
+
+  /// The rank that each release took, by title.
+  var ranksOfReleases: [Int: Int] { Dictionary(uniqueKeysWithValues: releases.map { ($0.title, $0.rank) }) }
 
   func isAvailable(_ title: Int, at time: SimTime) -> Bool { releaseHours[title] <= Self.hour(of: time) }
 

@@ -40,7 +40,8 @@ struct TitleList {
     add(listed: listed, &stream)
     // Releases are like random titles of a table; like played ones where sessions are recorded, to keep their traffic.
     while !listed.isEmpty, titles.count + originals.count < popularity.titleCount {
-      originals.append(inputs.record == nil ? stream.below(listed.count) : popularity.ranks.sample(&stream))
+      let drawn = inputs.record == nil ? stream.below(listed.count) : popularity.ranks.sample(&stream)
+      originals.append(popularity.replacedTitles[titles.count + originals.count] ?? drawn)
     }
     for original in originals { titles.append(titles[original]) }
     let calibration = RateCalibration(inputs, popularity: popularity)

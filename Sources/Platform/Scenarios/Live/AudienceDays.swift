@@ -9,6 +9,8 @@ package struct AudienceDays: Equatable, Sendable {
   /// The points of each 24 hours, with their time since the beginning of those.
   let points: [[AudiencePoint]]
   package let peak: Double
+  /// The number of its last days that repeat.
+  let cycle: Int
   /// The days by which a derived run starts later than its weekday says.
   var skipped = 0
 
@@ -39,17 +41,30 @@ package struct AudienceDays: Equatable, Sendable {
           || found[index - 1...index + 1].contains { $0.viewers != found[index].viewers }
       }.map { found[$0] }
     }
-    peak = points.joined().reduce(0) { max($0, $1.viewers) }
+    let peaks = points.map { day in day.reduce(0) { max($0, $1.viewers) } }
+    peak = peaks.max() ?? 0
+    cycle = Self.cycle(ofDailyPeaks: peaks)
     (self.start, self.weekday) = (start, weekday)
+  }
+
+  /// Whole weeks, unless the table is a month, or its other days have a crowd that whole weeks would lose.
+  private static func cycle(ofDailyPeaks peaks: [Double]) -> Int {
+    let inWeeks = peaks.count / 7 * 7
+    let least = 0.5 * (peaks.max() ?? 0)
+    let losesCrowd = zip(peaks, peaks[inWeeks...]).contains { max($0, $1) > max(least, 3 * min($0, $1)) }
+    return inWeeks == 0 || 30...31 ~= peaks.count || losesCrowd ? peaks.count : inWeeks
   }
 
   /// The number of its day that has the weekday of a scenario's day 1.
   func firstDay(on first: Weekday) -> Int { first.adding(days: -weekday.number).number + skipped }
 
-  /// The points of any day, as the curve repeats: whole, or like a table of sessions only its last whole weeks.
+  /// The points of any day, as the curve repeats.
+  ///
+  /// - Parameter repeatsWeeks: whether it always repeats its last whole weeks, in step with a table of sessions.
   func points(ofDay day: Int, repeatsWeeks: Bool) -> [AudiencePoint] {
-    let once = repeatsWeeks && points.count >= 7 && day >= points.count ? points.count % 7 : 0
-    let cycle = points.count - once
+    if points.indices.contains(day) { return points[day] }
+    let cycle = repeatsWeeks && points.count >= 7 ? points.count / 7 * 7 : cycle
+    let once = points.count - cycle
     return points[once + ((day - once) % cycle + cycle) % cycle]
   }
 }
@@ -59,8 +74,13 @@ extension Scenario {
   package var liveCycleDays: Int {
     live.reduce(1) { most, channel in
       guard !channel.isEvent, channel.audience.viewers > 0, let days = channel.audience.days else { return most }
-      return max(most, min(days.points.count, channel.audience.isFitted && viewers.recording != nil ? 7 : 364))
+      return max(most, min(days.cycle, channel.audience.isFitted && viewers.recording != nil ? 7 : 364))
     }
+  }
+
+  /// Starts the run some weeks later in the tables of its continuous channels.
+  package mutating func skipInAudienceTables(weeks: Int) {
+    for number in live.indices { live[number].audience.days?.skipped += 7 * weeks }
   }
 
   /// Moves the live events on the skipped days of a record behind the others, to the same weekday.

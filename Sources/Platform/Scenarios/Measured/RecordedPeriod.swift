@@ -61,13 +61,17 @@ extension Scenario {
 }
 
 extension ReleaseSettings {
-  /// The releases that are assumed after a short record; docs/reference/scenario-sources.md gives their source.
-  package static func assumed(titles: Int) -> ReleaseSettings {
+  /// The releases that are assumed after a short record: they take over ranks, and add no demand.
+  ///
+  /// They get 3.5 % of the plays each day, as those of peak.json do (docs/reference/scenario-sources.md).
+  package static func assumed(after recording: SessionRecording) -> ReleaseSettings {
+    let plays = recording.totals.byTitle.map(Double.init)
+    let total = max(1, plays.reduce(0, +))
+    // A rank is drawn in proportion to its plays, so this is the mean share of the plays that a release takes.
+    let share = max(1, plays.reduce(0) { $0 + $1 * $1 }) / (total * total)
     var releases = ReleaseSettings()
-    releases.perDay = 0.002 * Double(titles)
-    releases.boost = 19
-    releases.boostCV = 2.6
-    releases.halfLife = .seconds(10.5 * 86_400)
+    releases.perDay = min(2_000, 0.035 / share)
+    releases.boost = 0
     releases.announced = 0
     return releases
   }

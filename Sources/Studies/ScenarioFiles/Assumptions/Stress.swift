@@ -88,7 +88,7 @@ package enum Stress: String {
     var catalog = scenario.catalog
     if let period = RecordedPeriod(scenario) {
       guard period.assumesChanges else { return [] }
-      if catalog.releases == nil, catalog.drift == 0 { catalog.releases = .assumed(titles: catalog.titles) }
+      if catalog.releases == nil, catalog.drift == 0 { catalog.releases = .assumed(after: period.recording) }
     }
     guard catalog.isDynamic else { return factor > 1 ? [("catalog.drift", "\(addedDrift)")] : [] }
     var settings = [(path: "catalog.drift", value: "\(min(1, catalog.drift * factor))")]

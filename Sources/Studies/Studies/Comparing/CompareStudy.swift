@@ -193,6 +193,7 @@ package struct CompareStudy {
       try followUp.run(references: references.filter { !$0.isCompared }.map(\.configuration))
       results = followUp.results
     }
+    if let original { results.checkLoggedHits(of: original) }
     let content = ResultWriter.Content(
       scenario: scenario, configurations: results.configurations, sources: kept.map { runs.request.sources[$0] },
       references: zip(references, results.unchanged).filter { !$0.0.isCompared }.map(\.1),

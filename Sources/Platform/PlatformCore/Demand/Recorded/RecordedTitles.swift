@@ -7,12 +7,12 @@ struct RecordedTitles: Sendable {
   let succession: TitleSuccession?
   /// The expected plays during the run, by title; they replace the weights of the table of titles.
   private(set) var weights: [Double]
-  private let assumesChanges: Bool
+  private let period: RecordedPeriod
 
   init(_ schedule: RecordSchedule, titles: [ListedTitle]) {
     let period = schedule.period
     let recording = period.recording
-    assumesChanges = period.assumesChanges
+    self.period = period
     succession =
       period.showsChanges && (period.isExtended || schedule.audience > 1)
       ? TitleSuccession(
@@ -32,11 +32,11 @@ struct RecordedTitles: Sendable {
   /// Releases and drift apply only after a record that is too short to show its own; there, releases have a default.
   func withChangesOfPopularity(_ settings: CatalogSettings) -> CatalogSettings {
     var changed = settings
-    if !assumesChanges {
+    if !period.assumesChanges {
       changed.releases = nil
       changed.drift = 0
     } else if settings.releases == nil, settings.drift == 0 {
-      changed.releases = .assumed(titles: settings.titles)
+      changed.releases = .assumed(after: period.recording)
     }
     return changed
   }
@@ -47,6 +47,8 @@ struct RecordedTitles: Sendable {
     let counts = (0...2).map { value in Double(all.count { $0 == value }) }
     let unplayed = min(0.5, counts[1] / max(1, counts[0]))
     let once = counts[0] > 0 ? max(unplayed, min(1, 2 * counts[2] / max(1, counts[1]))) : 1
-    return all.map { $0 == 0 ? unplayed : $0 == 1 ? once : Double($0) }
+    // Chance makes counts more unequal than popularity; absolute discounting (Ney, Essen and Kneser, 1994) corrects that.
+    let discount = counts[1] / max(1, counts[1] + 2 * counts[2])
+    return all.map { $0 == 0 ? unplayed : $0 == 1 ? once : Double($0) - discount }
   }
 }

@@ -26,7 +26,9 @@ struct SessionDraw {
   private let byLength: [Int]
   /// By title: the positions in `byLength` of the sessions whose titles are as long.
   private let places: [Range<Int>]
-  /// The titles with less than two plays a day in a record of several days, drawn in proportion to their plays.
+  /// The sessions before and after its own from which an added session borrows a title.
+  private let reach: Int
+  /// The titles with too few plays to show when they are wanted, drawn in proportion to their plays.
   private let rare: (limit: Int, titles: AliasTable)?
   /// Probability that a session keeps its title, by title.
   private var keeps: [Double]
@@ -55,7 +57,10 @@ struct SessionDraw {
         lengths[$0] >= title.lengthS
       }..<byLength.partitioningIndex { lengths[$0] > title.lengthS }
     }
-    let rareLimit = 2 * Int(totals.lastS / 86_400)
+    reach = max(25, Int(Double(totals.count) * min(0.04, 6 * 3_600 / totals.lastS)))
+    // A title is rare with less than two plays a day, or in a short or resampled record less than four within reach.
+    let days = Int(totals.lastS / 86_400)
+    let rareLimit = days < 3 || followsWeights ? 2 * totals.count / reach : 2 * days
     let rarePlays = totals.byTitle.map { $0 < rareLimit ? Double($0) : 0 }
     rare = rarePlays.contains { $0 > 0 } ? (rareLimit, AliasTable(weights: rarePlays)) : nil
 
@@ -173,7 +178,6 @@ struct SessionDraw {
       return sessions[underWay[stream.below(underWay.count)]].arriving(like: session)
     }
     let count = recording.totals.count
-    let reach = max(25, Int(Double(count) * min(0.04, 6 * 3_600 / recording.totals.lastS)))
     var other = recording[neighbour(of: Int(session.number), within: reach, count: count, &stream)]
     if other.title < 0 || other.arrivedS == 0 { other = session }
     // The few plays of a rare title would all be copied to the same hours, and find each other in the cache.
