@@ -9,7 +9,10 @@ struct InitTests {
     let names = try scratch.shell("simrun init | cut -d, -f1").output.split(separator: "\n").dropFirst()
     #expect(names.contains("peak"))
     for name in names where name != "quant" {
-      let fit = ["views": "views.csv.gz", "log": "edge.log.xz --hours 0:24"][String(name)].map { "simrun fit \($0) -o \(name).json" } ?? "true"
+      let fit =
+        ["views": "views.csv.gz", "log": "edge.log.xz --hours 0:24"][String(name)].map {
+          "simrun fit \($0) -o \(name).json"
+        } ?? "true"
       let result = try scratch.shell(
         "mkdir \(name); cd \(name); simrun init \(name) && \(fit) && simrun validate \(name).json")
       #expect(result.status == 0, "\(name): \(result.errors)")

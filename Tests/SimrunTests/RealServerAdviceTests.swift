@@ -87,7 +87,8 @@ struct RealServerAdviceTests {
   @Test("Traffic Server is offered cache_promote, and Varnish gets a file")
   func slowTierOtherServers() throws {
     try writeLog()
-    try shell("\(Self.fit); \(Self.compare) --set cdn.edge.policy=trafficserver; grep -q admission=promote a/ranking.csv")
+    try shell(
+      "\(Self.fit); \(Self.compare) --set cdn.edge.policy=trafficserver; grep -q admission=promote a/ranking.csv")
     let options = try shell("\(Self.compare) -q --vary cdn.edge.policy=lru,varnish; cat a/varnish-edge.conf")
     #expect(options.contains("\n-s file,YOUR_PATH,"))
   }

@@ -189,7 +189,9 @@ package struct UnusedKeys {
     add(
       ["forecaster", "refill", "inference", "fill_rate", "fill_start", "fill_window", "fill_payback"], in: group,
       "it applies to hot-title-placement only", if: !edge.placesFiles)
-    add(["catalog.rendition_names", "viewers.record.date"], "only hot-title-placement writes a plan", if: !edge.placesFiles)
+    add(
+      ["catalog.rendition_names", "viewers.record.date"], "only hot-title-placement writes a plan",
+      if: !edge.placesFiles)
     func unread(of other: Forecaster) -> [String] { other.keys.filter { !edge.forecasterKind.keys.contains($0) } }
     add(["fill_rate"], in: group, "the oracle's fills take no time", if: edge.forecasterKind == .oracle)
     add(["inference"], in: group, "the forecaster is not learned", if: (try? edge.forecasterChoice)?.precision == nil)
@@ -203,7 +205,8 @@ package struct UnusedKeys {
       ["weekday"], "viewers.weekly is the same on all days",
       if: Set(viewers.weekly).count == 1 && scenario.liveCycleDays == 1)
     guard let period = RecordedPeriod(scenario) else {
-      let keys = scenario.live.contains(where: \.audience.followsRecord) ? [".length", ".start", ".date", ".skip_days"] : [""]
+      let keys =
+        scenario.live.contains(where: \.audience.followsRecord) ? [".length", ".start", ".date", ".skip_days"] : [""]
       return add(keys.map { "viewers.record" + $0 }, "there is no table of sessions")
     }
     let arrivals = "the table of sessions gives the arrivals"

@@ -232,10 +232,12 @@ package struct FitStudy: Sendable {
     }
     let measured = MeasuredFigures(
       whole, segmentSeconds, all, from: start, hours: run.warmup...run.length)
+    let causes = MissCauses(log)
     let scenario = FittedScenario(
       name: name, log: log, catalog: catalog,
-      sessions: sessions, content: FittedContent(log, catalog, from: start),
-      measured: measured, disks: FittedDisks(log, given: disks), foretold: foretold, start: start, timeZone: timeZone,
+      sessions: sessions, content: FittedContent(causes.stored, catalog, from: start),
+      measured: measured, disks: FittedDisks(causes.stored, given: disks), causes: causes, foretold: foretold,
+      start: start, timeZone: timeZone,
       hours: run, live: live, isAllLive: isAllLive)
     totals.hits = LoggedHits(scenario)
     return (scenario, totals)

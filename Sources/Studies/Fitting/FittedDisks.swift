@@ -45,7 +45,9 @@ struct FittedDisks: Sendable {
     for index in requests {
       let request = log.requests[index]
       let object = Int(request.object)
-      guard let bytes = distances.note(numbers[request.cacheKey] ?? 0, bytes: log.objects.bytes[object]) else { continue }
+      guard let bytes = distances.note(numbers[request.cacheKey] ?? 0, bytes: log.objects.bytes[object]) else {
+        continue
+      }
       // Playlists are asked for again because they are old, not because they are gone.
       let kind = log.addresses.entries[object].kind
       if kind == .video || kind == .audio { again.append((bytes, request.answer == .hit)) }

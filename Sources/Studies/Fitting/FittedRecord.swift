@@ -22,7 +22,9 @@ struct FittedRecord {
   func addKeys(to viewers: inout JSONValue) {
     viewers["//record"] = "a longer run extends the record; audience scales it, for a sample or for growth"
     let date = String(DateText.isoText(microseconds: Int64(curves.localStart * 1e6)).prefix(10))
-    viewers["record"] = ["date": .text(date), "start": start, "length": Self.duration(lengthS), "audience": .number(audience)]
+    viewers["record"] = [
+      "date": .text(date), "start": start, "length": Self.duration(lengthS), "audience": .number(audience),
+    ]
     viewers["//diurnal"] = .text(dailyText)
     viewers["diurnal"] = .array((assumesDailyCurve ? ArrivalCurves.typicalDay : curves.daily).map { .number($0) })
     if let weekly = curves.weekly { viewers["weekly"] = .array(weekly.map { .number($0) }) }

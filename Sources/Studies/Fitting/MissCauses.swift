@@ -59,7 +59,9 @@ struct MissCauses: Sendable {
   }
 
   private mutating func countMiss(_ request: ViewingLog.Request, as cause: Cause) {
-    if request.answer == .miss { missedBytes[request.wasExpired ? .expiry : cause, default: 0] += Double(request.bytes) }
+    if request.answer == .miss {
+      missedBytes[request.wasExpired ? .expiry : cause, default: 0] += Double(request.bytes)
+    }
   }
 
   /// A value that a tenth of the requests have, such as the key of an app, does not keep them from hitting.

@@ -183,7 +183,7 @@ enum CacheVerb {
       guard trace.parts.count * 100 > trace.count else { return }
       return complain(
         "simrun: \(trace.parts.count) responses are parts of files; a miss fetches the whole file unless --slice is given"
- + ", or nginx is below min-uses"
+          + ", or nginx is below min-uses"
       )
     }
     if case let unplaced = trace.parts.count(where: { $0.offset < 0 }), unplaced > 0 {

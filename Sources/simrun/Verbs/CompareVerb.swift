@@ -151,7 +151,8 @@ enum CompareVerb {
         try choices.write(to: folder)
         if results.replications == study.replications {
           deployment = try Deployment(
-            choices, of: study.configurations, original: study.original, isPlanRequested: isPlanRequested, previousPlan: writer.previousPlan)
+            choices, of: study.configurations, original: study.original, isPlanRequested: isPlanRequested,
+            previousPlan: writer.previousPlan)
           try deployment.write(to: folder)
         }
         guard writer.hasPage else { return }
@@ -208,7 +209,8 @@ enum CompareVerb {
   ) throws -> CompareStudy {
     let file = files[0]
     let isOneScenario = files.count == 1
-    let variations = try implied?.variations ?? variations(invocation, allowsRanges: !isOneScenario || invocation.isGiven("vary"))
+    let variations =
+      try implied?.variations ?? variations(invocation, allowsRanges: !isOneScenario || invocation.isGiven("vary"))
     if !isOneScenario, invocation.flag("shadow") {
       throw invocation.error("shadow", "each scenario needs its own simulation", suggestion: "remove --shadow")
     }

@@ -26,6 +26,9 @@ public struct LoggedRequest: Sendable, BitwiseCopyable {
   public var player: PlayerReport
   /// Whether `cache` is unknown so far, and becomes a miss if the reader finds `hasCacheServer` later.
   package var missesIfCached = false
+  /// Whether the cache had a copy that had expired.
+  var wasExpired = false
+  var variant = KeyVariant()
 
   /// Whether the transfer was broken off by the client (nginx notes 499).
   public var isAborted: Bool { status == 499 || status == 0 }

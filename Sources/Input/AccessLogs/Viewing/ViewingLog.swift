@@ -8,7 +8,7 @@ package import TextFormats
 /// let sessions = ViewingSessions(log.finish())
 /// ```
 public struct ViewingLog: ~Copyable {
-  /// A request in as few bytes as a fit needs: 48 a line.
+  /// A request in as few bytes as a fit needs: 56 a line.
   public struct Request: Sendable, BitwiseCopyable {
     /// When it began, in microseconds since 1970.
     public var begin: Int64
@@ -34,6 +34,11 @@ public struct ViewingLog: ~Copyable {
     var type = PlayerReport.ObjectType.unknown
     var isAborted = false
     var missesIfCached = false
+    /// Whether the status shows that the object exists.
+    var isSuccess = true
+    /// Whether the cache had a copy that had expired.
+    package var wasExpired = false
+    package var variant = KeyVariant()
     var isWhole = false
   }
 
@@ -122,6 +127,8 @@ public struct ViewingLog: ~Copyable {
           segmentMilliseconds: request.player.segmentMilliseconds,
           site: Int16(clamping: number ?? Int(request.site)), answer: request.cache, isViewer: !request.isProgram,
           type: request.player.object, isAborted: request.status >= 400, missesIfCached: request.missesIfCached,
+          isSuccess: request.status / 100 == 2 || request.status == 304, wasExpired: request.wasExpired,
+          variant: request.variant,
           isWhole: request.isWhole))
     }
     swap(&self.requests, &requests)

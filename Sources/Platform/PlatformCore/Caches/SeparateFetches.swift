@@ -32,7 +32,9 @@ struct SeparateFetches {
   }
 
   mutating func leave(_ key: SegmentKey, waiter: UInt32) {
-    if count > 0, let place = waiters[key]?.firstIndex(where: { $0.waiter == waiter }) { waiters[key]?[place].waiter = nil }
+    if count > 0, let place = waiters[key]?.firstIndex(where: { $0.waiter == waiter }) {
+      waiters[key]?[place].waiter = nil
+    }
   }
 
   /// Ends a fetch of a segment that nobody waits for; returns `false` if there is none.

@@ -31,7 +31,8 @@ public struct ListedTitle: Sendable, Equatable {
   public static func table(_ bytes: [UInt8], source: String) throws -> [ListedTitle] {
     let required = ["name", "length_s", "weight"]
     let reader = try TableReader(TextInput(bytes: bytes, source: source), columns: required)
-    let (columns, more) = try reader.header.find(required, optional: ["segment_s", "rate", "manifest", "kind", "paths"])
+    let (columns, more) = try reader.header.find(
+      required, optional: ["segment_s", "rate", "manifest", "kind", "paths"])
     var titles: [ListedTitle] = []
     var names: Set<String> = []
     while let row = try reader.next() {

@@ -40,7 +40,8 @@ package struct RecordSettings: SettingsGroup, Equatable {
       .number(
         "audience", \.audience, 0.000_1...100_000,
         "Factor on the number of sessions: 10 for an export of every tenth session, 1.3 for growth of 30 %. It also "
-          + "scales the live curves that fit wrote, unless they state audience.viewers.")
+          + "scales the live curves that fit wrote, unless they state audience.viewers."
+      )
       .check { record, places in
         record.date.isEmpty || record.day != nil
           ? [] : [places.finding("date", "is not a date", suggestion: "\"2026-01-31\"")]

@@ -58,7 +58,9 @@ struct NginxIncludes {
     var lines = ["", "# A new key empties the cache. If your own key has more, such as $slice_range, append that."]
     if keys.cmcd > 0 { lines.append("\(Self.keyStart)$uri_without_cmcd;") }
     guard keys.token > 0 else { return lines }
-    let usable = keys.contentParameters.filter { $0.wholeMatch(of: #/[A-Za-z0-9_]+/#.matchingSemantics(.unicodeScalar)) != nil }
+    let usable = keys.contentParameters.filter {
+      $0.wholeMatch(of: #/[A-Za-z0-9_]+/#.matchingSemantics(.unicodeScalar)) != nil
+    }
     let query = usable.map { "\($0)=$arg_\($0)" } + (usable == keys.contentParameters ? [] : ["$YOUR_OTHER_PARAMETERS"])
     let tokens = """
       # A key without tokens \(today.tokenGain).

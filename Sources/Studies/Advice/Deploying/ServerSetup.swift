@@ -21,7 +21,10 @@ struct ServerSetup {
 
     var tokenAdvice: [String] {
       guard keys.token > 0 else { return [] }
-      return ["# A key without tokens \(tokenGain).", "# Take them out ONLY IF the edge checks every token. A new key empties the cache."]
+      return [
+        "# A key without tokens \(tokenGain).",
+        "# Take them out ONLY IF the edge checks every token. A new key empties the cache.",
+      ]
     }
   }
 
@@ -32,6 +35,7 @@ struct ServerSetup {
   private let arguments: PolicyArguments
   /// The options of Traffic Server's `cache_promote`.
   private let promotion: [String]
+  private let admission: AdmissionChoice
 
   /// The key zone has room for this many times the simulated names: playlists need some too, and demand changes.
   private static let zoneMargin = 1.5
@@ -47,13 +51,14 @@ struct ServerSetup {
     switch (software, rule.name) {
     case (_, "none"): promotion = []
     case (.trafficserver, "promote"):
-      promotion = ["--policy=lru"] + ["hits", "buckets"].map { "--\($0)=\(rule.arguments.integer($0))" }
+      promotion = ["--policy=lru", "--hits=\(rule.arguments.integer("hits"))"]
     case (.trafficserver, "probabilistic"):
       promotion = [
         "--policy=chance", "--sample=\(NumberText.shortest((rule.arguments.number("p") * 1e6).rounded() / 1e4))%",
       ]
     default: return nil
     }
+    admission = rule
     (self.software, self.cache, arguments) = (software, cache, choice.arguments)
     switch software {
     case .nginx:
@@ -96,16 +101,23 @@ struct ServerSetup {
         "-s file,YOUR_PATH,\(disk)",
         "-p lru_interval=\(NumberText.shortest(Double(arguments.nanoseconds("lru-interval")) / 1e9))",
       ]
-      let keep = cache.timeToLive > .zero ? ["# Keeps expired objects for revalidation.", "-p default_keep=2592000"] : []
+      let keep =
+        cache.timeToLive > .zero ? ["# Keeps expired objects for revalidation.", "-p default_keep=2592000"] : []
       let cmcd = [
         "# In vcl_recv, take CMCD out of the key:",
         #"#   set req.url = regsub(req.url, "(?<=[?&])CMCD=[^&]*&|[?&]CMCD=[^&]*$", "");"#,
       ]
       return [("", options + keep + (today.keys.cmcd > 0 ? cmcd : []) + today.tokenAdvice)]
     case .trafficserver:
-      let plugin = "@plugin=cache_promote.so " + promotion.map { "@pparam=\($0)" }.joined(separator: " ")
-      let plugins = (today.keys.cmcd > 0 ? ["@plugin=cachekey.so @pparam=--exclude-params=CMCD"] : []) + (promotion.isEmpty ? [] : [plugin])
-      let storage = ["# In storage.config, with your own path; a new size empties the cache:", "/var/cache/trafficserver \(disk.uppercased())"]
+      let buckets = admission.name == "promote" ? ["--buckets=\(admission.promotionBuckets(diskBytes: diskBytes))"] : []
+      let plugin = "@plugin=cache_promote.so " + (promotion + buckets).map { "@pparam=\($0)" }.joined(separator: " ")
+      let plugins =
+        (today.keys.cmcd > 0 ? ["@plugin=cachekey.so @pparam=--exclude-params=CMCD"] : [])
+        + (promotion.isEmpty ? [] : [plugin])
+      let storage = [
+        "# In storage.config, with your own path; a new size empties the cache:",
+        "/var/cache/trafficserver \(disk.uppercased())",
+      ]
       let remap = [
         "# In remap.config, at the end of the rule for video\(today.keys.cmcd > 0 ? "; a new key empties the cache" : ""):",
         plugins.joined(separator: " "),
@@ -113,7 +125,6 @@ struct ServerSetup {
       return [("", storage + (plugins.isEmpty ? [] : remap) + today.tokenAdvice)]
     }
   }
-
 
   /// The active lines that remove misses which no policy causes, in words.
   static func cures(from old: CacheSettings, to new: CacheSettings) -> [String] {

@@ -114,10 +114,14 @@ extension TableSchema {
       .text("title", "The title's name in your table of titles, or its number in a generated catalog."),
       .text("rendition", "Its name in the log or in catalog.rendition_names, or else its bit rate, such as 3000k."),
       .integer("bytes", "The simulated size of all its segments.", unit: "bytes"),
-      .text("action", "add, keep or remove, against the previous plan; on generated demand, against the simulated night before."),
+      .text(
+        "action",
+        "add, keep or remove, against the previous plan; on generated demand, against the simulated night before."),
       .integer("server", "The server of that site, from 0."),
       .text("path", "The decoded prefix of the paths of its segments; empty if no access log gives one."),
-      .text("night", "The date of the morning after the record; a checksum for a record without a date, and empty without a record."),
+      .text(
+        "night",
+        "The date of the morning after the record; a checksum for a record without a date, and empty without a record."),
     ])
 
   package static let headroom = TableSchema(

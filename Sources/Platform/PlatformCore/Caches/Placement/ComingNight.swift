@@ -38,7 +38,10 @@ package struct ComingNight {
   ///
   /// - Parameter disks: returns the files that the sites with some names hold, if that is known.
   /// - Precondition: `run.hasPlacementPlan`.
-  package init?(after run: Scenario, pattern: SegmentPattern, identity: RunIdentity, disks: ([String]) -> [[File]]?, keepsGoing: () -> Bool)
+  package init?(
+    after run: Scenario, pattern: SegmentPattern, identity: RunIdentity, disks: ([String]) -> [[File]]?,
+    keepsGoing: () -> Bool
+  )
     throws(PolicyFailure)
   {
     scenario = run.untilComingNight
@@ -83,7 +86,8 @@ package struct ComingNight {
     for (cache, files) in zip(caches, held) where !files.isEmpty {
       guard var planner = cache.planner as? DailyPlacement else { continue }
       for server in cache.allServers {
-        planner.resume(from: files.filter { $0.server == server }.compactMap { keys[$0.identity] }, on: server, of: cache)
+        planner.resume(
+          from: files.filter { $0.server == server }.compactMap { keys[$0.identity] }, on: server, of: cache)
       }
       cache.planner = planner
     }
@@ -92,7 +96,7 @@ package struct ComingNight {
   /// The files of a site, server by server; those to remove come first.
   package func files(ofSite site: Int) -> [File] {
     func files(_ servers: [PlacedTitles]) -> [File] {
-      servers.enumerated().flatMap { server, placed in 
+      servers.enumerated().flatMap { server, placed in
         placed.files.compactMap { key -> File? in
           var sized = file(key, on: server)
           sized?.bytes = catalog.fileBytes(title: key.title, representation: key.representation)
@@ -106,7 +110,8 @@ package struct ComingNight {
     for index in old.indices { old[index].action = .remove }
     for (index, file) in new.enumerated() {
       // The plans of earlier releases have no paths.
-      for same in places[file.identity] ?? places[[file.title, file.rendition]] ?? [] where old[same].server == file.server {
+      for same in places[file.identity] ?? places[[file.title, file.rendition]] ?? []
+      where old[same].server == file.server {
         old[same].action = .keep
         new[index].action = .keep
       }

@@ -36,7 +36,9 @@ struct DailyPlacement: PlacementPlanner {
       cache.catalog.fileBytes(title: file.title, representation: file.representation)
     }
     continuesPlan = true
-    for file in cache.servers.placed(on: server).files { cache.servers.withdraw(file, bytes: bytes(file), from: server) }
+    for file in cache.servers.placed(on: server).files {
+      cache.servers.withdraw(file, bytes: bytes(file), from: server)
+    }
     let sessions = forecast.night(night).sessions
     var ranking = files.sorted().map { file in
       let share = forecast.uses.share(ofTitle: file.title, representation: file.representation)

@@ -20,7 +20,8 @@ struct ListedFiles {
   }
 
   subscript(file: SegmentKey) -> ListedFile? {
-    let position = catalog.isAudio(file) ? videoCount + language(of: file) : file.representation % catalog.renditionCount
+    let position =
+      catalog.isAudio(file) ? videoCount + language(of: file) : file.representation % catalog.renditionCount
     return file.title < titles.count ? titles[file.title].files.dropFirst(position).first.flatMap(\.self) : nil
   }
 
