@@ -76,6 +76,10 @@ struct OrdinaryPlatform {
     }
     maybe("today", #"{"traffic":"900TB","viewing_hours":500000,"bill":9000}"#)
     maybe("cdn.prices.currency", "EUR")
+    maybe("cdn.edge.session_keys", #"{"cmcd":0.1,"token":0.1}"#, chance: 0.1)
+    if has("cdn.edge.ttl"), !settings.contains(where: { $0.hasPrefix("cdn.edge.stale_") }) {
+      maybe("cdn.edge.revalidate", "false", chance: 0.5)
+    }
   }
 
   private func has(_ key: String) -> Bool { settings.contains { $0.hasPrefix(key + "=") } }
