@@ -1,6 +1,7 @@
 import AccessLogs
 import Advice
 import Reporting
+import ScenarioFiles
 import TextFormats
 import ViewingData
 import ViewingExports
@@ -23,7 +24,9 @@ extension FitStudy {
     if let (option, _) = unused.first(where: \.1) {
       throw InputError(source, "this is a table of concurrent viewers, to which \(option) does not apply")
     }
-    var (all, rows, read) = ([AudienceSeries](), 0, [String]())
+    var (all, rows) = ([AudienceSeries](), 0)
+    var used: [String] = []
+    var leftOut: [String] = []
     var clock: AudienceExport.Clock?
     for (index, log) in logs.enumerated() {
       let table = try AudienceExport(
@@ -32,10 +35,13 @@ extension FitStudy {
       guard clock ?? table.clock == table.clock else {
         throw InputError(table.source, "dates, times of day and elapsed times cannot be fitted together")
       }
-      let (series, columns) = try table.channels(column: viewersColumn, option: "--columns viewers=")
-      let others = table.columnNames.filter { !columns.contains($0) }
-      if index == 0 {
-        read = [AudienceExport.list(columns)] + (others.isEmpty ? [] : ["not used: \(AudienceExport.list(others))"])
+      let (series, columns, sums) = try table.channels(column: viewersColumn, option: "--columns viewers=")
+      used += columns.filter { !sums.contains($0) }
+      leftOut += table.columnNames.filter { !columns.contains($0) } + sums
+      if let date = table.unsettledDate {
+        InputWarnings.post(
+          table.source, "the date '\(date)' is ambiguous, and is read with the day first",
+          suggestion: "--date-order dmy or mdy")
       }
       (all, rows, clock) = (all + series, rows + table.rowCount, table.clock)
       try report(0.6 * Double(index + 1) / Double(logs.count))
@@ -78,6 +84,9 @@ extension FitStudy {
       clock == .elapsed ? "a start at 20:00" : nil,
       "one site, segments of 4 s, ample links and prices (cdn.prices, cdn.providers)",
     ]
+    let read =
+      [AudienceExport.list(used.withoutRepeats)]
+      + (leftOut.isEmpty ? [] : ["not used: \(AudienceExport.list(leftOut.withoutRepeats, limit: 50))"])
     let sections = [
       ("read", ["\(DisplayNumber.count(Double(rows))) rows: concurrent viewers"]), ("columns", read),
       ("period", ["\(record.days) from \(clock == .dates ? begins : begins.suffix(5))"]), ("live", live.findings),

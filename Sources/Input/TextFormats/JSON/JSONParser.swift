@@ -253,8 +253,9 @@ struct JSONParser {
   /// Stops at a value like `4,200,000`, whose later groups would be taken for keys.
   private mutating func refuseSeparatedNumber(path: String) throws(Halt) {
     let digits = bytes[offset...].prefix(40).prefix { $0.isDigit || ".,_' $".utf8.contains($0) }
-    guard let last = digits.lastIndex(where: \.isDigit), !JSONNumber.isNumber(digits[...last]) else { return }
+    guard let last = digits.lastIndex(where: \.isDigit) else { return }
     let unit = bytes[(last + 1)...].prefix(12).prefix { $0.isLetter || " /%".utf8.contains($0) }
+    guard unit.last(where: \.isLetter) == UInt8(ascii: "M") || !JSONNumber.isNumber(digits[...last]) else { return }
     let typed = String(decoding: digits[...last] + unit, as: UTF8.self).replacing(#///.*/#, with: "").trimmed
     guard let plain = TypedNumber.corrected(typed) else { return }
     try report(

@@ -25,6 +25,18 @@ extension ColumnSample {
   var isNamedAsCount: Bool { ColumnRole.countEndings.contains(where: key.hasSuffix) }
   var isNamedAsMean: Bool { name.contains("%") || words.contains(where: Self.meanWords.contains) }
 
+  /// Whether the name mentions something other than viewing, or a unit.
+  var isNamedAsOtherUnit: Bool {
+    isNamedAsMean || isNamedAsDuration || meaning?.role == .bitrate || words.contains(where: Self.otherWords.contains)
+      || ColumnRole.bitrate.units.contains { $0.words.contains(where: words.contains) }
+  }
+
+  /// Whether it numbers the rows, as the index of a data frame does.
+  var isIndex: Bool {
+    hasWholeNumbers && numbers.count >= 3 && zip(numbers, numbers.dropFirst()).allSatisfy { $1 == $0 + 1 }
+      || index == 0 && (key.isEmpty || key == "unnamed0") && content == .number
+  }
+
   /// The unit of time that the name mentions.
   var namedUnit: ColumnUnit? {
     ColumnRole.watch.units.first { $0.words.contains { $0.count > 1 && words.contains($0) } }

@@ -3,14 +3,20 @@ import TextFormats
 /// A column of numbers in a table of viewers, and how likely it is to hold the concurrent ones.
 struct AudienceColumn: Sendable {
   /// What a name says; an earlier case is preferred.
-  enum Rank: Comparable {
+  enum Rank: Int, Comparable {
     case concurrent, active, viewers, sessions, plays, unknown
+
+    static func < (left: Rank, right: Rank) -> Bool { left.rawValue < right.rawValue }
   }
 
   let index: Int
   let name: String
   let words: [String]
   let rank: Rank
+  /// The words of the name that do not describe the measure: `york` of `New York viewers`.
+  let subject: [String]
+  let isNamedAsOtherUnit: Bool
+  let isBitRate: Bool
   /// One for each row; NaN for an empty cell.
   private(set) var values: [Double] = []
   /// The first cell that is wrong, and the first that is ambiguous; they matter only if the column is used.
@@ -21,12 +27,21 @@ struct AudienceColumn: Sendable {
 
   private static let factors = ["k": 1e3, "tsd": 1e3, "m": 1e6, "mil": 1e6, "mio": 1e6, "million": 1e6]
 
+  private static let concurrency = ["concurren", "simultan", "gleichzeitig"]
+  private static let nouns = ["viewers", "viewer", "viewercount", "zuschauer", "users", "ccv", "ccu"]
+  private static let statistics = [
+    ["average", "avg", "mean"], ["total", "min", "minimum"], ["peak", "max", "maximum"],
+  ]
+  private static let measureWords = Set(
+    nouns + statistics.joined() + ["unique", "new", "cumulative", "started", "active", "current", "online"]
+      + ["watching", "audience", "sessions", "value", "plays", "views", "count"])
+
   /// `nil` for a column of texts, ids or times.
   init?(_ sample: ColumnSample) {
     let words = sample.words
     func has(_ names: String...) -> Bool { names.contains(where: words.contains) }
     let rank: Rank =
-      if ["concurren", "simultan", "gleichzeitig"].contains(where: { sample.key.contains($0) }) || has("ccv", "ccu") {
+      if Self.concurrency.contains(where: { sample.key.contains($0) }) || has("ccv", "ccu") {
         .concurrent
       } else if has("unique", "new", "cumulative", "started") {
         .plays
@@ -44,10 +59,42 @@ struct AudienceColumn: Sendable {
     let first = sample.filled.prefix(50)
     guard first.count(where: { DecimalMarks.isNumber(Self.split($0).number) }) * 2 >= first.count,
       !has("id"), !["channel", "stream", ""].contains(sample.key) || sample.key.isEmpty && sample.index > 0,
-      !sample.hasTimes || rank < .unknown
+      !sample.hasTimes && !sample.isIndex || rank < .unknown
     else { return nil }
     (index, name, self.words, self.rank) = (sample.index, sample.name, words, rank)
+    subject =
+      words.filter { !Self.measureWords.contains($0) && !Self.concurrency.contains(where: $0.hasPrefix) }
+      + name.split { !$0.isNumber }.map(String.init)
+    isNamedAsOtherUnit = rank > .viewers && !subject.isEmpty && sample.isNamedAsOtherUnit
+    isBitRate = ([sample.key] + words).contains { ColumnRole.meanings[$0]?.role == .bitrate }
   }
+
+  /// Whether its name is that of an audience, and nothing else.
+  var isPlainAudience: Bool { subject.isEmpty && rank <= .viewers }
+
+  /// Whether its name says that it counts viewers, unlike `Bird Watching` and `Viewers Choice`.
+  var isNamedAsAudience: Bool {
+    isPlainAudience || rank == .concurrent || words.last.map(Self.nouns.contains) == true
+      || rank <= .viewers && name.contains { !$0.isLetter && $0 != " " }
+  }
+
+  /// Orders the measures of one subject: by rank, and then a mean before a peak.
+  var preference: [Int] {
+    let has = Self.statistics.map { words.contains(where: $0.contains) ? 1 : 0 }
+    return [rank.rawValue, -has[0], has[1], has[2]]
+  }
+
+  var hasFractions: Bool { values.count { $0 > $0.rounded(.down) } * 2 > values.count }
+
+  /// Whether it has fractions among whole numbers, or only wavers while others rise and fall.
+  func differsInKind(from all: [AudienceColumn]) -> Bool {
+    let others = all.filter { $0.index != index }
+    if hasFractions { return others.count { !$0.hasFractions && $0.swing > 0 } * 2 > others.count }
+    return 0.001..<0.35 ~= swing && others.contains { $0.swing > 0.6 } || swing == 0 && isNamedAsOtherUnit
+  }
+
+  /// The range of its values, as a share of the largest.
+  private var swing: Double { 1 - values.reduce(.infinity, Double.minimum) / values.reduce(0, Double.maximum) }
 
   /// Splits `48 K` into its number and the factor of its suffix.
   private static func split(_ text: String) -> (number: String, factor: Double) {

@@ -1,4 +1,3 @@
-import AccessLogs
 package import TextFormats
 
 /// Concurrent viewers over time, as dashboards export them: one channel, or a column or rows for each of several.
@@ -15,15 +14,20 @@ package struct AudienceExport: Sendable {
   private(set) var times: [Double] = []
   private(set) var lines: [Int] = []
   private var columns: [AudienceColumn]
-  /// The rows of each channel; a single one if no time repeats.
-  private var groups: [(label: String, rows: [Int])] = []
+  private var labels: [AudienceLabels]
+  /// The rows of each combination of labels; a single one if no time repeats.
+  private var groups: [(labels: [String], rows: [Int])] = []
+  /// The first date, if nothing shows whether its day or its month comes first.
+  package private(set) var unsettledDate: String?
 
   private static let mostCells = 50_000_000
 
   private static func rows(of input: TextInput) throws -> any ExportRows {
     let words = ["concurren", "simultan", "ccv", "viewers", "audience", "plays", "views", "value"]
+    // CloudWatch describes its metrics in several rows, of which the last has the user's labels.
+    let isCloudWatch = String(decoding: try input.sample().text.prefix(16_384), as: UTF8.self).contains("Full label")
     let hints = TableLayout.Hints(allowsBareData: true) { key in
-      AudienceTimes.isName(key) || words.contains { key.contains($0) }
+      isCloudWatch ? key == "label" : AudienceTimes.isName(key) || words.contains { key.contains($0) }
     }
     return try input.exportRows(givenNames: [], hints: hints)
   }
@@ -48,9 +52,14 @@ package struct AudienceExport: Sendable {
     let seconds = zip(ExportTimes.seconds(of: times), times.values).compactMap {
       $0 ?? ExportCells.seconds(ofClock: $1)
     }
-    let steps = zip(seconds, seconds.dropFirst()).map { $1 - $0 }
-    return !hasPlays && ranks.count == others.count(where: { $0.content != .empty }) && steps.count >= 3
-      && steps[0] != 0
+    // An index, remarks and a place may stand beside them.
+    let hasPlaces = others.contains { AudienceLabels($0).namesPlaces && $0.content == .text }
+    let steps = zip(seconds, seconds.dropFirst()).map { $1 - $0 }.filter { $0 != 0 || !hasPlaces }
+    let texts = others.filter { AudienceColumn($0) == nil && !$0.isIndex && !AudienceLabels($0).namesPlaces }
+    let areRemarks = texts.allSatisfy {
+      $0.filledShare <= 0.5 || $0.distinct <= 3 && $0.meaning == nil && ranks.count > 1
+    }
+    return (!hasPlays || ranks.count { $0 == .unknown } > 1) && areRemarks && steps.count >= 3 && steps[0] != 0
       && steps.count { $0 == steps[0] } * 10 >= steps.count * 8
   }
 
@@ -64,23 +73,16 @@ package struct AudienceExport: Sendable {
     clock = time.clock
     let others = samples.filter { $0.index != time.column && $0.index != time.timeOfDay }
     columns = others.compactMap(AudienceColumn.init)
-    let texts = others.filter { AudienceColumn($0) == nil && !$0.hasTimes }
-    let label = (texts.first { $0.key.contains("channel") } ?? texts.first { $0.distinct > 1 } ?? texts.first)?.index
-    var (numbers, monthFirst) = ([UInt64: Int](), [Double]())
+    labels = others.filter { AudienceColumn($0) == nil && !$0.hasTimes && !$0.isIndex }.map(AudienceLabels.init)
+    var monthFirst: [Double] = []
     let hasPlainNumbers = rows.marks.isPlain
     while let row = try rows.next() {
       let cells = ExportCells(cells: row, rows: rows, hasPlainNumbers: hasPlainNumbers, source: input.source)
       guard let seconds = try time.read(cells) else { continue }
-      guard times.count * (columns.count + 4) < Self.mostCells else {
+      guard times.count * (columns.count + labels.count + 3) < Self.mostCells else {
         throw InputError(cells.place(0), "the table is larger than the limit", suggestion: "export longer intervals")
       }
-      let hash = cells[label].map { NameTable.hash($0) } ?? 0
-      let number = numbers[hash] ?? groups.count
-      if number == groups.count {
-        numbers[hash] = number
-        groups.append((cells.text(label) ?? "", []))
-      }
-      groups[number].rows.append(times.count)
+      for index in labels.indices { labels[index].append(cells) }
       times.append(seconds[0])
       monthFirst.append(seconds[1])
       lines.append(rows.line)
@@ -93,20 +95,15 @@ package struct AudienceExport: Sendable {
     for index in columns.indices { columns[index].resolvePoints() }
     // The rows of successive days would be a month apart in the wrong order.
     func length(_ times: [Double]) -> Double { (times.max() ?? 0) - (times.min() ?? 0) }
+    if time.dates.order == nil, times != monthFirst, length(times) == length(monthFirst) {
+      unsettledDate = samples[time.column].filled.first?.shortened(to: 40)
+    }
     if (try? time.dates.isMonthFirst()) ?? (length(monthFirst) < length(times)) { times = monthFirst }
-    let namesChannels = label.map { samples[$0].key.contains("channel") } ?? false
-    if groups.count > 1, !namesChannels, Set(times).count * 10 > times.count * 9, groups.count > 100 || !overlapsInTime
-    {
-      groups = [("", Array(times.indices))]
+    labels = AudienceLabels.needed(labels, times: times)
+    let grouped = Dictionary(grouping: times.indices) { row in labels.map { $0.numbers[row] } }
+    groups = grouped.values.sorted { $0[0] < $1[0] }.map { rows in (labels.map { $0.texts[$0.numbers[rows[0]]] }, rows)
     }
     if let zone { try convert(to: zone, hasZone: time.hasZone) }
-  }
-
-  /// Whether several labels alternate, as those of channels do; those of programmes follow each other.
-  private var overlapsInTime: Bool {
-    let rows = groups.enumerated().flatMap { number, group in group.rows.map { (times[$0], number) } }.sorted(by: <)
-    return zip(rows, rows.dropFirst()).count { $0.1 != $1.1 } > max(2 * groups.count, rows.count / 2)
-      || Set(times).count < times.count
   }
 
   private mutating func convert(to zone: LocalTime, hasZone: Bool) throws(InputError) {
@@ -131,14 +128,18 @@ package struct AudienceExport: Sendable {
   ///   - name: the name or number of the column; `nil` to choose it.
   ///   - option: how the user names it, for messages.
   ///   - label: that of the only channel to return.
-  package func channels(column name: String?, option: String, label: String? = nil) throws(InputError)
-    -> (series: [AudienceSeries], columns: [String])
+  ///   - wantsOne: whether the caller needs a single curve.
+  package func channels(column name: String?, option: String, label: String? = nil, wantsOne: Bool = false)
+    throws(InputError)
+    -> (series: [AudienceSeries], columns: [String], sums: [String])
   {
-    var chosen = name == nil ? likeliestColumns : columns.filter { $0.name == name?.shortened(to: 60) }
+    let named = columns.filter { $0.name == label }
+    let choice = ColumnChoice(name == nil && named.isEmpty ? withoutRunningTotals : named, wantsOne: wantsOne)
+    var chosen = name == nil ? choice.columns : columns.filter { $0.name == name?.shortened(to: 60) }
     if let name, chosen.isEmpty {
       chosen = columns.filter { TableLayout.key($0.name) == TableLayout.key(name) || Int(name) == $0.index + 1 }
     }
-    guard chosen.count == 1 || chosen.count > 1 && groups.count == 1 else {
+    guard chosen.count == 1 || chosen.count > 1 && (groups.count == 1 || labels.allSatisfy(\.namesPlaces)) else {
       let problem =
         name.map { "there is no column of numbers '\($0.shortened(to: 60))'" }
         ?? (chosen.isEmpty
@@ -147,27 +148,83 @@ package struct AudienceExport: Sendable {
       throw InputError(source, problem, suggestion: "set \(option) to one of \(Self.list(columnNames))")
     }
     var series: [AudienceSeries] = []
-    for (group, column) in groups.flatMap({ group in chosen.map { (group, $0) } }) {
-      let name = chosen.count > 1 || group.label.isEmpty ? column.name : group.label
-      let isSum = groups.count * chosen.count > 1 && (CellWords.isTotal(name) || TableLayout.key(name) == "all")
-      guard label.map({ $0 == name }) ?? !isSum else { continue }
-      if let own = try AudienceSeries(name, rows: group.rows, of: column, in: self) { series.append(own) }
+    var doubts = choice.doubts
+    var sums: [String] = []
+    for column in chosen {
+      var parts: [(labels: [String], series: AudienceSeries)] = []
+      for (labels, rows) in groups {
+        let name = chosen.count > 1 || labels.first ?? "" == "" ? column.name : labels[0]
+        guard label ?? name == name, let own = try AudienceSeries(name, rows: rows, of: column, in: self) else {
+          continue
+        }
+        parts.append((labels, own))
+      }
+      for ((labels, own), isSum) in zip(parts, Self.areSums(parts)) {
+        let name = chosen.count > 1 && groups.count == 1 ? own.name : labels.joined(separator: ", ")
+        // A total may include channels that the table does not list.
+        let isTotal = (labels + [name]).contains {
+          $0 != label && (CellWords.isTotal($0) || TableLayout.key($0) == "all")
+        }
+        if isSum || isTotal && parts.count * chosen.count > 1 && labels.count <= 1 {
+          sums.append(name)
+          doubts.removeAll { $0.name == name }
+          if !isSum || !AudienceSums.isNamedAsSum(name) { doubts.append((name, ColumnChoice.doubtfulSum)) }
+        } else if groups.count > 1, let index = series.firstIndex(where: { $0.name == own.name }) {
+          series[index].add(own)
+        } else {
+          series.append(own)
+        }
+      }
+    }
+    let sizes = series.map { $0.viewers.reduce(0, +) }
+    for (own, size) in zip(series, sizes)
+    where series.count > 1 && size > 0.48 * sizes.reduce(0, +) && AudienceSums.isNamedAsSum(own.name) {
+      doubts.append((own.name, "read as a channel, but may include the others"))
+    }
+    for (treatment, all) in Dictionary(grouping: doubts, by: \.treatment).sorted(by: { $0.key < $1.key }) {
+      InputWarnings.post(
+        source, "\(Self.list(Set(all.map(\.name)).sorted(), limit: 50)): \(treatment)",
+        suggestion: "if that is wrong, edit the table, or choose one column with \(option)")
     }
     guard !series.isEmpty else {
       throw InputError(
         source, "the table has no channel" + (label.map { " '\($0.shortened(to: 60))'" } ?? ""),
-        suggestion: "it has \(Self.list(groups.count > 1 ? groups.map(\.label) : columnNames))")
+        suggestion: "it has \(Self.list(groups.count > 1 ? labels[0].texts : columnNames))")
     }
-    return (series, chosen.map(\.name))
+    return (series, chosen.map(\.name), sums)
   }
 
-  package static func list(_ names: [String]) -> String {
-    names.prefix(5).map { "'\($0.shortened(to: 30))'" }.joined(separator: ", ")
-      + (names.count > 5 ? " and \(names.count - 5) more" : "")
+  /// Whether each curve adds up others that differ from it in one label, or all that are no sums.
+  private static func areSums(_ parts: [(labels: [String], series: AudienceSeries)]) -> [Bool] {
+    let times = parts.count > 1 ? Set(parts.flatMap(\.series.times)).sorted() : []
+    let probed = stride(from: 0, to: times.count, by: times.count * parts.count / 2_000_000 + 1).map { times[$0] }
+    let curves = parts.map { probed.isEmpty ? [] : $0.series.values(at: probed) }
+    let sizes = parts.map { $0.series.viewers.reduce(0, +) }
+    var areSums = parts.map { _ in false }
+    func find(in family: [Int], isNamed: (Int) -> Bool) {
+      for part in family.sorted(by: { sizes[$0] > sizes[$1] }).prefix(30) where !areSums[part] {
+        let others = family.filter { $0 != part }.map { curves[$0] }
+        areSums[part] = AudienceSums.parts(of: curves[part], among: others, least: isNamed(part) ? 1 : 2) != nil
+      }
+    }
+    for label in parts.first?.labels.indices ?? 0..<0 {
+      // determinism: the families are disjoint.
+      for family in Dictionary(
+        grouping: parts.indices, by: { parts[$0].labels[..<label] + parts[$0].labels[(label + 1)...] }
+      ).values {
+        find(in: family) { AudienceSums.isNamedAsSum(parts[$0].labels[label]) }
+      }
+    }
+    find(in: parts.indices.filter { !areSums[$0] }) { _ in false }
+    return areSums
   }
 
-  /// The columns with the best name, apart from running totals; several are channels.
-  private var likeliestColumns: [AudienceColumn] {
+  package static func list(_ names: [String], limit: Int = 5) -> String {
+    names.prefix(limit).map { "'\($0.shortened(to: 30))'" }.joined(separator: ", ")
+      + (names.count > limit ? " and \(names.count - limit) more" : "")
+  }
+
+  private var withoutRunningTotals: [AudienceColumn] {
     var rows = groups.max { $0.rows.count < $1.rows.count }?.rows ?? []
     if clock != .timesOfDay { rows.sort { times[$0] < times[$1] } }
     let growing = columns.filter { $0.rank > .active && $0.accumulates(in: rows) }.map(\.index)
@@ -176,23 +233,12 @@ package struct AudienceExport: Sendable {
     let hasOther = columns.contains { $0.rank < .plays && !growing.contains($0.index) }
     let isWide = columns.count > 2 && columns.allSatisfy { $0.rank == columns[0].rank }
     let audiences = columns.filter {
-      !growing.contains($0.index)
-        || !(!isWide && (isLong || hasOther) || $0.rank == .plays || $0.words.contains("total"))
+      // `New York viewers` counts no plays.
+      let countsPlays = $0.rank == .plays && ($0.subject.isEmpty || ["plays", "views"].contains($0.words.last))
+      let isChannel = !$0.subject.isEmpty && $0.isNamedAsAudience && !isLong
+      return !growing.contains($0.index) || isChannel
+        || !(!isWide && (isLong || hasOther) || countsPlays || $0.words.contains("total"))
     }
-    guard let rank = audiences.map(\.rank).min() else { return [] }
-    // One of many channels may have such a word in its name.
-    if rank > .viewers, audiences.count(where: { $0.rank == .unknown }) > max(1, audiences.count / 2) {
-      return audiences
-    }
-    var best = audiences.filter { $0.rank == rank }
-    guard rank < .unknown else { return best.count == 1 && columns.count > 1 ? [] : best }
-    let preferences = [
-      (["average", "avg", "mean"], true), (["total", "min", "minimum"], false), (["peak", "max"], false),
-    ]
-    for (words, isWanted) in preferences {
-      let kept = best.filter { $0.words.contains(where: words.contains) == isWanted }
-      if !kept.isEmpty { best = kept }
-    }
-    return best
+    return audiences.count == 1 && columns.count > 1 && audiences[0].rank == .unknown ? [] : audiences
   }
 }

@@ -49,6 +49,19 @@ package struct AudienceSeries: Sendable {
     }
   }
 
+  /// Its viewers at some times; NaN where it has no row.
+  func values(at all: [Double]) -> [Double] {
+    let own = Dictionary(uniqueKeysWithValues: zip(times, viewers))
+    return all.map { own[$0] ?? .nan }
+  }
+
+  /// Adds another part of the same channel.
+  mutating func add(_ other: AudienceSeries) {
+    let all = Set(times + other.times).sorted()
+    viewers = zip(values(at: all), other.values(at: all)).map { .maximum(0, $0) + .maximum(0, $1) }
+    times = all
+  }
+
   package var span: ClosedRange<Double> { times[0]...times[times.count - 1] }
 
   /// The mean viewers in successive minutes: linear between the rows, and zero outside them and in long gaps.

@@ -28,7 +28,7 @@ struct AudienceTable {
     let isFitted = source.split(separator: "/").last?.wholeMatch(of: /live-\d+\.csv/) != nil
     self.isFitted = isFitted
     let selection = [source] + ["time_zone", "column", "channel"].map { Self.text(audience?[$0]) ?? "" }
-    let (series, clock, column) = try inputs.value(of: selection) {
+    let (series, clock, column, remarks) = try inputs.value(of: selection) {
       try Self.read(source, for: audience, isFitted: isFitted, key: key + ".audience", inputs: inputs)
     }
     let followsRecord = isFitted && audience?["viewers"] == nil
@@ -85,6 +85,7 @@ struct AudienceTable {
     }
     note =
       "\(source): read \(column) from \(span[0]) to \(span[1]), with a peak of \(DisplayNumber.significant(peak, digits: peak < 100 ? 3 : 9))"
+    note += remarks
     if lengthS == nil, lastS - firstS < 20 * 3_600 {
       note += "; it repeats daily, with a straight line across the other hours (for an event, set \(key).length)"
     }
@@ -92,7 +93,7 @@ struct AudienceTable {
 
   private static func read(_ source: String, for audience: JSONNode?, isFitted: Bool, key: String, inputs: InputCache)
     throws
-    -> (series: AudienceSeries, clock: AudienceExport.Clock, column: String)
+    -> (series: AudienceSeries, clock: AudienceExport.Clock, column: String, remarks: String)
   {
     let zone = text(audience?["time_zone"]).flatMap(LocalTime.init)
     if zone == nil, let node = audience?["time_zone"], let name = text(node) {
@@ -103,9 +104,9 @@ struct AudienceTable {
     let table = try inputs.value(of: [source, zone?.name ?? ""]) {
       try AudienceExport(TextInput(path: source), zone: zone)
     }
-    let (series, columns) = try table.channels(
+    let (series, columns, _) = try table.channels(
       column: text(audience?["column"]) ?? (isFitted && table.columnNames == ["viewers"] ? "viewers" : nil),
-      option: key + ".column", label: text(audience?["channel"]))
+      option: key + ".column", label: text(audience?["channel"]), wantsOne: true)
     guard series.count == 1 else {
       let choice = columns.count > 1 ? "column" : "channel"
       throw InputError(
@@ -113,7 +114,12 @@ struct AudienceTable {
         suggestion: "set \(key).\(choice) to one of \(AudienceExport.list(series.map(\.name)))")
     }
     let names = columns.contains(series[0].name) ? [series[0].name] : [columns[0], series[0].name]
-    return (series[0], table.clock, "the column " + names.map { "'\($0.shortened(to: 60))'" }.joined(separator: " of "))
+    let unused = table.columnNames.filter { !columns.contains($0) && text(audience?["column"]) == nil }
+    let remarks =
+      (unused.isEmpty ? "" : "; not used: \(AudienceExport.list(unused, limit: 50))")
+      + (table.unsettledDate.map { "; '\($0)' is read with the day first" } ?? "")
+    let column = "the column " + names.map { "'\($0.shortened(to: 60))'" }.joined(separator: " of ")
+    return (series[0], table.clock, column, remarks)
   }
 
   /// The points as the JSON of `curve`, averaged down to as many as that may have.
