@@ -21,6 +21,15 @@ struct LedgerTests {
         ranges.remove(number)
         set.remove(number)
       }
+      if random.chance(0.1) {
+        let start = Int64(random.below(UInt64(next + 1)))
+        let last = min(next, start + Int64(random.below(30)))
+        let limit = random.below(8)
+        let missing = (start...last).dropFirst().filter { !set.contains($0) }.prefix(limit)
+        set.formUnion(missing)
+        let added = ranges.insert(after: start, through: last, atMost: Int64(limit))
+        #expect(added == Int64(missing.count))
+      }
       let bound = Int64(random.below(UInt64(next + 2)))
       #expect(ranges.count(after: bound) == Int64(set.count { $0 > bound }))
     }

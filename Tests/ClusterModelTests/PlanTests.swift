@@ -106,7 +106,7 @@ struct PlanTests {
       """,
     ])
   func textLayouts(text: String) throws {
-    #expect(try ClusterLayout(parsing: Array(text.utf8), source: "nodes") == ClusterLayout(masters: 3))
+    #expect(try ClusterState(parsing: Array(text.utf8), source: "nodes").layout == ClusterLayout(masters: 3))
   }
 
   @Test(
@@ -119,7 +119,7 @@ struct PlanTests {
       ("node,first_slot,last_slot\n0,0,9\n", "nodes: 16374 slots are unassigned"),
     ])
   func badTexts(text: String, reason: String) {
-    let error = #expect(throws: InputError.self) { try ClusterLayout(parsing: Array(text.utf8), source: "nodes") }
+    let error = #expect(throws: InputError.self) { try ClusterState(parsing: Array(text.utf8), source: "nodes") }
     #expect(error?.description.hasPrefix(reason) == true, "\(String(describing: error))")
   }
 

@@ -51,6 +51,9 @@ extension Cluster {
         "Can't assign hashslot \(slot) to a different node while I still hold keys for this hash slot.")
     }
     if !hasKeys { nodes[node].migrating.removeAll { $0.slot == slot } }
+    if peer == node, let open = nodes[node].importing.first(where: { $0.slot == slot }) {
+      moveWrites(ofSlots: 1, from: Int(open.peer), to: node)
+    }
     setOwner(peer, of: slot, for: node)
     if wasMine, peer != node, belief(node, node).pointee.slotCount == 0, settings.allowsReplicaMigration {
       handOverWrites(node)

@@ -36,7 +36,7 @@ extension Cluster {
     }
   }
 
-  private func isDataFresh(_ node: Int, _ now: Int64) -> Bool {
+  func isDataFresh(_ node: Int, _ now: Int64) -> Bool {
     guard settings.replicaValidityFactor > 0 else { return true }
     let replication = nodes[node].replication
     var age = now - (replication.isConnected ? replication.lastInteraction : replication.downSince)
@@ -158,6 +158,7 @@ extension Cluster {
     promote(node, over: master)
     for slot in 0..<HashSlot.count where owner(of: slot, for: node) == master { setOwner(node, of: slot, for: node) }
     endHandover(node)
+    settleUnsavedWrites()
     updateState(node)
     queue.schedule(.synced(node: UInt16(node)), at: now + configurationSync())
   }

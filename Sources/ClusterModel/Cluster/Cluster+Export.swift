@@ -38,6 +38,7 @@ extension Cluster {
     guard let export = slotExport else { return }
     slotExport?.isTaken = true
     for (key, entry) in export.entries { transfer(key, entry, at: export.target) }
+    moveWrites(ofSlots: export.slots.count, from: export.source, to: export.target)
     if servedSlots(export.source) == export.slots.count { handOverWrites(export.source) }
     for slot in export.slots.ranges.joined() {
       setOwner(export.target, of: slot, for: export.target)

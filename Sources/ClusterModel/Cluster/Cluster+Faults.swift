@@ -7,6 +7,7 @@ extension Cluster {
   public mutating func kill(_ node: Int) {
     guard nodes[node].process != .dead else { return }
     nodes[node].process = .dead
+    nodes[node].replication.saved = lastSavedWrite(of: node)
     note(.killed, node)
     for message in nodes[node].messagesHeld { slab.release(message.place) }
     nodes[node].messagesHeld = []
@@ -99,10 +100,10 @@ extension Cluster {
       belief(node, peer).pointee.linkGeneration &+= 1
       nodes[node].linksDown += 1
     }
-    if !settings.keepsDataOnRestart { forgetData(node) }
     nodes[node].replication.isConnected = false
     nodes[node].replication.downSince = nowMs
     note(.restarted, node)
+    restoreSavedData(node)
     queue.schedule(.tick(node: UInt16(node), incarnation: nodes[node].incarnation), at: now + .milliseconds(1))
   }
 

@@ -12,17 +12,22 @@ struct WriteStream {
   var fork: Int64
   /// Writes made in it: they are numbered from 1.
   var length: Int64 = 0
-  /// Writes among them that no client was told of, or not yet.
+  /// Writes among them that cannot count as lost: not acknowledged, already counted, or moved to another stream.
   var untold = NumberRanges()
   /// Writes of it whose fate is accounted for, and how many of them a master still has.
   var settled: Int64 = 0
   var kept: Int64 = 0
+  /// The times of the latest writes; only with `Persistence.everySecond`.
+  var recentTimes: ArraySlice<SimTime> = []
 }
 
 /// A write's place in a stream.
 struct WriteIdentity: BitwiseCopyable {
   var stream: Int32
   var number: Int64
+
+  /// The position of a node without data.
+  static let beforeAll = WriteIdentity(stream: -1, number: 0)
 }
 
 /// A node's place in a stream.
@@ -43,6 +48,10 @@ struct ReplicationState {
   /// What a delivery under way carries; -1 if none is.
   var flying: Int64 = -1
   var flyingOffset: Int64 = 0
+  /// The last write on its disk when it was killed.
+  var saved = WriteIdentity.beforeAll
+  /// The fraction of a write that rounding left over when a slot migrated.
+  var unmovedFraction = 0.0
 }
 
 /// Acknowledged writes, and those among them that no master has any more.
@@ -58,7 +67,7 @@ public struct WriteCounts: RunningTotals, Equatable {
 
 extension Cluster {
   /// Bytes of one write in a stream.
-  private static let writeBytes: Int64 = 100
+  static let writeBytes: Int64 = 100
 
   mutating func openStream(writer: Int, parent: Int, fork: Int64) -> Int {
     streams.append(WriteStream(writer: writer, parent: parent, fork: fork))
@@ -68,25 +77,26 @@ extension Cluster {
   /// A master acknowledges a write; it reaches the replicas later.
   mutating func acknowledge(at node: Int, slot: Int) {
     guard slotExport?.source != node else { return acknowledge(makeUntoldWrite(at: node), slot: slot) }
-    makeWrite(at: node)
+    makeWrites(1, at: node)
     writes.acknowledged += 1
   }
 
   /// A write that no client is told of.
   @discardableResult
   mutating func makeUntoldWrite(at node: Int) -> WriteIdentity {
-    makeWrite(at: node)
+    makeWrites(1, at: node)
     let stream = nodes[node].replication.stream
     let number = streams[stream].length
     streams[stream].untold.append(number)
     return WriteIdentity(stream: Int32(stream), number: number)
   }
 
-  private mutating func makeWrite(at node: Int) {
+  mutating func makeWrites(_ count: Int64, at node: Int) {
     let stream = nodes[node].replication.stream
-    streams[stream].length += 1
+    streams[stream].length += count
+    if settings.persistence == .everySecond { recordWriteTime(in: stream) }
     nodes[node].replication.applied = streams[stream].length
-    nodes[node].replication.offset += Self.writeBytes
+    nodes[node].replication.offset += count * Self.writeBytes
     flush(node)
   }
 
@@ -99,10 +109,11 @@ extension Cluster {
       return
     }
     let stream = Int(write.stream)
-    streams[stream].untold.remove(write.number)
     // A failover may have dropped it already while a replica's word was on its way.
     if write.number <= streams[stream].settled, write.number > streams[stream].kept {
       tellLoss(of: 1, in: stream, to: nil, because: "acknowledged after a failover had dropped it")
+    } else {
+      streams[stream].untold.remove(write.number)
     }
   }
 
@@ -229,6 +240,7 @@ extension Cluster {
     nodes[node].replication.offset = nodes[master].replication.offset
     nodes[node].keyspace.replace(with: nodes[master].keyspace)
     mayChangeCoverage = true
+    settleUnsavedWrites()
   }
 
   /// A replica becomes a master: its own stream begins where it stands.
@@ -270,21 +282,20 @@ extension Cluster {
     streams.reduce(0) { $1.parent == stream ? max($0, $1.fork) : $0 }
   }
 
-  private mutating func settle(_ stream: Int, kept: Int64, by successor: Int, because reason: String? = nil) {
+  private mutating func settle(_ stream: Int, kept: Int64, by successor: Int) {
     let length = streams[stream].length
     guard length > streams[stream].settled else { return }
     let from = max(kept, streams[stream].settled)
     streams[stream].settled = length
     streams[stream].kept = max(kept, streams[stream].kept)
-    let lost = length - from - streams[stream].untold.count(after: from)
+    let lost = streams[stream].untold.insert(after: from, through: length)
     guard lost > 0 else { return }
     let isDead = nodes[streams[stream].writer].process == .dead
     tellLoss(
       of: lost, in: stream, to: successor,
-      because: reason
-        ?? (isDead
-          ? "the master died before its replicas had them"
-          : "acknowledged by a master that could not reach its replicas, or was replaced and did not know"))
+      because: isDead
+        ? "the master died before its replicas had them"
+        : "acknowledged by a master that could not reach its replicas, or was replaced and did not know")
   }
 
   mutating func tellLoss(of count: Int64, in stream: Int, to successor: Int?, because reason: String) {
@@ -298,6 +309,8 @@ extension Cluster {
     if stream >= 0, streams[stream].writer == node {
       streams[stream].settled = streams[stream].length
       streams[stream].kept = streams[stream].length
+      guard settings.persistence != .everyWrite else { return }
+      for (stream, reached) in history(of: node) { streams[stream].untold.insert(after: 0, through: reached) }
     }
   }
 
@@ -312,18 +325,5 @@ extension Cluster {
       else { continue }
       settle(stream, kept: streams[state.stream].fork, by: heir)
     }
-  }
-
-  /// The process starts with nothing: what replicas do not have is gone.
-  mutating func forgetData(_ node: Int) {
-    nodes[node].keyspace = Keyspace()
-    guard isMaster(node, for: node) else {
-      nodes[node].replication.stream = -1
-      return
-    }
-    let stream = nodes[node].replication.stream
-    if stream >= 0 { settle(stream, kept: 0, by: node, because: "the process started again without its data") }
-    nodes[node].replication.stream = openStream(writer: node, parent: -1, fork: 0)
-    nodes[node].replication.applied = 0
   }
 }

@@ -78,5 +78,6 @@ extension Cluster {
     if isUp, isMaster, nowMs - nodes[node].minoritySeenAt < rejoinDelay { return }
     nodes[node].isStateOK = isUp
     note(isUp ? .stateUp : .stateDown, node)
+    if isUp, isMaster { settleUnsavedWrites() }
   }
 }

@@ -54,6 +54,8 @@ public struct Cluster: ~Copyable {
   var claims: [SlotClaim] = []
   var network = NetworkConditions()
   var streams: [WriteStream] = []
+  /// Whether a node has restarted from a disk that may lack writes.
+  var hasRestoredData = false
   var slotOnTheMove: SlotOnTheMove?
   var slotExport: SlotExport?
   /// Set by changes that leave no event, but may change which slots clients can use.

@@ -13,6 +13,31 @@ struct NumberRanges {
     }
   }
 
+  /// Adds the lowest missing numbers of an interval, and returns how many; O(ranges).
+  @discardableResult
+  mutating func insert(after bound: Int64, through last: Int64, atMost limit: Int64 = .max) -> Int64 {
+    guard bound < last, limit > 0 else { return 0 }
+    let start = ranges.firstIndex { $0.upperBound >= bound } ?? ranges.count
+    var next = start
+    var lowest = bound + 1
+    var highest = bound
+    var added: Int64 = 0
+    while true {
+      while next < ranges.count, ranges[next].lowerBound <= highest + 1 {
+        lowest = min(lowest, ranges[next].lowerBound)
+        highest = ranges[next].upperBound
+        next += 1
+      }
+      let gapEnd = next < ranges.count ? min(last, ranges[next].lowerBound - 1) : last
+      let count = min(gapEnd - highest, limit - added)
+      guard count > 0 else { break }
+      highest += count
+      added += count
+    }
+    ranges.replaceSubrange(start..<next, with: [lowest...highest])
+    return added
+  }
+
   /// Takes a number out if it is in it; O(ranges after it).
   mutating func remove(_ number: Int64) {
     guard let index = ranges.lastIndex(where: { $0.lowerBound <= number }), ranges[index].contains(number) else {

@@ -26,7 +26,11 @@ public struct ClusterSettings: Sendable {
   /// `repl-ping-replica-period` in milliseconds.
   public var replicationPingPeriodMs: Int64 = 10_000
   /// Whether a node that restarts still has its keys.
-  public var keepsDataOnRestart = true
+  public var keepsDataOnRestart: Bool {
+    get { persistence != .nothing }
+    set { persistence = newValue ? .everyWrite : .nothing }
+  }
+  package var persistence = Persistence.everyWrite
   /// The rules of the protocol and their known variants.
   public var rules = ProtocolRules.version7_0
   /// Delays of the network and of the machines.

@@ -31,18 +31,6 @@ public struct ClusterLayout: Sendable, Equatable {
     owners = try reader.finish(at: text.root["nodes"]?.place ?? text.root.place)
   }
 
-  /// Reads a layout in JSON, the reply to `CLUSTER NODES`, nodes.conf, or the output of `cluster plan create`.
-  package init(parsing bytes: [UInt8], source: String) throws(InputError) {
-    let text = String(decoding: bytes, as: UTF8.self)
-    guard let first = text.first(where: { !$0.isWhitespace }), first.isLetter || first.isNumber else {
-      self = try ClusterLayout(JSONText(lenient: bytes, source: source))
-      return
-    }
-    var reader = LayoutReader()
-    reader.read(text: text, source: source)
-    self = ClusterLayout(owners: try reader.finish(at: InputPlace(source: source)))
-  }
-
   /// The position of a master by its name.
   public func index(of name: String) -> Int? { owners.firstIndex { $0.name == name } }
 
@@ -71,6 +59,9 @@ public struct ClusterLayout: Sendable, Equatable {
 struct LayoutReader {
   var owners: [SlotOwner] = []
   var findings: [InputDiagnostic] = []
+  var addresses: [String: String] = [:]
+  var failedMasters: [String] = []
+  var openSlots = SlotSet()
   /// The position of each slot's owner.
   private var ownerOfSlot = [Int?](repeating: nil, count: HashSlot.count)
 

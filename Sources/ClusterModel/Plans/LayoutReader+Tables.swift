@@ -57,9 +57,18 @@ extension LayoutReader {
     let flags = fields[2].split(separator: ",")
     // A slot in brackets is being migrated; its owner lists it as well.
     let ranges = fields[8...].filter { !$0.hasPrefix("[") }
+    for field in fields[8...] where field.hasPrefix("[") {
+      guard let slot = Int(field.dropFirst().prefix { $0 != "-" }), slot < HashSlot.count else {
+        find(place, "'\(field)' is not an open slot", "slots are numbered from 0 to 16383")
+        continue
+      }
+      openSlots.insert(slot)
+    }
     let isUsable = !ranges.isEmpty || !flags.contains { ["fail", "handshake", "noaddr"].contains($0) }
     guard flags.contains("master"), isUsable else { return true }
     add(fields[0], at: place)
+    addresses[fields[0]] = String(fields[1].prefix { $0 != "@" && $0 != "," })
+    if flags.contains(where: { ["fail", "fail?", "noaddr"].contains($0) }) { failedMasters.append(fields[0]) }
     for range in ranges {
       let ends = range.split(separator: "-", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
       readRange(ends[0], ends[ends.count - 1], of: owners.count - 1, at: place)

@@ -2,7 +2,21 @@
 
 import SimEngine
 
+/// An outage that has not ended.
+package struct OpenOutage: Sendable {
+  /// Its length so far.
+  package let seconds: Double
+  /// The share of the masters that are dead, and that no failover can replace.
+  package let irreplaceableShare: Double
+}
+
 extension SessionStore {
+  /// `nil` if all slots are available.
+  package var openOutage: OpenOutage? {
+    guard let start = measures.outageStart, start < now else { return nil }
+    return OpenOutage(seconds: (now - start).seconds, irreplaceableShare: cluster.irreplaceableShare)
+  }
+
   /// Measures which share of the slots the average client cannot use from now on.
   mutating func lookAtCoverage() {
     cluster.mayChangeCoverage = false
@@ -34,6 +48,28 @@ extension Cluster {
       let pausedFor = nowMs - (nodes[node].writesPausedUntil - Self.longestPauseMs)
       return replicas[node] >= replicasAwaited && !(holdsWrites(node) && pausedFor >= Self.toleratedPauseMs)
     }
+  }
+
+  /// Whether another master has taken this one's slots with a later epoch.
+  func isReplaced(_ master: Int) -> Bool {
+    guard let slot = slots(of: master).first else { return true }
+    for other in 0..<nodeCount where owner(of: slot, for: other) == other {
+      if configEpoch(other) > configEpoch(master) { return true }
+    }
+    return false
+  }
+
+  /// A failover needs a majority of the masters, and a replica with recent data.
+  fileprivate var irreplaceableShare: Double {
+    let masters = (0..<nodeCount).filter { isMaster($0) && !isReplaced($0) }
+    var dead = masters.filter { isDead($0) }
+    if 2 * dead.count < masters.count {
+      for node in 0..<nodeCount where !isDead(node) {
+        guard let master = masterOf(node), isDataFresh(node, nowMs) else { continue }
+        dead.removeAll { $0 == master }
+      }
+    }
+    return Double(dead.count) / Double(max(1, masters.count))
   }
 
   private func confirms(_ replica: Int, for master: Int) -> Bool {

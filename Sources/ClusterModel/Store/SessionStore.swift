@@ -166,7 +166,9 @@ public struct SessionStore: ~Copyable {
   /// Skips what lies between now and the next operation, if nothing happens meanwhile.
   private mutating func restIfQuiet() {
     let timeout = SimDuration.milliseconds(settings.cluster.nodeTimeoutMs)
-    let end = min(agenda.nextTime ?? horizon, horizon)
+    // Writes of a skipped period have no times, so it ends before those that a kill could lose.
+    let unsaved = settings.cluster.persistence.unsavedPeriod
+    let end = min(agenda.nextTime.map { $0 - unsaved } ?? horizon, horizon)
     guard end - now > timeout * 4, reshards.allSatisfy(\.isDone), cluster.isAtRest else { return }
     measures.restBegins(at: now, until: end, sent: cluster.sent)
     let hasLeapt = cluster.leapOverRest(until: end)

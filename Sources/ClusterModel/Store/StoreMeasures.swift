@@ -51,6 +51,8 @@ struct StoreMeasures {
   var explainedLosses: Int64 = 0
   private var missing = 0.0
   private var coveredSince = SimTime.zero
+  /// When the present outage began; `nil` while all slots are available.
+  private(set) var outageStart: SimTime?
 
   /// Bus traffic before and after the stretch that is skipped, and where that lies.
   private var restFrom = SimTime.zero
@@ -86,6 +88,7 @@ struct StoreMeasures {
   mutating func cover(missing share: Double, at time: SimTime) {
     settle(at: time)
     missing = share
+    outageStart = share > 0 ? outageStart ?? time : nil
   }
 
   private mutating func settle(at time: SimTime) {

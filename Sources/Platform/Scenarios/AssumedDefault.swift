@@ -37,6 +37,8 @@ package enum DefaultCondition: String, Sendable {
   case rentedDisks
   /// A played failure or a live crowd that moves viewers, or a played failure that could move them to another site.
   case steeredViewers, noFailover
+  /// A simulated session cluster in which a node restarts.
+  case clusterRestart
 }
 
 extension SettingsTable {
@@ -76,7 +78,6 @@ extension Scenario {
 
   /// The defaults that this scenario uses, given the text that it was read from.
   package func assumedDefaults(in text: JSONNode) -> [AssumedDefault] {
-    guard kind == .platform else { return [] }
     let unused = UnusedKeys(self).all.map(\.key)
     var defaults: [AssumedDefault] = []
     var text = text
@@ -84,7 +85,7 @@ extension Scenario {
     if case .object(let members) = text.content, text["today"] == nil {
       text.content = .object(members + [.init(key: "today", keyPlace: text.place, value: .init(.null, at: text.place))])
     }
-    for key in Self.omittedDefaults.find(in: text) {
+    for key in Self.omittedDefaults.find(in: text) where kind == .platform || key.path.hasPrefix("cluster.") {
       let isUnused = unused.contains { group in [".", "["].contains { (key.path + ".").hasPrefix(group + $0) } }
       guard !isUnused, !key.statedSiblings.contains(key.step["unless"] ?? ""),
         key.step["if"].flatMap(DefaultCondition.init).map(has) ?? true, let (path, place) = reach(of: key.path),
@@ -116,6 +117,7 @@ extension Scenario {
         || playsSiteFailure && (cdn.steering != nil || cdn.overflow != nil)
         || hasLiveEvent && (cdn.steering?.above != nil || cdn.edge.ownsSites && cdn.overflow != nil)
     case .noFailover: playsSiteFailure && cdn.overflow == nil
+    case .clusterRestart: !runsCachesOnly && cluster?.restartsNodes == true
     }
   }
 

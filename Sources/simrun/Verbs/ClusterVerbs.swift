@@ -60,7 +60,8 @@ enum ClusterVerbs {
   private static let stateOption = Option.value(
     "from-file", "STATE", completion: .file,
     "Slot assignment: the reply to CLUSTER NODES, nodes.conf, the output of 'plan create', or "
-      + "{\"nodes\": [{\"id\": \"a\", \"slots\": [[0, 5460]]}]}. The unique start of a node's ID names it.")
+      + "{\"nodes\": [{\"id\": \"a\", \"slots\": [[0, 5460]]}]}. A node's address or the unique start of its ID names it."
+  )
 
   private static let reshardVerb = Verb(
     "reshard", "Plan to move a number of slots to one master.",
@@ -100,19 +101,21 @@ enum ClusterVerbs {
   }
 
   @Sendable static func reshard(_ invocation: Invocation) throws -> ExitStatus {
-    let layout = try layout(invocation)
+    let state = try state(invocation)
+    let layout = state.layout
     let count = Int(try required(try invocation.integer("slots", in: 0...1_000_000), "slots", invocation))
-    let destination = try node(try required(invocation.text("to"), "to", invocation), "to", layout, invocation)
-    let sources = try invocation.list("sources").map { try node($0, "sources", layout, invocation) }
+    let destination = try node(try required(invocation.text("to"), "to", invocation), "to", state, invocation)
+    let sources = try invocation.list("sources").map { try node($0, "sources", state, invocation) }
     let plan = try refusing(invocation) { () throws(PlanRefusal) in
       try SlotPlan(resharding: layout.owners, count: count, to: destination, from: sources.isEmpty ? nil : sources)
     }
-    try show(plan, layout, invocation)
+    try SlotPlanOutput(plan: plan, state: state).show(invocation, ifEmpty: "No slot moves")
     return .success
   }
 
   @Sendable static func rebalance(_ invocation: Invocation) throws -> ExitStatus {
-    let layout = try layout(invocation)
+    let state = try state(invocation)
+    let layout = state.layout
     var rule = SlotPlan.BalanceRule(masters: layout.owners.count)
     rule.usesEmptyMasters = invocation.flag("use-empty")
     rule.thresholdPercent = Float(try invocation.number("threshold", in: 0...100) ?? 2)
@@ -120,41 +123,32 @@ enum ClusterVerbs {
       guard let weight = Float(text), weight >= 0, weight.isFinite else {
         throw invocation.error("weight", "'\(text)' is not a non-negative weight")
       }
-      rule.weights[try node(name, "weight", layout, invocation)] = weight
+      rule.weights[try node(name, "weight", state, invocation)] = weight
     }
     let plan = try refusing(invocation) { () throws(PlanRefusal) in
       try SlotPlan(rebalancing: layout.owners, by: rule)
     }
-    try show(plan, layout, invocation)
+    try SlotPlanOutput(plan: plan, state: state).show(invocation, ifEmpty: "No slot moves: the cluster is balanced")
     return .success
-  }
-
-  private static func show(_ plan: SlotPlan, _ layout: ClusterLayout, _ invocation: Invocation) throws {
-    var table = Table(["slot_first", "slot_last", "source", "destination"], text: ["source", "destination"])
-    for range in plan.ranges {
-      table.append([
-        .integer(Int64(range.slots.lowerBound)), .integer(Int64(range.slots.upperBound)),
-        .text(layout.owners[range.source].name), .text(layout.owners[range.destination].name),
-      ])
-    }
-    try OutputFormat.show(table, invocation)
   }
 
   // MARK: Arguments
 
-  private static func layout(_ invocation: Invocation) throws -> ClusterLayout {
+  private static func state(_ invocation: Invocation) throws -> ClusterState {
     let path = try required(invocation.text("from-file"), "from-file", invocation)
-    return try ClusterLayout(parsing: InputFile.text(path), source: path)
+    return try ClusterState(parsing: InputFile.text(path), source: path)
   }
 
   private static func node(
-    _ name: String, _ option: String, _ layout: ClusterLayout, _ invocation: Invocation
+    _ name: String, _ option: String, _ state: ClusterState, _ invocation: Invocation
   ) throws -> Int {
-    if let index = layout.index(of: name) { return index }
-    let names = layout.owners.map(\.name)
-    let matches = names.indices.filter { names[$0].count == 40 && names[$0].hasPrefix(name) }
+    if let index = state.layout.index(of: name) { return index }
+    let names = state.layout.owners.map(\.name)
+    let matches = names.indices.filter {
+      state.addresses[names[$0]] == name || names[$0].count == 40 && names[$0].hasPrefix(name)
+    }
     if matches.count == 1, !name.isEmpty { return matches[0] }
-    let known = names.prefix(12).joined(separator: ", ") + (names.count > 12 ? ", ..." : "")
+    let known = names.prefix(12).map(state.shortName).joined(separator: ", ") + (names.count > 12 ? ", ..." : "")
     throw invocation.error(
       option, "there is no node '\(name)'",
       suggestion: NameSuggestion.phrase(for: name, in: names) ?? "there are \(known)")

@@ -12,6 +12,7 @@ package struct ClusterSpan: Sendable {
   var busiestNode = ResourceUse()
   /// How long reshards were under way in the whole run, and how many did not finish; `nil` if the scenario has none.
   var reshards: (seconds: Double, unfinished: Int)?
+  var openOutage: OpenOutage?
 
   init(_ totals: StoreTotals, nodes: Int) {
     self.totals = totals
@@ -169,6 +170,13 @@ package struct ClusterMetrics: MetricGroup {
   package let unfinishedReshards = Measure<ClusterSpan>(
     "cluster_unfinished_reshards", "reshards that did not finish", better: .less,
     when: { $0.reshards != nil }, value: { Double($0.reshards?.unfinished ?? 0) })
+  package let openOutage = Measure<ClusterSpan>(
+    "cluster_open_outage_s", "length so far of an outage that had not ended with the run", unit: "s", better: .less
+  ) { $0.openOutage?.seconds ?? 0 }
+  package let irreplaceableMasters = Measure<ClusterSpan>(
+    "cluster_irreplaceable_share", "share of masters that are dead at the end, and that no failover can replace",
+    better: .less
+  ) { $0.openOutage?.irreplaceableShare ?? 0 }
 }
 
 /// The nodes of the cluster, one by one.

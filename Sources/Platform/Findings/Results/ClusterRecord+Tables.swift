@@ -33,6 +33,7 @@ extension ClusterRecord {
         busiestNode(in: window), seconds: (totals[window.end] - totals[window.start]).elapsed.seconds)
     }
     span.busiestNode.peak = steps.map(busiestNode).max() ?? .nan
+    span.openOutage = openOutage
     span.reshards = reshards(of: scenario)
     return Metrics.cluster.rows(of: span, in: .summary)
   }

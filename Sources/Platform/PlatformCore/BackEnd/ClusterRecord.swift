@@ -16,6 +16,7 @@ package struct ClusterRecord: Sendable {
   package var writeLatencies = LogLinearHistogram()
   package var events: [ClusterEventRecord] = []
   package var nodes = 0
+  package var openOutage: OpenOutage?
   /// Invariants that broke, in order.
   package var violations: [String] = []
 

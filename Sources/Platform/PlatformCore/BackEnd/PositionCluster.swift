@@ -188,6 +188,7 @@ struct PositionClusterState: PartitionState, ~Copyable {
     course.readLatencies = store.readLatency
     course.writeLatencies = store.writeLatency
     course.events = store.events
+    course.openOutage = store.openOutage
     course.nodes = store.cluster.nodeCount
     course.violations = record.violations
     return .cluster(course)

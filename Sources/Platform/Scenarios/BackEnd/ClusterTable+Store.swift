@@ -16,6 +16,7 @@ extension ClusterTable {
     settings.cluster.rules = rules == .fixed ? .fixed : .version7_0
     settings.cluster.requiresFullCoverage = requiresFullCoverage
     settings.cluster.allowsReadsWhenDown = allowsReadsWhenDown
+    settings.cluster.persistence = persistence
     settings.cluster.timing.latency = latency
     settings.cluster.timing.jitterMean = jitter
     settings.cluster.timing.loss = loss
@@ -40,6 +41,11 @@ extension ClusterTable {
     }
     settings.operations = events.map { StoreOperation(at: $0.moment(after: start), $0.storeAction) }
     return settings
+  }
+
+  /// Whether an event starts a node again.
+  var restartsNodes: Bool {
+    events.contains { $0.action == .rollingRestart || $0.action == .kill && $0.lasting > .zero }
   }
 
   /// When each scale-out and scale-in begins, in a run that starts at a local time of day.

@@ -1,3 +1,4 @@
+package import ClusterModel
 public import SimEngine
 public import TextFormats
 
@@ -63,6 +64,7 @@ public struct ClusterTable: SettingsGroup, Equatable {
   public var pipeline = 10
   /// Bytes of a key with its value.
   public var keyBytes: Int64 = 100
+  package var persistence = Persistence.everyWrite
   package var migration = Migration.keyByKey
   /// Bits a second between two nodes.
   package var bandwidth: Int64 = 10_000_000_000
@@ -92,6 +94,10 @@ public struct ClusterTable: SettingsGroup, Equatable {
         "cluster-require-full-coverage: one unserved slot takes the cluster down."
       )
       .flag("reads_when_down", \.allowsReadsWhenDown, "cluster-allow-reads-when-down.")
+      .choice(
+        "persistence", \.persistence, "What a restarted node has: every write, all but the last second, or nothing."
+      )
+      .assumed("a restarted node has every write on disk", under: .any, if: .clusterRestart)
     let network =
       nodes
       .choice(

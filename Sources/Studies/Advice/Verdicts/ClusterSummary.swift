@@ -21,8 +21,8 @@ package struct ClusterSummary {
     }
     guard isAlone else {
       let slots = reshard.map { "the reshard \($0)" } ?? positive("{} slots migrated", metrics.movedSlots)
-      let unavailable = positive("unavailable slots for {}", metrics.unavailable)
-      return [("Cluster", list(slots, failovers, unavailable, redirections, lost))]
+      let unavailable = openOutage ?? positive("unavailable slots for {}", metrics.unavailable)
+      return [("Cluster", list(slots, failovers, unavailable, redirections, lost)), ("Outage", outageCause)]
     }
     let commands = figures.mean(metrics.commands).map(DisplayNumber.count) ?? ""
     let gossip = phrase("gossip of {} per node", metrics.gossipPerNode)
@@ -31,6 +31,7 @@ package struct ClusterSummary {
       (
         "Clients", list(availability, phrase("{} of \(commands) commands failed", metrics.failedCommands), redirections)
       ),
+      ("Outage", outageCause),
       ("Writes", list(lost, phrase("p99 latency {}", metrics.writeLatest))),
       ("Cluster", list(phrase("{} nodes", metrics.nodes), failovers ?? "no failover", gossip)),
     ]
@@ -40,7 +41,23 @@ package struct ClusterSummary {
   package var clause: String? { isAlone ? list(reshard.map { "the reshard \($0)" }, availability) : nil }
 
   private var availability: String {
-    positive("slots were unavailable for {}", metrics.unavailable) ?? "no slot was unavailable"
+    openOutage ?? positive("slots were unavailable for {}", metrics.unavailable) ?? "no slot was unavailable"
+  }
+
+  private var openOutage: String? {
+    let outages = figures.values(metrics.openOutage, "all")
+    let count = outages.count { $0 > 0 }
+    guard count > 0 else { return nil }
+    let runs = count == outages.count ? "the run" : "\(count) of \(outages.count) runs"
+    return phrase("slots were still unavailable at the end of \(runs) ({} so far)", metrics.unavailable)
+  }
+
+  private var outageCause: String? {
+    guard openOutage != nil, let share = figures.values(metrics.irreplaceableMasters, "all").max() else { return nil }
+    guard share > 0 else { return "did not end: a fault or its failover outlasts the run" }
+    return share >= 0.5
+      ? "did not end: at least half of the masters are dead, so no majority can elect a replica"
+      : "did not end: a dead master has no replica that can take over"
   }
 
   private var reshard: String? {

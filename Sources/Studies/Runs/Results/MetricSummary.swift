@@ -50,7 +50,7 @@ package struct MetricSummary {
 
   // MARK: - Values
 
-  private func values(_ metric: Metric, _ entity: String) -> [Double] {
+  package func values(_ metric: Metric, _ entity: String) -> [Double] {
     guard let figure = table[ResultFolder.Key(metric, entity: entity)] else { return [] }
     return runs.map { figure.values[$0] }.filter(\.isFinite)
   }

@@ -35,6 +35,7 @@ struct ClusterSwarm {
     fields.append("\"events\": [\(happenings.joined(separator: ", "))]")
     fields.append("\"migration\": \"\(pick(["key-by-key", "atomic"]))\"")
     fields.append("\"bandwidth\": \"\(pick(["10Gbit/s", "100Mbit/s"]))\"")
+    fields.append("\"persistence\": \"\(pick(["every-write", "every-second", "none"]))\"")
     return "{ \(fields.joined(separator: ", ")) }"
   }
 
