@@ -101,6 +101,12 @@ public struct OnnxWriter {
       message.text(1, "")
       message.integer(2, opset)
     }
+    for domain in Set(nodes.compactMap(\.domain)).sorted() {
+      model.message(8) { message in
+        message.text(1, domain)
+        message.integer(2, 1)
+      }
+    }
     // determinism: the keys are put in order.
     for key in network.metadata.keys.sorted() {
       model.message(14) { entry in
@@ -220,6 +226,8 @@ public struct OnnxWriter {
     let target = quantizer == nil ? output : "\(output)/float"
     if plan[index]?.dynamic != nil, let weight = weights[index], !(node.operation.own is TransposedConvolution) {
       addDynamic(index, weight, as: target)
+    } else if let blocks = plan[index]?.blocks {
+      addBlockwise(index, blocks, as: target)
     } else if node.operation.own is Dense {
       addDense(index, as: target)
     } else if node.operation.own is Gathering, let table = network.parameters[node.inputs[0]],

@@ -41,6 +41,8 @@ struct OnnxWrittenNode {
   /// Names of its outputs; those that nobody wants are empty.
   var outputs: [String]
   var attributes: [OnnxWrittenAttribute] = []
+  /// `nil` for a standard operator.
+  var domain: String?
 }
 
 extension OnnxConstant {
@@ -62,6 +64,7 @@ extension OnnxWrittenNode {
       for output in outputs { message.text(2, output) }
       message.text(3, name)
       message.text(4, type)
+      if let domain { message.text(7, domain) }
       for attribute in attributes {
         message.message(5) { field in
           switch attribute {

@@ -1,8 +1,10 @@
 extension Network {
   /// A warning that names every node with weights that no configuration quantizes; `nil` if there is none.
-  package var floatLayerWarning: String? {
+  package var floatLayerWarning: String? { floatLayerWarning(quantizesTables: false) }
+
+  func floatLayerWarning(quantizesTables: Bool) -> String? {
     var byKind: [(kind: String, names: [String])] = []
-    for node in nodes {
+    for node in nodes where !(quantizesTables && node.operation.own is Gathering) {
       guard let kind = floatLayerKind(node) else { continue }
       if let row = byKind.firstIndex(where: { $0.kind == kind }) {
         byKind[row].names.append(node.name)

@@ -112,6 +112,12 @@ public struct Network: Sendable {
   /// Indices of the nodes whose weight and input are quantized: convolutions and dense layers, in execution order.
   public var quantizableNodes: [Int] { nodes.indices.filter { nodes[$0].operation.isQuantizable } }
 
+  /// Whether it has the operators of a transformer: dense layers, a softmax and products of computed matrices.
+  package var hasAttention: Bool {
+    nodes.contains(where: \.operation.isDense) && nodes.contains { $0.operation.own is Softmax }
+      && nodes.contains { $0.operation.own is MatrixMultiplication }
+  }
+
   /// The index of the node that computes a tensor.
   public func producer(of tensor: String) -> Int? { nodes.firstIndex { $0.output == tensor } }
 

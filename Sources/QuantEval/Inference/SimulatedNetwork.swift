@@ -9,6 +9,8 @@ public struct LayerQuantization: Sendable {
   public var input: AffineQuantizer?
   /// The range of an input that has no quantizer because each row gets its own.
   public var dynamic: DynamicRange?
+  /// The weight in blocks, in place of `weight`.
+  var blocks: WeightBlocks?
 
   /// A quantization of a layer.
   public init(weight: [AffineQuantizer]?, input: AffineQuantizer?) {
@@ -35,7 +37,9 @@ public struct SimulatedNetwork: Sendable {
   public init(_ network: Network, plan: QuantizationPlan) {
     var quantized = network
     for index in network.quantizableNodes {
-      guard let quantizers = plan[index]?.weight, let name = network.nodes[index].weight else { continue }
+      guard let name = network.nodes[index].weight else { continue }
+      if let blocks = plan[index]?.blocks { quantized.parameters[name] = blocks.dequantized }
+      guard let quantizers = plan[index]?.weight else { continue }
       quantized.parameters[name] = QuantizedWeight(network.weight(of: index), quantizers: quantizers).tensor
     }
     self.init(quantized: quantized, plan: plan)

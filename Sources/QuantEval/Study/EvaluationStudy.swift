@@ -44,6 +44,8 @@ public struct EvaluationConfiguration: Sendable {
   public var methodName: String
   /// Bits of weight and input of each layer, in execution order; empty where all have the same.
   public var layerBits: [Int] = []
+  /// If set, only the weights of dense layers are quantized, in blocks of this size.
+  package var blockSize: Int?
 
   /// A configuration.
   public init(
@@ -59,6 +61,9 @@ public struct EvaluationConfiguration: Sendable {
   }
 
   var isGuardedEasyQuant: Bool { method == .easyQuant && methodName == ActivationMethod.guardedEasyQuantName }
+
+  /// The scales of the weights, as `--weights` names them.
+  package var weightsName: String { blockSize.map { "per-block:\($0)" } ?? granularity.rawValue }
 
   /// The precision in short: `w8a8`, or `8-4-6` layer by layer.
   public var precision: String {
@@ -158,6 +163,9 @@ public struct EvaluationStudy: Sendable {
       }
       return mixed
     }
+    if let size = configuration.blockSize {
+      return QuantizationPlan(network, weightBits: configuration.weightBits, blockSize: size)
+    }
     switch configuration.method {
     case .range(let method):
       return QuantizationPlan(
@@ -184,8 +192,8 @@ public struct EvaluationStudy: Sendable {
   /// - Throws: `InputError` for a tensor that overflows.
   public func deployed(_ outcome: Outcome) throws -> (network: DeployedNetwork, score: ModelScore)? {
     let deployed: DeployedNetwork
-    if outcome.configuration.method == .dynamic {
-      guard outcome.plan.values.contains(where: { $0.dynamic != nil }) else { return nil }
+    if outcome.configuration.method == .dynamic || outcome.configuration.blockSize != nil {
+      guard outcome.plan.values.contains(where: { $0.dynamic != nil || $0.blocks != nil }) else { return nil }
       deployed = DeployedNetwork(dynamically: outcome.network, plan: outcome.plan)
     } else {
       let bits = outcome.plan.values.compactMap { $0.input?.levelCount }
@@ -203,7 +211,16 @@ public struct EvaluationStudy: Sendable {
   /// What to be careful of: layers that stay in float, few-valued and all-zero inputs, depthwise layers with one scale,
   /// outlier channels.
   public func warnings(_ configurations: [EvaluationConfiguration]) -> [String] {
-    var warnings = network.floatLayerWarning.map { [$0] } ?? []
+    warnings(configurations, quantizesTables: false)
+  }
+
+  /// - Parameter quantizesTables: Whether the export stores embedding tables in bytes.
+  package func warnings(_ configurations: [EvaluationConfiguration], quantizesTables: Bool) -> [String] {
+    var warnings = network.floatLayerWarning(quantizesTables: quantizesTables).map { [$0] } ?? []
+    let hasConvolutions = network.quantizableNodes.contains { !network.nodes[$0].operation.isDense }
+    if hasConvolutions, configurations.contains(where: { $0.blockSize != nil }) {
+      warnings.append("per-block quantizes only dense layers; convolutions stay in floating point")
+    }
     func add(_ text: String) { if !warnings.contains(text) { warnings.append(text) } }
     for configuration in configurations where configuration.method == .easyQuant {
       if configuration.isGuardedEasyQuant {

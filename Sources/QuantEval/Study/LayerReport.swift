@@ -61,9 +61,10 @@ public struct LayerReport: Sendable {
     return layers.map { index in
       let only = SimulatedNetwork(network, plan: plan.filter { $0.key == index }).outputs(rows.inputs)
       let score = ModelScore(only, float: logits, labels: rows.labels)
+      let scales: [Float]? = plan[index]?.blocks?.scales ?? plan[index]?.weight?.map(\.scale)
       return LayerReport(
         layer: network.nodes[index].name, node: index, graphwise: graphwise[index], layerwise: layerwise[index],
-        logits: score.logits, correct: score.correct, weightScales: plan[index]?.weight?.map(\.scale) ?? [],
+        logits: score.logits, correct: score.correct, weightScales: scales ?? [],
         input: plan[index]?.input, inputSaturation: saturated[index] / Double(max(1, rows.count)))
     }
   }

@@ -7,11 +7,14 @@ enum QuantEvalVerb {
   static let verb = Verb(
     "eval", "Score quantized configurations of a model against the float model.",
     discussion: """
-      A terminal gets the accuracy that is lost, the size that is saved and the layer that loses most. A pipe or \
-      --format gets one row per configuration, the float model first. Weights and inputs of convolutions and dense layers \
-      are quantized; the rest stays in float. --export-qdq writes the best configuration as a file that runs in \
-      integers: sums, pooled and joined tensors and the output are quantized too, as runtimes require. Its row comes \
-      last ("exported"), with its size and, where python3 has onnxruntime, milliseconds per row. Divergence rules \
+      A terminal gets the smallest exported file that loses at most --max-drop, with its loss, its saving and the layer \
+      that loses most. --export-qdq writes that file, or the most accurate one if all lose more. It runs in integers: \
+      embedding tables, sums, pooled and joined tensors and the output are quantized too, as runtimes require.
+
+      A pipe or --format gets one row per configuration, the float model first. Its scores are those with only the \
+      weights and inputs of convolutions and dense layers quantized; size_bytes and export_loss are those of its export. \
+      The row of a written file comes last ("exported"), with milliseconds per row where python3 has onnxruntime. \
+      By default, a transformer is also tried with dynamic ranges, and at 4 bits with blocks. Divergence rules \
       (kl-...) leave tensors with few distinct values on min-max and say so; kl-...:unguarded applies them as the \
       tools do. easyquant:guarded keeps min-max where EasyQuant's search does not help on held-back calibration rows. \
       A warning names the channels of the output whose loss the overall SQNR hides. For a file that is already \
@@ -30,7 +33,12 @@ enum QuantEvalVerb {
         "Precisions: 8 for weights and inputs, 4:8 for each, 8/4/6 layer by layer (the column bits of mixed.csv)."),
       QuantData.outputKindOption,
       .value("keep-float", "LAYER,...", "Layers that are not quantized."),
-      .value("weights", "G,...", standard: "per-tensor,per-channel", "Scales of weights: per-tensor, per-channel."),
+      .value(
+        "weights", "G,...", standard: "per-tensor,per-channel",
+        "Scales of weights: per-tensor, per-channel, or per-block[:SIZE] as in onnxruntime's int4, with float inputs."),
+      .value(
+        "max-drop", "D", standard: "\(LossLimit.standard)",
+        "Largest acceptable loss of accuracy; without labels, of agreement or cosine, or the share of noise power."),
       .value(
         "activations", "M,...", standard: "minmax",
         "Ranges of inputs: \(ActivationMethod.names.joined(separator: ", "))."),
@@ -45,9 +53,9 @@ enum QuantEvalVerb {
       .value("deep-rows", "N", "Input rows used for the per-layer tables; by default as many as take about a minute."),
       .value(
         "export-qdq", "OUT", completion: .file,
-        "Write the best configuration as ONNX with QuantizeLinear pairs, to run in integers."),
+        "Write the chosen configuration as ONNX, to run in integers."),
       .flag(
-        "layers-only", "Export only what the table scores: weights and inputs of layers, all else in float."),
+        "layers-only", "Quantize only the weights and inputs of layers in the export; all else stays in float."),
       .value("outputs", "DIR", completion: .folder, "Write the outputs of each configuration as .npy."),
       .flag("int4", "Store exported weights of at most 4 bits as int4, two in a byte (opset 21)."),
       .repeated("fail-if", "EXPR", "Exit with status 3 if a configuration meets COLUMN < > <= >= NUMBER."),
@@ -61,15 +69,17 @@ enum QuantEvalVerb {
     ], action: run)
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
-    let configurations = try configurations(invocation)
+    let asked = try QuantGrid.configurations(invocation)
+    let maxDrop = try invocation.number("max-drop", in: 0...1) ?? LossLimit.standard
     let conditions = try QuantCondition.all(invocation, columns: QuantTables.testedColumns)
     try refuseIgnored(invocation)
-    try checkDynamic(configurations, invocation)
+    try checkDynamic(asked, invocation)
     QuantData.endAtOnce()
     if let task = invocation.text("task") {
-      return try QuantEffect.run(invocation, task: task, configurations)
+      return try QuantEffect.run(invocation, task: task, asked)
     }
-    let network = try QuantData.network(invocation, isWritten: invocation.isGiven("export-qdq"))
+    let network = try QuantData.network(invocation, isWritten: true)
+    let configurations = try QuantGrid.completed(asked, for: network, invocation)
     let rows = try QuantData.rows(invocation, for: network)
     var study = try EvaluationStudy(
       network, rows: rows,
@@ -85,18 +95,27 @@ enum QuantEvalVerb {
       rounds: Int(try invocation.integer("rounds", in: 1...100) ?? 1))
     if !invocation.flag("quiet") { study.easyQuant.observer = EasyQuantProgress().report }
     study.outputKind = try QuantData.outputKind(invocation, network, hasLabels: !rows.labels.isEmpty)
-    for condition in conditions { try condition.checkApplies(to: QuantTables.grid(study, []), invocation) }
-    let warnings = study.warnings(configurations)
+    for condition in conditions { try condition.checkApplies(to: QuantTables.grid(study, nil), invocation) }
     let outcomes = configurations.map { study.outcome($0) }
-    let export = try QuantExport(study, outcomes, invocation)
-    let grid = QuantTables.grid(study, outcomes, export: export)
+    let choice = try QuantChoice(study, outcomes, maxDrop: maxDrop, invocation)
+    let warnings = study.warnings(configurations, quantizesTables: choice.chosen.deployedScore != nil)
+    let export = try QuantExport(study, choice, invocation)
+    let grid = QuantTables.grid(study, choice, export: export)
     if TerminalSummary.isWanted(invocation) {
-      TerminalSummary.show(QuantSummary(study, outcomes, export: export, to: invocation.text("export-qdq")).screen)
+      var summary = QuantSummary(study, choice)
+      summary.findWorstLayers(study, choice)
+      if let export { summary.facts.append(export.fact) }
+      TerminalSummary.show(summary.screen)
     } else {
       try OutputFormat.show(grid, invocation)
+      if let export, !choice.isWithinLimit {
+        complain("warning: \(export.path) is not within \(choice.limit.words) (--max-drop), nor is any other variant")
+      }
     }
-    var scored = outcomes.map { (name: name($0.configuration), score: $0.score) }
-    if let export, let score = export.score { scored.append(("\(name(export.configuration)) (exported)", score)) }
+    var scored = outcomes.map { (name: $0.configuration.name, score: $0.score) }
+    if export != nil, let score = choice.chosen.deployedScore {
+      scored.append(("\(choice.chosen.outcome.configuration.name) (exported)", score))
+    }
     let losses = scored.compactMap { PartColumns.warning($0.score, of: $0.name) }
     let failures = conditions.flatMap { $0.failures(in: grid, names: scored.map(\.name)) }
     for warning in losses { complain("warning: \(warning)") }
@@ -109,15 +128,11 @@ enum QuantEvalVerb {
       let deepRows = try invocation.integer("deep-rows", in: 2...Int64(Int32.max)).map { Int($0) }
       let stored = QuantData.quantizedWarning(network, path: model).map { [$0] } ?? []
       try QuantPage.write(
-        study, outcomes, model: model, warnings: losses + failures + stored + warnings, deepRows: deepRows,
+        study, choice, model: model, warnings: losses + failures + stored + warnings, deepRows: deepRows,
         to: OutputDirectory(folder))
     }
     for failure in failures { complain("simrun: \(failure)") }
     return failures.isEmpty ? .success : .thresholdNotMet
-  }
-
-  static func name(_ configuration: EvaluationConfiguration) -> String {
-    "\(configuration.precision) \(configuration.granularity.rawValue) \(configuration.methodName)"
   }
 
   private static func refuseIgnored(_ invocation: Invocation) throws {
@@ -127,14 +142,12 @@ enum QuantEvalVerb {
       invocation,
       [
         "data", "labels", "out", "export-qdq", "outputs", "keep-float", "calibration", "calibration-rows",
-        "bias-correction", "equalize", "output-kind", "fail-if",
+        "bias-correction", "equalize", "output-kind", "fail-if", "max-drop", "int4", "layers-only",
       ], unless: !hasTask, "with --task")
     try QuantData.refuse(
       invocation, ["alpha", "beta", "steps", "rounds"],
       unless: invocation.list("activations").contains { ActivationMethod(name: $0) == .easyQuant },
       "without --activations easyquant")
-    try QuantData.refuse(
-      invocation, ["int4", "layers-only"], unless: invocation.isGiven("export-qdq"), "without --export-qdq")
     try QuantData.refuse(invocation, ["deep-rows"], unless: invocation.isGiven("out"), "without --out")
   }
 
@@ -179,41 +192,9 @@ enum QuantEvalVerb {
     for outcome in outcomes {
       let found = SimulatedNetwork(outcome.network, plan: outcome.plan).outputs(study.rows.inputs)
       let configuration = outcome.configuration
-      let label = "\(configuration.precision).\(configuration.granularity.rawValue).\(configuration.methodName)."
+      let label =
+        "\(configuration.precision).\(configuration.weightsName.replacing(":", with: "-")).\(configuration.methodName)."
       try QuantRunVerb.write([(name, found)], to: folder, prefix: label)
     }
-  }
-
-  private static func configurations(_ invocation: Invocation) throws -> [EvaluationConfiguration] {
-    var configurations: [EvaluationConfiguration] = []
-    for text in invocation.list("bits") {
-      let layers = text.split(separator: "/").compactMap { Int($0) }
-      let isMixed = text.contains("/")
-      let bits = isMixed ? [layers.max() ?? 0] : text.split(separator: ":").compactMap { Int($0) }
-      guard (1...2).contains(bits.count), (bits + layers).allSatisfy({ (2...8).contains($0) || $0 == 32 }) else {
-        throw invocation.error(
-          "bits", "'\(text)' is not a precision", suggestion: "2 to 8, or 32 for float; 4:8 for both")
-      }
-      for name in invocation.list("weights") {
-        guard let granularity = Granularity(rawValue: name) else {
-          throw invocation.error(
-            "weights", "'\(name)' is unknown",
-            suggestion: NameSuggestion.phrase(for: name, in: Granularity.allCases.map(\.rawValue)))
-        }
-        for name in invocation.list("activations") {
-          guard let method = ActivationMethod(name: name) else {
-            throw invocation.error(
-              "activations", "'\(name)' is unknown",
-              suggestion: NameSuggestion.phrase(for: name, in: ActivationMethod.names))
-          }
-          configurations.append(
-            EvaluationConfiguration(
-              weightBits: bits[0], inputBits: bits[bits.count - 1], granularity: granularity, method: method,
-              methodName: name, layerBits: isMixed ? layers : []))
-        }
-      }
-    }
-    guard !configurations.isEmpty else { throw invocation.error("bits", "no configuration is asked for") }
-    return configurations
   }
 }

@@ -3,40 +3,35 @@ import QuantEval
 import Reporting
 import TextFormats
 
-/// The file that `quant eval --export-qdq` writes: the best configuration as a runtime runs it.
+/// The file that `quant eval --export-qdq` writes: the chosen configuration as a runtime runs it.
 struct QuantExport {
-  /// What was written.
-  let configuration: EvaluationConfiguration
-  /// How the written network does; `nil` where it is the best row itself.
-  let score: ModelScore?
-  /// Size of the file.
-  let bytes: Int
+  let path: String
   /// Time a row takes in onnxruntime on one thread; `nil` where it is not installed.
   let milliseconds: Double?
   /// The same of the float network.
   let floatMilliseconds: Double?
 
   /// What may go wrong where the file runs.
-  var warnings: [String] {
-    guard configuration.weightBits == 8 else { return [] }
-    return [
-      "on x86 processors without VNNI onnxruntime's sums overflow with weights of 8 bits, and a transformer may fail "
-        + "altogether; --bits 7:8 writes a file that runs everywhere"
-    ]
+  private(set) var warnings: [String] = []
+
+  var fact: Fact {
+    let time = milliseconds.map { ", which needs \(DisplayNumber.amount($0, "ms")) a row in onnxruntime" }
+    return Fact("Exported", path + (time ?? ""))
   }
 
   /// Writes the file; `nil` if none is asked for.
-  init?(_ study: EvaluationStudy, _ outcomes: [EvaluationStudy.Outcome], _ invocation: Invocation) throws {
-    guard let path = invocation.text("export-qdq"), let best = QuantTables.best(outcomes) else { return nil }
-    let packsInt4 = invocation.flag("int4")
-    let deployed = invocation.flag("layers-only") ? nil : try study.deployed(best)
-    let file =
-      deployed.map { OnnxWriter.bytes($0.network, packsInt4: packsInt4) }
-      ?? OnnxWriter.bytes(best.network, plan: best.plan, packsInt4: packsInt4)
-    try QuantData.write(study.network, file, to: path)
-    configuration = best.configuration
-    score = deployed?.score
-    bytes = file.count
+  init?(_ study: EvaluationStudy, _ choice: QuantChoice, _ invocation: Invocation) throws {
+    guard let path = invocation.text("export-qdq") else { return nil }
+    if let failure = choice.chosen.failure { throw failure }
+    try QuantData.write(study.network, choice.file, to: path)
+    self.path = path
+    let configuration = choice.chosen.outcome.configuration
+    let isConvolutional = study.network.nodes.contains(where: \.operation.isConvolution) && !study.network.hasAttention
+    if configuration.weightBits == 8, configuration.inputBits <= 8, !isConvolutional {
+      warnings.append(
+        "on x86 processors without VNNI onnxruntime's sums overflow with weights of 8 bits, and a transformer may fail "
+          + "altogether; --bits 7:8 writes a file that runs everywhere")
+    }
     milliseconds = RuntimeClock.milliseconds(path, study.network)
     guard milliseconds != nil else {
       floatMilliseconds = nil

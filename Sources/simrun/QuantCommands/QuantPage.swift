@@ -6,11 +6,12 @@ import TextFormats
 /// The files that `quant eval --out` leaves.
 enum QuantPage {
   static func write(
-    _ study: EvaluationStudy, _ outcomes: [EvaluationStudy.Outcome], model: String, warnings: [String],
+    _ study: EvaluationStudy, _ choice: QuantChoice, model: String, warnings: [String],
     deepRows: Int?, to folder: OutputDirectory
   ) throws {
     try folder.checkReplaceable(["eval.csv", "layers.csv", "report.html"], by: .quantEval)
     let whole = study
+    let outcomes = choice.variants.map(\.outcome)
     let depth = StudyDepth(study, wanted: deepRows)
     let study = whole.limited(to: depth.rows)
     if depth.rows < whole.rows.count {
@@ -19,7 +20,7 @@ enum QuantPage {
       )
     }
     func tell(_ part: String) { complain("simrun: \(part)") }
-    let grid = QuantTables.grid(whole, outcomes)
+    let grid = QuantTables.grid(whole, choice)
     tell("layers")
     let layers = QuantTables.layers(study, outcomes)
     tell("sensitivity")
@@ -41,10 +42,16 @@ enum QuantPage {
         (sweep, "calibration_size.csv"),
       ] + (remedies.isEmpty ? [] : [(fixes, "fixes.csv")])
 
-    var sections = [ReportPage.Section("Configurations", [.table(grid)])]
+    var sections = [
+      ReportPage.Section(
+        "Configurations",
+        [
+          .paragraph("These scores quantize only the layers; size_bytes and export_loss are those of the export."),
+          .table(grid),
+        ])
+    ]
     if !warnings.isEmpty { sections.insert(.init("Warnings", warnings.map { .paragraph($0) }), at: 0) }
-    let verdict = QuantVerdict(whole, outcomes, fixes: remedies).sentences
-    if !verdict.isEmpty { sections.insert(.init("Verdict", verdict.map { .paragraph($0) }), at: 0) }
+    sections.insert(.init("Verdict", QuantVerdict(summary: QuantSummary(whole, choice), fixes: remedies).items), at: 0)
     if let worst {
       let configuration = worst.configuration
       sections.append(
@@ -53,13 +60,13 @@ enum QuantPage {
           [
             .paragraph(
               "Remedies tried on the worst configuration, w\(configuration.weightBits)a\(configuration.inputBits) "
-                + "\(configuration.granularity.rawValue) \(configuration.methodName), the best first."),
+                + "\(configuration.weightsName) \(configuration.methodName), the best first."),
             .table(fixes),
           ]))
       let reports = LayerReport.reports(worst.network, plan: worst.plan, rows: study.rows, logits: study.logits)
       let chart = BarChart(
         "Noise by layer, w\(worst.configuration.weightBits)a\(worst.configuration.inputBits) "
-          + "\(worst.configuration.granularity.rawValue) \(worst.configuration.methodName)",
+          + "\(worst.configuration.weightsName) \(worst.configuration.methodName)",
         x: "layer", y: ChartAxis("signal to noise", unit: "dB"), categories: reports.map(\.layer),
         series: [
           .init("everything quantized", reports.map { .init($0.graphwise.signalToNoise_dB) }),

@@ -9,6 +9,9 @@ enum QuantPruneVerb {
   static let verb = Verb(
     "prune", "Prune weights or filters and report the accuracy loss.",
     discussion: """
+      A terminal gets the loss and the most pruned layers; of several rates, it names the largest that loses at most \
+      0.01, as quant eval measures it. A pipe or --format gets the following tables.
+
       magnitude sets the smallest weights to zero, one row per layer: layer, sparsity, accuracy, zeros. The others \
       rank the filters of every convolution, smallest score first, and set the first int(rate x filters) of each with \
       their biases to zero, one row per filter: layer, sparsity, accuracy, filter. The accuracy is that of the \
@@ -61,9 +64,10 @@ enum QuantPruneVerb {
     guard rates.count == 1 || !invocation.isGiven("apply") else {
       throw invocation.error("apply", "writes one network, \(rates.count) rates are given")
     }
-    if invocation.text("method") == "l0" { return try gates(network, rows, invocation) }
+    let judge = try PruningJudge(network, rows.scored, invocation)
+    if invocation.text("method") == "l0" { return try gates(network, rows, judge, invocation) }
     guard let criterion = invocation.text("method").flatMap(FilterCriterion.init(rawValue:)) else {
-      return try magnitude(network, rows, rates, invocation)
+      return try magnitude(network, rows, rates, judge, invocation)
     }
     if let layer = invocation.text("layer"), !network.nodes.contains(where: { $0.name == layer }) {
       throw invocation.error(
@@ -73,30 +77,31 @@ enum QuantPruneVerb {
     if !network.nodes.contains(where: \.operation.isConvolution) {
       complain("simrun: the model has no convolution, so no filter is pruned; --method magnitude prunes weights")
     }
-    let tune = try tuning(network, rows, invocation)
-    let judge = try PruningJudge(network, rows.scored, invocation)
+    let tune = try tuning(network, rows, judge, invocation)
     var table = Table(["layer", "sparsity", "accuracy", "filter"], text: ["layer"])
     for rate in rates {
       let (removals, pruned): ([FilterPruning.Removal], Network)
       if let path = invocation.text("apply") {
         let plan = try PruningPlan(network, criterion, rate: rate)
-        tell(plan)
+        tell(plan, judge)
         (removals, pruned) = (plan.rows.map(\.removal), try tune(plan.network))
-        try QuantData.write(pruned, OnnxWriter.bytes(pruned), to: path)
+        try judge.write(pruned, to: path)
       } else {
         removals = FilterPruning.removals(network, criterion, rate: rate, layer: invocation.text("layer"))
         pruned = try tune(FilterPruning.masked(network, removals))
       }
-      let accuracy = judge.accuracy(pruned, "\(rate) of all filters")
-      for removal in removals {
-        let node = network.nodes[removal.node].name
-        let sparsity = Double(removal.filters.count) / Double(network.weight(of: removal.node).shape[0])
+      let counts = removals.map { network.weight(of: $0.node).shape[0] }
+      let layers = zip(removals, counts).map { (network.nodes[$0.node].name, Double($0.filters.count) / Double($1)) }
+      let share = Double(removals.reduce(0) { $0 + $1.filters.count }) / Double(max(1, counts.reduce(0, +)))
+      let parts = "filters" + (invocation.text("layer").map { " of \($0)" } ?? "")
+      let accuracy = judge.accuracy(pruned, rate: share, of: parts, layers: layers)
+      for (removal, (node, sparsity)) in zip(removals, layers) {
         for filter in removal.filters {
           table.append([.text(node), .number(sparsity), accuracy, .integer(Int64(filter))])
         }
       }
     }
-    try OutputFormat.show(table, invocation)
+    try judge.show(table, invocation)
     return .success
   }
 
@@ -116,64 +121,63 @@ enum QuantPruneVerb {
       "without --fine-tune")
   }
 
-  private static func tell(_ plan: PruningPlan) {
+  private static func tell(_ plan: PruningPlan, _ judge: PruningJudge) {
     for row in plan.rows where row.parameters != row.keptParameters {
-      complain(
+      judge.note(
         "\(row.layer): \(row.channels) -> \(row.kept) channels, \(row.parameters) -> \(row.keptParameters) parameters")
     }
   }
 
   private static func magnitude(
-    _ network: Network, _ all: PruningRows, _ rates: [Double], _ invocation: Invocation
+    _ network: Network, _ all: PruningRows, _ rates: [Double], _ judge: PruningJudge, _ invocation: Invocation
   ) throws -> ExitStatus {
     let rows = all.scored
     let scope = invocation.text("scope").flatMap(MagnitudePruning.Scope.init(rawValue:)) ?? .global
     var table = Table(["layer", "sparsity", "accuracy", "zeros"], text: ["layer"])
-    let tune = try tuning(network, all, invocation)
-    var candidates: [(what: String, network: Network)] = []
+    let tune = try tuning(network, all, judge, invocation)
+    var candidates: [(rate: Double, network: Network)] = []
     if let drop = try invocation.number("max-drop", in: 0...1) {
       guard let rows, !rows.labels.isEmpty else { throw invocation.error("max-drop", "needs --data with labels") }
       let whole = correct(network, rows)
       let least = Int((Double(whole) - drop * Double(rows.count)).rounded(.up))
       let found = try MagnitudePruning.search(network, scope: scope, rows: rows, atLeast: least, tune: tune)
-      complain(
+      judge.summary.maxDrop = drop
+      judge.note(
         "simrun: weights up to \(found.threshold) are pruned, \(found.rate) of all: \(found.correct) of "
           + "\(rows.count) correct, \(whole) before")
-      candidates = [("\(found.rate) of all weights", found.network)]
+      candidates = [(found.rate, found.network)]
     } else {
       candidates = try rates.map {
-        ("\($0) of all weights", try tune(MagnitudePruning.pruned(network, rate: $0, scope: scope)))
+        ($0, try tune(MagnitudePruning.pruned(network, rate: $0, scope: scope)))
       }
     }
-    let judge = try PruningJudge(network, rows, invocation)
-    for (what, pruned) in candidates {
-      let accuracy = judge.accuracy(pruned, what)
-      if scope == .global { warnOfEmptiedLayers(pruned, what) }
-      for row in MagnitudePruning.zeros(pruned) {
-        table.append([
-          .text(network.nodes[row.layer].name), .number(Double(row.zeros) / Double(max(1, row.count))), accuracy,
-          .integer(Int64(row.zeros)),
-        ])
+    for (rate, pruned) in candidates {
+      let zeros = MagnitudePruning.zeros(pruned)
+      let layers = zeros.map { (network.nodes[$0.layer].name, Double($0.zeros) / Double(max(1, $0.count))) }
+      let accuracy = judge.accuracy(pruned, rate: rate, of: "weights", layers: layers)
+      if scope == .global { warnOfEmptiedLayers(pruned, "\(DisplayNumber.percent(rate)) of the weights", judge) }
+      for (row, (name, sparsity)) in zip(zeros, layers) {
+        table.append([.text(name), .number(sparsity), accuracy, .integer(Int64(row.zeros))])
       }
-      if let path = invocation.text("apply") { try QuantData.write(pruned, OnnxWriter.bytes(pruned), to: path) }
+      if let path = invocation.text("apply") { try judge.write(pruned, to: path, isSparse: true) }
     }
-    try OutputFormat.show(table, invocation)
+    try judge.show(table, invocation)
     return .success
   }
 
-  private static func warnOfEmptiedLayers(_ pruned: Network, _ what: String) {
+  private static func warnOfEmptiedLayers(_ pruned: Network, _ what: String, _ judge: PruningJudge) {
     let layers = MagnitudePruning.nearlyEmptyLayers(pruned).map {
       "\(pruned.nodes[$0.layer].name) (\(DisplayNumber.percent($0.sparsity, decimals: 1)) zeros)"
     }
     guard !layers.isEmpty else { return }
-    complain(
-      "warning: pruning \(what) globally nearly empties \(layers.joined(separator: ", ")); "
+    judge.summary.warnings.append(
+      "pruning \(what) globally nearly empties \(layers.joined(separator: ", ")); "
         + "--scope layer prunes the same share of every layer")
   }
 
   /// Fine-tuning that leaves zeros alone; nothing where no passes are asked for.
   private static func tuning(
-    _ original: Network, _ rows: PruningRows, _ invocation: Invocation
+    _ original: Network, _ rows: PruningRows, _ judge: PruningJudge, _ invocation: Invocation
   ) throws -> (Network) throws -> Network {
     let epochs = Int(try invocation.integer("fine-tune", in: 0...100_000) ?? 0)
     let seed = UInt64(try invocation.integer("seed", in: 0...Int64.max) ?? 1)
@@ -185,18 +189,25 @@ enum QuantPruneVerb {
     if train.labels.isEmpty { complain("simrun: no labels: the unpruned model's outputs are the training targets") }
     var tuning = try FineTuning(original: original, train: train, heldBack: scored, epochs: epochs, seed: seed)
     tuning.rate = try invocation.number("learning-rate", in: 0...10).map { Float($0) }
+    judge.summary.facts.append(Fact("Fine-tuned", "the scored rows also chose the epoch, so confirm on other data"))
     return { pruned in
       let result = tuning.tuned(pruned)
+      // A search tunes dozens of networks that it does not keep.
+      guard !invocation.isGiven("max-drop") else { return result.network }
       let subject = "fine-tuning (learning rate \(DisplayNumber.significant(Double(result.rate), digits: 2)))"
-      complain(
-        result.epoch == 0
-          ? "warning: \(subject) was worse or no better on the held-back rows; the untrained model is kept"
-          : "simrun: \(subject) kept epoch \(result.epoch) of \(epochs), the best on the held-back rows")
+      if result.epoch == 0 {
+        judge.summary.warnings.append(
+          "\(subject) was worse or no better on the held-back rows; the untrained model is kept")
+      } else {
+        judge.note("simrun: \(subject) kept epoch \(result.epoch) of \(epochs), the best on the held-back rows")
+      }
       return result.network
     }
   }
 
-  private static func gates(_ network: Network, _ rows: PruningRows, _ invocation: Invocation) throws -> ExitStatus {
+  private static func gates(_ network: Network, _ rows: PruningRows, _ judge: PruningJudge, _ invocation: Invocation)
+    throws -> ExitStatus
+  {
     var settings = GateTraining.Settings()
     settings.lambda = try invocation.number("lambda", in: 0...1_000) ?? 0.5
     settings.epochs = Int(try invocation.integer("epochs", in: 1...100_000) ?? 60)
@@ -208,28 +219,27 @@ enum QuantPruneVerb {
       let before = correct(network, scored)
       let after = correct(trained.network, scored)
       if after < before {
-        complain(
-          "warning: the trained model is worse on the held-back rows: \(after) of \(scored.count) correct, "
+        judge.summary.warnings.append(
+          "the trained model is worse on the held-back rows: \(after) of \(scored.count) correct, "
             + "\(before) before; a smaller --lambda prunes less")
       }
     }
     var table = Table(["layer", "sparsity", "accuracy", "zeros"], text: ["layer"])
-    let accuracy = try PruningJudge(network, rows.scored, invocation).accuracy(
-      trained.network, "what closed gates read")
-    let layers = network.quantizableNodes.filter { network.nodes[$0].operation.isDense }
-    for (layer, open) in zip(layers, trained.openGates) {
-      let gates = network.weight(of: layer).shape[1]
-      table.append([
-        .text(network.nodes[layer].name), .number(Double(gates - open) / Double(gates)), accuracy,
-        .integer(Int64(gates - open)),
-      ])
+    let dense = network.quantizableNodes.filter { network.nodes[$0].operation.isDense }
+    let gates = dense.map { network.weight(of: $0).shape[1] }
+    let closed = zip(gates, trained.openGates).map { $0 - $1 }
+    let layers = closed.indices.map { (network.nodes[dense[$0]].name, Double(closed[$0]) / Double(gates[$0])) }
+    let share = Double(closed.reduce(0, +)) / Double(max(1, gates.reduce(0, +)))
+    let accuracy = judge.accuracy(trained.network, rate: share, of: "inputs of dense layers", layers: layers)
+    for (count, (name, sparsity)) in zip(closed, layers) {
+      table.append([.text(name), .number(sparsity), accuracy, .integer(Int64(count))])
     }
     if let path = invocation.text("apply") {
       let plan = try PruningPlan(removingUnreadFrom: trained.network)
-      tell(plan)
-      try QuantData.write(plan.network, OnnxWriter.bytes(plan.network), to: path)
+      tell(plan, judge)
+      try judge.write(plan.network, to: path)
     }
-    try OutputFormat.show(table, invocation)
+    try judge.show(table, invocation)
     return .success
   }
 

@@ -8,7 +8,8 @@ enum QuantQatVerb {
   static let verb = Verb(
     "qat", "Run quantization-aware training (QAT).",
     discussion: """
-      Prints one row per epoch: the float model, the model quantized without training (ptq), and after each epoch of \
+      A terminal gets the loss and the size of the model that is kept, and what training gained. A pipe or --format \
+      gets one row per epoch: the float model, the model quantized without training (ptq), and after each epoch of \
       training (qat). Rows are scored on --test-rows of the CSV, or on --test and --test-labels; without them every \
       fifth row is kept from training and scored. The model that does best on these rows is kept, even if that is the \
       untrained one; the column kept marks it. Training distils the float model, mixed with the labels; without \
@@ -56,9 +57,25 @@ enum QuantQatVerb {
     if let checkpoint, access(checkpoint, F_OK) == 0 {
       try training.restore(OpenedFiles.ignoring { try JSONText(readingFile: checkpoint) })
     }
+    let hasVerdict = TerminalSummary.isWanted(invocation)
+    let start = ContinuousClock.now
+    // A verdict comes first, unless training takes long enough to need progress.
+    func report(_ epoch: QuantizationAwareTraining.Epoch) {
+      if !hasVerdict || ContinuousClock.now - start > .seconds(10) { complain(describe(epoch)) }
+    }
     let result = try training.train(
-      train, calibration: calibration, test: test, progress: { complain(describe($0)) },
+      train, calibration: calibration, test: test, progress: report,
       save: { state in if let checkpoint { try AtomicFile.write(state.checkpoint.text(), to: checkpoint) } })
+    let file = OnnxWriter.bytes(result.network, plan: result.plan)
+    let export = invocation.text("export-qdq")
+    if let export { try QuantData.write(result.network, file, to: export) }
+    if hasVerdict, test.count > 0 {
+      let trained = SimulatedNetwork(result.network, plan: result.plan)
+      var summary = try summary(network, trained, bytes: file.count, on: test, invocation)
+      summary.facts = [gain(result.epochs)] + (export.map { [Fact("Exported", $0)] } ?? [])
+      TerminalSummary.show(summary.screen)
+      return .success
+    }
     try OutputFormat.show(table(result.epochs), invocation)
     if let kept = result.epochs.first(where: \.isKept), training.passes > 0 || result.epochs.count > 2 {
       let rate = "learning rate \(DisplayNumber.significant(Double(training.rate), digits: 2))"
@@ -67,16 +84,40 @@ enum QuantQatVerb {
           ? "warning: training (\(rate)) was worse or no better on the held-back rows; the untrained model (ptq 0) is kept"
           : "simrun: \(rate); kept the best model on the held-back rows, \(describe(kept))")
     }
-    if let path = invocation.text("export-qdq") {
-      try QuantData.write(result.network, OnnxWriter.bytes(result.network, plan: result.plan), to: path)
-    }
     return .success
   }
 
+  private static func summary(
+    _ original: Network, _ trained: SimulatedNetwork, bytes: Int, on test: DataRows, _ invocation: Invocation
+  ) throws -> QuantSummary {
+    let reference = Forward(original).outputs(test.inputs)
+    let kind = original.outputKind(hasLabels: !test.labels.isEmpty)
+    func row(_ name: String, _ outputs: Tensor, bytes: Int) -> QuantSummary.Row {
+      QuantSummary.Row(name, ModelScore(outputs, float: reference, labels: test.labels, kind: kind), bytes: bytes)
+    }
+    let settings = try settings(invocation)
+    let name = "w\(settings.weightBits)a\(settings.inputBits) \(settings.granularity.rawValue)"
+    var summary = QuantSummary(
+      original: row(original.storedFormat.name, reference, bytes: original.fileBytes),
+      rows: [row(name, trained.outputs(test.inputs), bytes: bytes)], best: 0)
+    summary.footer = "These rows also chose the epoch, so confirm on other data. --format table prints every epoch."
+    return summary
+  }
+
+  private static func gain(_ epochs: [QuantizationAwareTraining.Epoch]) -> Fact {
+    guard let kept = epochs.first(where: \.isKept), kept.number > 0,
+      let untrained = epochs.first(where: { $0.stage == "ptq" })
+    else { return Fact("Training", "no epoch is better than the untrained model, which is kept") }
+    return Fact("Training", "epoch \(kept.number) is kept, with \(score(kept)); without training, \(score(untrained))")
+  }
+
   private static func describe(_ epoch: QuantizationAwareTraining.Epoch) -> String {
-    "\(epoch.stage) \(epoch.number): "
-      + (epoch.total > 0
-        ? "\(epoch.correct) of \(epoch.total) correct" : "\(DisplayNumber.fixed(epoch.sqnr_dB, decimals: 1)) dB SQNR")
+    "\(epoch.stage) \(epoch.number): \(score(epoch))"
+  }
+
+  private static func score(_ epoch: QuantizationAwareTraining.Epoch) -> String {
+    epoch.total > 0
+      ? "\(epoch.correct) of \(epoch.total) correct" : "\(DisplayNumber.fixed(epoch.sqnr_dB, decimals: 1)) dB SQNR"
   }
 
   private static func table(_ epochs: [QuantizationAwareTraining.Epoch]) -> Table {

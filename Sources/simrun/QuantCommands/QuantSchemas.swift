@@ -17,7 +17,7 @@ enum QuantSchemas {
     "neighbour_overlap", "For embeddings, the share of the nearest neighbours that stay the same.")
 
   private static let methods: [Field] = [
-    .text("weights", "Whether weights have one scale for each tensor or for each channel."),
+    .text("weights", "Whether weights have one scale for each tensor, channel or block."),
     .text("activation", "The calibration method of the activations."),
   ]
 
@@ -36,7 +36,7 @@ enum QuantSchemas {
     noise,
     .number("top5_accuracy", "The share of rows whose label is among the top five classes."),
     .number("logit_mse", "The mean squared error of the output."),
-    .integer("size_bytes", "The size of the parameters, or of an exported file."),
+    .integer("size_bytes", "The size of the original file, or of the export of this configuration."),
     .number("runtime_ms", "The measured inference time; only with an export."),
     pooledCosine, neighbourOverlap,
   ]
@@ -47,8 +47,14 @@ enum QuantSchemas {
     .text("worst_part", "The name of the worst channel."),
   ]
 
+  private static let verdict: [Field] = [
+    .number("export_loss", "What the export of this configuration loses, in the metric of --max-drop."),
+    .text("recommended", "yes for the smallest export within --max-drop, or no."),
+  ]
+
   static let grid = TableSchema(
-    "eval", "the accuracy of each configuration, after that of the original", fields: gridNames + scores + parts)
+    "eval", "the accuracy of each configuration, after that of the original",
+    fields: gridNames + scores + parts + verdict)
 
   private static let graphwiseCosine = Field.number(
     "graphwise_cosine", "The cosine similarity of its output, with the errors of all earlier layers.")

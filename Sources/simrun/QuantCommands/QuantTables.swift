@@ -10,29 +10,27 @@ extension Table.Cell {
 
 /// The tables of `quant eval`.
 enum QuantTables {
-  /// The outcome with the most rows right; of equals the one with the fewest lost parts, and then the least noise.
-  static func best(_ outcomes: [EvaluationStudy.Outcome]) -> EvaluationStudy.Outcome? {
-    func rank(_ score: ModelScore) -> (Int, Int, Double) {
-      (score.correct, -score.parts.lost.count, score.logits.signalToNoise_dB)
-    }
-    return outcomes.max { rank($0.score) < rank($1.score) }
-  }
-
   /// The columns of the grid that `--fail-if` can test; only an exported file has a run time.
-  static let testedColumns = QuantSchemas.scores.map(\.name).filter { $0 != "runtime_ms" } + PartColumns.numbers
+  static let testedColumns =
+    QuantSchemas.scores.map(\.name).filter { $0 != "runtime_ms" } + PartColumns.numbers + ["export_loss"]
 
   /// A row a configuration, the float model first and what was exported last.
   static func grid(
-    _ study: EvaluationStudy, _ outcomes: [EvaluationStudy.Outcome], export: QuantExport? = nil
+    _ study: EvaluationStudy, _ choice: QuantChoice?, export: QuantExport? = nil
   ) -> Table {
     var table = Table(fields: QuantSchemas.grid.fields)
-    func append(_ names: [Table.Cell], _ score: ModelScore, bytes: Int, milliseconds: Double? = nil) {
+    func append(_ names: [Table.Cell], _ score: ModelScore, variant index: Int?, milliseconds: Double? = nil) {
+      let variant = index.flatMap { choice?.variants[$0] }
+      let bytes = variant?.bytes ?? choice?.originalBytes ?? 0
+      let loss = variant.flatMap { choice?.limit.loss($0.score) } ?? 0
+      let isRecommended = choice?.isWithinLimit == true && index == choice?.index
+      let verdict: [Table.Cell] = [.number(loss), .text(isRecommended ? "yes" : "no")]
       table.append(
         names + cells(score) + [
           score.total == 0 ? .empty : .number(Double(score.correctInFive) / Double(score.total)),
           .number(score.logits.meanSquaredError), .integer(Int64(bytes)), .metric(milliseconds),
           .metric(score.embedding?.pooledCosine), .metric(score.embedding?.neighbourOverlap),
-        ] + PartColumns.cells(score))
+        ] + PartColumns.cells(score) + verdict)
     }
     let stored = study.original.storedFormat
     append(
@@ -40,16 +38,16 @@ enum QuantTables {
         .integer(Int64(stored.weightBits)), .integer(Int64(stored.activationBits)), .text(stored.name),
         .text(stored.name),
       ],
-      study.floatScore, bytes: stored.isQuantized ? stored.fileBytes : study.network.parameterBytes([:]),
+      study.floatScore, variant: nil,
       milliseconds: export?.floatMilliseconds)
-    for outcome in outcomes {
-      append(
-        names(outcome.configuration), outcome.score, bytes: outcome.network.parameterBytes(outcome.plan))
+    guard let choice else { return table }
+    for (index, variant) in choice.variants.enumerated() {
+      append(names(variant.outcome.configuration), variant.outcome.score, variant: index)
     }
-    if let export, let score = export.score {
-      var names = names(export.configuration)
-      names[3] = .text("\(export.configuration.methodName) (exported)")
-      append(names, score, bytes: export.bytes, milliseconds: export.milliseconds)
+    if let export, let score = choice.chosen.deployedScore {
+      var names = names(choice.chosen.outcome.configuration)
+      names[3] = .text("\(choice.chosen.outcome.configuration.methodName) (exported)")
+      append(names, score, variant: choice.index, milliseconds: export.milliseconds)
     }
     return table
   }
@@ -58,8 +56,8 @@ enum QuantTables {
     let mixed = configuration.layerBits.map(String.init).joined(separator: "/")
     return [
       mixed.isEmpty ? .integer(Int64(configuration.weightBits)) : .text(mixed),
-      mixed.isEmpty ? .integer(Int64(configuration.inputBits)) : .text(mixed),
-      .text(configuration.granularity.rawValue), .text(configuration.methodName),
+      mixed.isEmpty || configuration.blockSize != nil ? .integer(Int64(configuration.inputBits)) : .text(mixed),
+      .text(configuration.weightsName), .text(configuration.methodName),
     ]
   }
 
@@ -80,7 +78,7 @@ enum QuantTables {
         let scales = report.weightScales
         table.append([
           .integer(Int64(configuration.weightBits)), .integer(Int64(configuration.inputBits)),
-          .text(configuration.granularity.rawValue), .text(configuration.methodName), .text(report.layer),
+          .text(configuration.weightsName), .text(configuration.methodName), .text(report.layer),
           .number(report.graphwise.cosine), .number(report.graphwise.signalToNoise_dB),
           .number(report.layerwise.cosine), .number(report.layerwise.signalToNoise_dB),
           .number(report.logits.signalToNoise_dB), .integer(Int64(report.correct)),

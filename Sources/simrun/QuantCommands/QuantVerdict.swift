@@ -2,52 +2,23 @@ import QuantEval
 import Reporting
 import TextFormats
 
-/// What a page of configurations comes to, in sentences.
+/// The top of the page of `quant eval`: the verdict of the terminal, and the best remedy.
 struct QuantVerdict {
-  private let floatScore: ModelScore
-  private let format: String
-  private let outcomes: [EvaluationStudy.Outcome]
-  private let remedy: (tried: FixProposal, before: FixProposal)?
+  let summary: QuantSummary
+  /// The remedies of the worst configuration: that itself first, then the best.
+  let fixes: [FixProposal]
 
-  /// `fixes` are the remedies of the worst configuration: that itself first, then the best.
-  init(_ study: EvaluationStudy, _ outcomes: [EvaluationStudy.Outcome], fixes: [FixProposal]) {
-    floatScore = study.floatScore
-    format = study.original.storedFormat.name
-    self.outcomes = outcomes
-    remedy = fixes.count > 1 ? (fixes[1], fixes[0]) : nil
-  }
-
-  /// The float network, the best and the worst configuration of each precision, the best remedy.
-  var sentences: [String] {
-    var found: [String] = []
-    if floatScore.total > 0 {
-      found.append("The \(format) model gets \(floatScore.correct) of \(floatScore.total) correct.")
+  var items: [ReportPage.Item] {
+    var items: [ReportPage.Item] = [.paragraph(summary.headline + ".")]
+    if !summary.facts.isEmpty { items.append(.facts(summary.facts)) }
+    items.append(.markedTable(summary.table([summary.original] + summary.rows)))
+    if fixes.count > 1, isBetter(fixes[1].score, fixes[0].score) {
+      items.append(
+        .paragraph(
+          "Of the remedies tried on the worst of all, \"\(fixes[1].fix)\" helps most: from \(told(fixes[0].score)) to "
+            + "\(told(fixes[1].score))."))
     }
-    for precision in precisions {
-      let ranked = outcomes.filter { self.precision($0) == precision }.sorted { isBetter($0.score, $1.score) }
-      guard let best = ranked.first, let worst = ranked.last else { continue }
-      let others = ranked.count > 1 ? "; worst is \(name(worst)): \(told(worst.score))" : ""
-      found.append("At \(precision) the best of \(ranked.count) is \(name(best)): \(told(best.score))\(others).")
-    }
-    if let (tried, before) = remedy, isBetter(tried.score, before.score) {
-      found.append(
-        "Of the remedies tried on the worst of all, \"\(tried.fix)\" helps most: from \(told(before.score)) to "
-          + "\(told(tried.score)).")
-    }
-    return found
-  }
-
-  /// Every precision of the grid, in its order.
-  private var precisions: [String] {
-    outcomes.map(precision).reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
-  }
-
-  private func precision(_ outcome: EvaluationStudy.Outcome) -> String {
-    "w\(outcome.configuration.weightBits)a\(outcome.configuration.inputBits)"
-  }
-
-  private func name(_ outcome: EvaluationStudy.Outcome) -> String {
-    "\(outcome.configuration.granularity.rawValue) \(outcome.configuration.methodName)"
+    return items
   }
 
   /// By right answers where classes are known, then by lost parts and agreement with the float network; ties by noise.
