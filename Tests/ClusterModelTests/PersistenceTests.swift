@@ -11,7 +11,7 @@ struct PersistenceTests {
     StoreOperation(at: .seconds(time), .kill(.nodes(nodes), downFor: downtime.map { .seconds($0) }))
   }
 
-  /// The first master gets 10 writes a second for 60 s. The node timeout is 4 s.
+  /// The first master gets 10 writes a second for 60 s, and the node timeout is 4 s.
   private func lostWrites(
     _ persistence: Persistence, _ operations: [StoreOperation], _ change: (inout StoreSettings) -> Void = { _ in }
   ) throws -> Int64 {

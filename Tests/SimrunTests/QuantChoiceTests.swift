@@ -14,9 +14,10 @@ struct QuantChoiceTests {
   }
 
   private func rows(_ command: String) throws -> [[String: String]] {
-    let result = try scratch.shell("simrun quant \(command) > table.csv")
+    let result = try scratch.shell("simrun quant \(command)")
     try #require(result.status == 0, "\(result.errors)")
-    return try scratch.rows("table.csv")
+    let lines = result.output.split(separator: "\n").map { String($0).components(separatedBy: ",") }
+    return lines.dropFirst().map { Dictionary(uniqueKeysWithValues: zip(lines[0], $0)) }
   }
 
   private func screen(_ command: String) throws -> String {

@@ -92,7 +92,9 @@ enum QuantPruneVerb {
       }
       let counts = removals.map { network.weight(of: $0.node).shape[0] }
       let layers = zip(removals, counts).map { (network.nodes[$0.node].name, Double($0.filters.count) / Double($1)) }
-      let share = Double(removals.reduce(0) { $0 + $1.filters.count }) / Double(max(1, counts.reduce(0, +)))
+      let convolutions = removals.indices.filter { network.nodes[removals[$0].node].operation.isConvolution }
+      let removed = convolutions.reduce(0) { $0 + removals[$1].filters.count }
+      let share = Double(removed) / Double(max(1, convolutions.reduce(0) { $0 + counts[$1] }))
       let parts = "filters" + (invocation.text("layer").map { " of \($0)" } ?? "")
       let accuracy = judge.accuracy(pruned, rate: share, of: parts, layers: layers)
       for (removal, (node, sparsity)) in zip(removals, layers) {

@@ -35,7 +35,8 @@ struct SlotPlanOutput {
       screen.paragraph(emptyVerdict)
       return screen
     }
-    let slots = "\(DisplayNumber.grouped(Double(plan.moves.count))) slot\(plan.moves.count == 1 ? "" : "s")"
+    let count = DisplayNumber.grouped(Double(plan.moves.count)).replacing("\u{202F}", with: ",")
+    let slots = "\(count) slot\(plan.moves.count == 1 ? "" : "s")"
     let sources = TerminalSummary.count(Set(plan.moves.map(\.source)).count, "master")
     let destinations = TerminalSummary.count(Set(plan.moves.map(\.destination)).count, "master")
     let action = warnings.isEmpty ? "Move" : "Repair the cluster first. This plan would move"
