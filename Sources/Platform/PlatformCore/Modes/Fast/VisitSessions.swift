@@ -208,13 +208,43 @@ struct VisitSessions {
 
   /// Lets another viewer take over a vacant session, some time after its place has recovered.
   private mutating func replaceViewer(in slot: Int) {
-    let session = sessions[slot]
-    let draw = steering.draw(session, .givesUp, StreamKey.mixed(UInt64(window.lowerBound.nanoseconds)))
-    guard !places[Int(session.place)].keepsViewersAway, draw < window.seconds / Replacements.meanDelay.seconds else {
+    var session = sessions[slot]
+    guard !places[Int(session.place)].keepsViewersAway, let arrival = arrivalOfReplacement(of: session) else {
       return hasVacancies = true
     }
-    sessions[slot].isVacant = false
+    session.isVacant = false
+    session.goesTo = Viewer.stays
     batches[batch(for: Int(session.place))].counters.arrivals += Int64(session.viewers)
+    route(&session, displacedFrom: Viewer.stays, at: arrival)
+    sessions[slot] = session
+  }
+
+  /// `nil` if nobody comes in this window; after an outage, the delay is that of a played replacement.
+  private func arrivalOfReplacement(of session: Session) -> SimTime? {
+    let start = window.lowerBound
+    let longestDelay = Replacements.meanDelay * 2
+    let recoveries = steering.outages[Int(session.place)].map(\.upperBound)
+    if let recovery = recoveries.last(where: { $0 <= start }), start <= recovery + Replacements.pause + longestDelay {
+      let delay = SimDuration.seconds(longestDelay.seconds * steering.draw(session, .givesUp))
+      let arrival = max(start, recovery + Replacements.pause + delay)
+      return arrival < window.upperBound ? arrival : nil
+    }
+    let draw = steering.draw(session, .givesUp, StreamKey.mixed(UInt64(start.nanoseconds)))
+    return draw < window.seconds / Replacements.meanDelay.seconds ? start : nil
+  }
+
+  /// Sends a new session to the place that steering names.
+  ///
+  /// - Parameter start: when it began, if that was before the run.
+  @inline(__always)
+  private mutating func route(
+    _ session: inout Session, displacedFrom: UInt16, at now: SimTime, since start: SimTime? = nil
+  ) {
+    guard steering.movesViewers else { return }
+    steering.route(newSession: &session, at: Int(session.place), displacedFrom: displacedFrom, now, since: start)
+    if session.goesTo != Viewer.stays { move(&session, to: Int(session.goesTo)) }
+    if !places.isEmpty { failOverOrReturn(&session) }
+    if session.displacedFrom != Viewer.stays { hasDisplaced = true }
   }
 
   /// The players at a failed place show only a window later who has given up there, and so has never moved.
@@ -340,13 +370,8 @@ extension VisitSessions: VisitSink {
       }
     }
     if !session.isVacant { count(arrival, at: Int(session.place)) }
-    if steering.movesViewers, firstRun != nil, !session.isVacant {
-      steering.route(
-        newSession: &session, at: Int(session.place), displacedFrom: displacedFrom, now,
-        since: arrival.at < .zero ? arrival.at : nil)
-      if session.goesTo != Viewer.stays { move(&session, to: Int(session.goesTo)) }
-      if !places.isEmpty { failOverOrReturn(&session) }
-      if session.displacedFrom != Viewer.stays { hasDisplaced = true }
+    if firstRun != nil, !session.isVacant {
+      route(&session, displacedFrom: displacedFrom, at: now, since: arrival.at < .zero ? arrival.at : nil)
     }
     if let firstRun, plan.title < profile.catalog.firstLiveTitle {
       batches[batch(for: Int(session.place))].sessionStarts.append(
