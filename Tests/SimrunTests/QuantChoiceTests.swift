@@ -47,7 +47,7 @@ struct QuantChoiceTests {
     #expect(try screen("\(command) --bits 8,2:8").hasPrefix("Smallest within 1 point of accuracy: w8a8"))
     #expect(
       try screen("\(command) --bits 8,2:8 --max-drop 0.9").hasPrefix("Smallest within 90 points of accuracy: w2a8"))
-    #expect(try screen("\(command) --bits 2,2:8").hasPrefix("None is within 1 point of accuracy. Closest: w2a8"))
+    #expect(try screen("\(command) --bits 2,3:8").hasPrefix("None is within 1 point of accuracy. Closest: w3a8"))
   }
 
   @Test("an export that loses a part of its output is not recommended")
