@@ -107,7 +107,7 @@ struct ChoiceTests {
     #expect(results(hasViewers: true).rankedMetrics == [Metrics.playback.rebufferRatio])
   }
 
-  @Test("objections that do not fit the table follow below it, whole", arguments: [80, 100])
+  @Test("objections that do not fit the table follow below it, whole", arguments: [80, 90])
   func longObjections(width: Int) {
     let names = ["25Gbit/s", "14Gbit/s", "18Gbit/s"].map { "network.edge_link=\($0)" }
     let compared = results(names, cost: [[478], [448], [461]], quality: [[4.2], [3.7], [3.9]]) { design, _ in
@@ -124,7 +124,9 @@ struct ChoiceTests {
       words.contains(
         "Over a limit: rows 2-3 (an upgrade costs $25,000 to $50,000 a month). Worse for viewers: rows 2-3."))
     let verbose = RankedChoices(compared).screen(name: "x", isVerbose: true, width: width).text
-    #expect(!verbose.contains("...") && verbose.contains("\nRuled out, row 2: link at 150"), "\(verbose)")
+    #expect(
+      !verbose.contains("...") && verbose.contains("\nRuled out, row 2: video quality 5 points lower, link at 150"),
+      "\(verbose)")
   }
 
   @Test("a saving of fixed costs has no interval from rounding errors")
