@@ -27,6 +27,7 @@ package enum Metrics {
   package static let today = MetricList("viewers", TodayMetrics())
   package static let record = MetricList("viewers", RecordMetrics())
   package static let coldCaches = MetricList("cdn", ColdCacheMetrics())
+  package static let monthCaches = MetricList("cdn", MonthCacheMetrics())
   package static let nginx = MetricList("cdn", NginxMetrics())
   package static let loggedCache = MetricList("cdn", LoggedCacheMetrics())
   package static let outages = MetricList("cdn", OutageMetrics())
@@ -48,6 +49,8 @@ package enum Metrics {
   package static let investment = MetricList("cost", InvestmentMetrics())
   package static let prices = MetricList("cost", PriceMetrics())
   package static let unpriced = MetricList("cost", UnpricedMetrics())
+  package static let unpricedOverloads = MetricList("cost", UnpricedOverloadMetrics())
+  package static let unused = MetricList("cost", UnusedMetrics())
   package static let providers = MetricList("cdn", ProviderMetrics())
   package static let hotTitles = MetricList("hot_titles", HotTitleMetrics())
   package static let titleSides = MetricList("hot_titles", TitleSideMetrics())
@@ -86,11 +89,12 @@ package enum Metrics {
     arrivals.all, viewers.all, serviceUse.all, startupParts.all, startupDelays.all, playback.all, player.all,
     live.all, liveAudience.all, forecasts.all, frames.all, record.all, usage.all, today.all,
     edge.all, upstream.all, bounds.all, edgeDays.all, coldCaches.all, outages.all, codecs.all, regional.all,
-    regionalDays.all, nginx.all, loggedCache.all,
+    regionalDays.all, monthCaches.all, nginx.all, loggedCache.all,
     shield.all, shieldDays.all, origin.all, objectStore.all, edgeLinks.all,
     sharedLinks.all, diversion.all,
     originLink.all, hardware.all, normalPeaks.all, unserved.all, monthlyCost.all, cost.all, investment.all, prices.all,
-    unpriced.all, capacity.all, providers.all, providerBills.all, providerCost.all, hotTitles.all, titleSides.all,
+    unpriced.all, unpricedOverloads.all, unused.all,
+    capacity.all, providers.all, providerBills.all, providerCost.all, hotTitles.all, titleSides.all,
     gatewayCalls.all,
     gatewayLatency.all, gateway.all,
     relationalCalls.all,
