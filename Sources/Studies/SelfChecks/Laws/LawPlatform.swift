@@ -80,6 +80,8 @@ struct LawPlatform {
   let seed: Int
   private let policy: String
   private let diskGB: Int
+  /// Whether the edge fetches expired segments whole, and has CMCD in some keys.
+  private var isUntuned = false
   private var stream: RandomStream
 
   static let (memberships, topRate) = (20_000.0, 4e6)
@@ -110,6 +112,7 @@ struct LawPlatform {
     eventDay = pick([nil, nil, nil, "wednesday", "saturday"])
     requestPrice = pick([nil, 0.75])
     hasServices = (event == .match || hasChannel) && self.stream.chance(0.5)
+    isUntuned = !sites.isEmpty && self.stream.chance(0.1)
   }
 
   private mutating func drawVendorOptions() {
@@ -309,7 +312,8 @@ struct LawPlatform {
     let edge = Self.object([
       "sites": hasEqualSites || sites.isEmpty ? .integer(Int64(sites.count)) : .array(listed),
       "disk": .text("\(diskGB)GB"), "policy": .text(policy), "server_throughput": limitsServers ? "4Gbit/s" : nil,
-      "servers": limitsServers ? 2 : nil,
+      "servers": limitsServers ? 2 : nil, "ttl": isUntuned ? "6h" : nil, "revalidate": isUntuned ? false : nil,
+      "session_keys": isUntuned ? ["cmcd": 0.1] : nil,
     ])
     let regional: JSONValue = ["count": .integer(Int64(regionalCaches)), "disk": "1TB", "link": "10Gbit/s"]
     let owned: JSONValue = [
