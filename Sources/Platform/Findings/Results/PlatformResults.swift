@@ -208,6 +208,7 @@ public final class PlatformResults: Sendable {
     downloadTimes = downloads
     firstByteTimes = firstBytes
 
+    // The totals stay those of the visits, like the sessions and requests that they belong to.
     @Sendable func asBilled(_ counted: SiteCounters, at place: Int, in span: ObservationGrid.Span) -> SiteCounters {
       let time = (span.start.map { moments[$0] } ?? .zero)..<moments[span.end]
       var billed = counted
@@ -222,7 +223,7 @@ public final class PlatformResults: Sendable {
     let windows = grid.windows.map(window)
     self.windows = windows
     seriesWindows = grid.series.count == windows.count ? windows : grid.series.map(window)
-    let measured = (0..<placeCount).map { asBilled(counters.measured(place: $0), at: $0, in: grid.measured) }
+    let measured = (0..<placeCount).map(counters.measured(place:))
     observed = ObservedWindow(grid.measured, of: counters, sites: sites, places: placeCount) { measured[$0] }
     if !places.isEmpty, observed.everyone.steeredHere > observed.everyone.steeredAway, scenario.warmup == .zero {
       throw BrokenInvariants(claims: ["more viewers came from other sites than went there"])

@@ -19,6 +19,7 @@ extension ComparisonResults {
   /// - Parameter guardsViewers: `false` if the user has chosen the criterion, and so weighs quality and delays.
   func harms(guardsViewers: Bool) -> [Harm] {
     var harms = lostData + [unservedViewers]
+    if variedPaths.contains(where: { $0.isEmpty || $0.hasPrefix("cluster") }) { harms.append(openOutage) }
     if guardsViewers || variesServices { harms.append(lostAtStart) }
     if guardsViewers { harms += undoneWork + [lostPlays, lowerQuality, rebuffering, lostInPlayback] }
     return harms + [throttledViewers]
@@ -66,6 +67,14 @@ extension ComparisonResults {
         guard ViewerHarm.losesMoreData(counts) else { return nil }
         return "\(DisplayNumber.significant(Estimate(known: counts.other).mean)) \(store.words)"
       }
+    }
+  }
+
+  /// The run has only the beginning of an outage that does not end, so that would look short.
+  private var openOutage: Harm {
+    harm(.work, in: Metrics.cluster.openOutage, leaders: []) { seconds in
+      let isNew = seconds.other.contains { $0 > 0 } && !seconds.best.contains { $0 > 0 }
+      return isNew ? "an outage that did not end" : nil
     }
   }
 

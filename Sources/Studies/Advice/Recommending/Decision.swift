@@ -148,6 +148,13 @@ package struct Decision {
     rivals = contenders.withoutRepeats.filter { $0 != best && !($0 == reference && beatsReference) }
   }
 
+  /// Whether further runs could change the winner; a noisy rival that trails a beaten reference does not count.
+  var hasOpenRivals: Bool {
+    let open = rivals.filter { !twins.contains($0) }
+    guard winner != reference, objections[reference] == nil, !rivals.contains(reference) else { return !open.isEmpty }
+    return eligible.prefix { $0 != reference }.contains(where: open.contains)
+  }
+
   /// The eligible candidates with fewer changes than the winner, the best first.
   private var lesser: [Int] {
     guard let winner else { return [] }
