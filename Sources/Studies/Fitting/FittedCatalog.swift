@@ -127,7 +127,9 @@ struct FittedCatalog: Sendable {
     return (0..<count).map { title in
       let seen = Double(last[title] - firstSegment + 1) * found.segmentSeconds[title]
       if known.count < 100 || reached[title].isEmpty { return seen }
-      return seen / max(furthest(of: reached[title].count), 0.05)
+      // A scenario would round a part of a segment up.
+      let segmentS = found.segmentSeconds[title]
+      return (seen / max(furthest(of: reached[title].count), 0.05) / segmentS).rounded() * segmentS
     }
   }
 

@@ -108,7 +108,8 @@ struct FittedSessions: Sendable {
     let fetched = position(session.lastSegment + 1) - position(stretch)
     // Playing had come so far when the last segment was asked for, and would have come to there when the next one was.
     let least = min(fetched, max(0, Double(session.lastNewSegment - since) / 1e6 - rest))
-    let most = max(least, fetched - bufferS + length)
+    // A simulated player holds at least two segments.
+    let most = max(least, fetched - max(bufferS, 2 * length) + length)
     let total = catalog.titles[session.title].lengthS
     let reachesEnd = position(session.lastSegment + 1) >= total - length / 2 && fetched > bufferS
     watched += reachesEnd ? fetched : (least + most) / 2

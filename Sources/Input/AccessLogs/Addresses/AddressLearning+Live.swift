@@ -71,6 +71,11 @@ extension AddressLearning {
       let shared = one.objects.sorted { $0.key < $1.key }.compactMap { number, own in
         two.objects[number].map { SIMD2(own, $0) }
       }
+      // Times of different timescales are not shared, but their segments appear in turns.
+      if [one, two].allSatisfy({ $0.objects.keys.max() ?? 0 > 1_000 * $0.objects.count }) {
+        let order = (one.objects.values.map { ($0, 0) } + two.objects.values.map { ($0, 1) }).sorted(by: <)
+        if zip(order, order.dropFirst()).count(where: { $0.1 != $1.1 }) * 2 > max(16, order.count) { return true }
+      }
       return shared.count >= 8
         && zip(shared, shared.dropFirst(5)).count { $0.max() < $1.min() } * 10 >= (shared.count - 5) * 8
     }

@@ -9,6 +9,7 @@ struct AudienceLabels: Sendable {
   /// The number of each row's text.
   private(set) var numbers: [Int] = []
   private var known: [UInt64: Int] = [:]
+  private var spellings: [String: Int] = [:]
 
   init(_ sample: ColumnSample) {
     index = sample.index
@@ -18,10 +19,19 @@ struct AudienceLabels: Sendable {
 
   mutating func append(_ cells: ExportCells) {
     let hash = cells[index].map { NameTable.hash($0) } ?? 0
-    numbers.append(known[hash] ?? texts.count)
-    guard numbers.last == texts.count else { return }
-    known[hash] = texts.count
-    texts.append(cells.text(index) ?? "")
+    if let number = known[hash] { return numbers.append(number) }
+    let text = cells.text(index) ?? ""
+    let number = spellings[Self.folded(text)] ?? texts.count
+    if number == texts.count { texts.append(text) }
+    spellings[Self.folded(text)] = number
+    known[hash] = number
+    numbers.append(number)
+  }
+
+  /// A label without the differences that typing causes: case, full-width letters and a final full stop.
+  private static func folded(_ text: String) -> String {
+    let narrow = text.utf16.dropLast(text.hasSuffix(".") ? 1 : 0).map { 0xFF01...0xFF5E ~= $0 ? $0 - 0xFEE0 : $0 }
+    return String(decoding: narrow, as: UTF16.self).lowercased()
   }
 
   /// The columns that tell rows of the same time apart, or else name the channel; that of the channel comes first.

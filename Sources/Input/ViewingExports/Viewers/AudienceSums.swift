@@ -8,7 +8,10 @@ enum AudienceSums {
       !total.indices.contains { curves[curve][$0] > total[$0] + slack($0) } && curves[curve].contains { $0 > 0 }
     }
     guard candidates.count >= least else { return nil }
-    let known = total.indices.filter { !total[$0].isNaN }
+    // A few empty cells are gaps in the data, and many are times off air.
+    let filled = total.indices.filter { !total[$0].isNaN }
+    let complete = filled.filter { row in !candidates.contains { curves[$0][row].isNaN } }
+    let known = complete.count * 2 > filled.count ? complete : filled
     let busy = known.filter { total[$0] > 0 }
     let probes = stride(from: 0, to: busy.count, by: busy.count / 16 + 1).map { busy[$0] }
     func sum(_ parts: some Sequence<Int>, _ row: Int) -> Double {
