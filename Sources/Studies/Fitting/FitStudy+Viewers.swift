@@ -1,6 +1,7 @@
 import AccessLogs
 import Advice
 import Reporting
+import ScenarioFiles
 import TextFormats
 import ViewingData
 import ViewingExports
@@ -23,7 +24,9 @@ extension FitStudy {
     if let (option, _) = unused.first(where: \.1) {
       throw InputError(source, "this is a table of concurrent viewers, to which \(option) does not apply")
     }
-    var (all, rows, read) = ([AudienceSeries](), 0, [String]())
+    var (all, rows) = ([AudienceSeries](), 0)
+    var used: [String] = []
+    var leftOut: [String] = []
     var clock: AudienceExport.Clock?
     for (index, log) in logs.enumerated() {
       let table = try AudienceExport(
@@ -32,10 +35,13 @@ extension FitStudy {
       guard clock ?? table.clock == table.clock else {
         throw InputError(table.source, "dates, times of day and elapsed times cannot be fitted together")
       }
-      let (series, columns) = try table.channels(column: viewersColumn, option: "--columns viewers=")
-      let others = table.columnNames.filter { !columns.contains($0) }
-      if index == 0 {
-        read = [AudienceExport.list(columns)] + (others.isEmpty ? [] : ["not used: \(AudienceExport.list(others))"])
+      let (series, columns, sums) = try table.channels(column: viewersColumn, option: "--columns viewers=")
+      used += columns.filter { !sums.contains($0) }
+      leftOut += table.columnNames.filter { !columns.contains($0) } + sums
+      if let date = table.unsettledDate {
+        InputWarnings.post(
+          table.source, "the date '\(date)' is ambiguous, and is read with the day first",
+          suggestion: "--date-order dmy or mdy")
       }
       (all, rows, clock) = (all + series, rows + table.rowCount, table.clock)
       try report(0.6 * Double(index + 1) / Double(logs.count))
@@ -48,20 +54,22 @@ extension FitStudy {
     guard minutes <= 365 * 1_440 else {
       throw InputError(source, "a fit of concurrent viewers covers up to 365 days", suggestion: "--from and --to")
     }
-    let (streams, totals) = Self.streams(of: all, from: startS, minutes: minutes)
+    let streams = Self.streams(of: all, from: startS, minutes: minutes)
+    let totals = FileTotals(streams, minutes: minutes)
+    let lengthS = 60 * Double(minutes)
     // A table without dates begins on a Monday, and one of elapsed times at 20:00.
     let localStart = startS + (clock == .dates ? 0 : clock == .elapsed ? 4 * 86_400 + 72_000 : 4 * 86_400)
     guard let live = FittedLive(streams, localStart: localStart, recorded: minutes, segmentS: 4, isAlone: true) else {
       throw InputError(source, "the table has no viewers in the fitted period")
     }
     let record = FittedRecord(
-      curves: ArrivalCurves(localStart: localStart, lengthS: totals.lengthS), lengthS: totals.lengthS)
+      curves: ArrivalCurves(localStart: localStart, lengthS: lengthS), lengthS: lengthS)
     let kbps = exportOptions.kbps ?? Self.assumedKbps
     let link = FittedExport.link(peakMegabits: 3.6 * live.peakViewers * kbps)
     var scenario: JSONValue = [
       "format_version": .integer(FormatVersion.scenario.current), "name": .text(output.name),
       "description": "Fitted to a table of concurrent viewers.", "fidelity": "caches", "start": record.start,
-      "weekday": record.weekday, "duration": FittedRecord.duration(totals.lengthS),
+      "weekday": record.weekday, "duration": FittedRecord.duration(lengthS),
       "catalog": ["manifest": "none", "rungs": [.text("\(Int(kbps))kbit/s")]],
       "viewers": [
         "sample_rate": "auto", "access": [["share": 1, "rate": .text("\(max(50, Int(kbps / 200)))Mbit/s")]],
@@ -76,6 +84,9 @@ extension FitStudy {
       clock == .elapsed ? "a start at 20:00" : nil,
       "one site, segments of 4 s, ample links and prices (cdn.prices, cdn.providers)",
     ]
+    let read =
+      [AudienceExport.list(used.withoutRepeats)]
+      + (leftOut.isEmpty ? [] : ["not used: \(AudienceExport.list(leftOut.withoutRepeats, limit: 50))"])
     let sections = [
       ("read", ["\(DisplayNumber.count(Double(rows))) rows: concurrent viewers"]), ("columns", read),
       ("period", ["\(record.days) from \(clock == .dates ? begins : begins.suffix(5))"]), ("live", live.findings),
@@ -87,23 +98,15 @@ extension FitStudy {
     return try lines + output.store(scenario: scenario, totals: totals, page: page, writeTables: live.writeTables)
   }
 
-  private static func streams(of all: [AudienceSeries], from startS: Double, minutes: Int) -> (
-    [RecordedStream], FileTotals
-  ) {
+  private static func streams(of all: [AudienceSeries], from startS: Double, minutes: Int) -> [RecordedStream] {
     let none = [Double](repeating: 0, count: minutes)
     let numbers = FittedLive.streamNumbers(names: all.map(\.name), sizes: all.map { $0.viewers.reduce(0, +) })
     var streams = numbers.names.map { RecordedStream(name: $0, viewers: none, arrivals: none) }
-    var windows = [Double](repeating: 0, count: minutes / 5 + 1)
     for (series, number) in zip(all, numbers.byTitle) where number >= 0 {
       for (minute, viewers) in series.minutes(from: startS, count: minutes).enumerated() {
         streams[number].viewers[minute] += viewers
-        windows[minute / 5] += viewers
       }
     }
-    let peak = windows.indices.map { windows[$0] / Double(max(1, min(5, minutes - 5 * $0))) }.max() ?? 0
-    let totals = FileTotals(
-      lengthS: 60 * Double(minutes), figures: [(.hours, windows.reduce(0, +) / 60), (.peakViewers, peak)],
-      sessions: peak)
-    return (streams, totals)
+    return streams
   }
 }

@@ -25,7 +25,7 @@ struct FittedLive {
   private let segmentS: Double
   /// Whether the record has nothing on demand.
   private let isAlone: Bool
-  private var meanKbps: Double?
+  private(set) var meanKbps: Double?
 
   /// A scenario has up to 100 channels and events.
   private static let (mostStreams, mostChannels) = (84, 100)
@@ -216,7 +216,7 @@ struct FittedLive {
       ([(high, share)] + (low.map { [($0, 1 - share)] } ?? [])).map { rung, share in
         [
           "name": .text("up to \(rung.height)p"), "share": .number((share * 1_000).rounded() / 1_000),
-          "height": .integer(rung.height),
+          "height": .integer(rung.height), "codecs": [.text(DeviceSettings.everyCodec)],
         ]
       })
   }

@@ -11,6 +11,8 @@ struct ImpliedOptions {
   private(set) var invocation: Invocation
   private(set) var file: ScenarioFile
   let variations: [ExperimentDesign.Variation]
+  /// The designs beside the grid of `variations`.
+  private(set) var rows: [[ExperimentDesign.Setting]] = []
   private var added: [String] = []
   private var hasOneCatalog = false
 
@@ -29,17 +31,26 @@ struct ImpliedOptions {
         suggestion: "vary something else: \(examples.joined(separator: ", or "))")
     }
     variations = comparison.variations
-    let keys = try given.assignments("set").map(\.path)
-    if !scenario.runsCachesOnly, !given.flag("exact"), !given.flag("shadow"), !keys.contains("fidelity") {
-      let keepsPeriod = scenario.cdn.history > .zero || given.isGiven("until") || keys.contains("duration")
-      if keepsPeriod { add("set", "fidelity=caches") } else { add("days", "\(PolicyComparison.days(for: file))") }
-    }
+    rows = comparison.rows
+    if let option = try Self.cacheRunOption(for: file, given) { add(option.name, option.value) }
     for setting in comparison.settings { add("set", setting) }
     if !added.isEmpty { file = try read(invocation) }
     // A policy that --set gives is today's.
     file = file.allowingVariation(of: variations.map(\.path))
     hasOneCatalog = !given.isGiven("replications") && PolicyComparison.isLarge(file)
     if hasOneCatalog { add("replications", "1") }
+  }
+
+  /// The option that makes a played scenario a cache run, unless the command line chooses the mode.
+  static func cacheRunOption(for file: ScenarioFile, _ given: Invocation) throws -> (name: String, value: String)? {
+    let keys = try given.assignments("set").map(\.path)
+    guard !file.scenario.runsCachesOnly, given.givenFlags.isDisjoint(with: ["exact", "shadow"]),
+      !keys.contains("fidelity")
+    else {
+      return nil
+    }
+    let keepsPeriod = file.scenario.cdn.history > .zero || given.isGiven("until") || keys.contains("duration")
+    return keepsPeriod ? ("set", "fidelity=caches") : ("days", "\(PolicyComparison.days(for: file))")
   }
 
   private mutating func add(_ option: String, _ value: String) {
@@ -49,7 +60,7 @@ struct ImpliedOptions {
 
   /// The lines that the result has about them; a shell takes the options as they are printed.
   var remarks: [String] {
-    var lines = ["Options:"]
+    var lines = [rows.isEmpty ? "Options:" : "Options for the policies:"]
     func append(_ text: String, isNewWord: Bool) {
       let (last, gap) = (lines.removeLast(), isNewWord ? " " : "")
       let fits = last.count + gap.count + text.count + 2 <= Screen.width()

@@ -29,7 +29,8 @@ enum InitVerb {
       guard examples.installedFolder != nil else {
         throw FileError(
           .find, path: examples.expectedFolder,
-          reason: "the examples are not installed; only 'simrun init service' works without them")
+          reason:
+            "the examples are not installed; only 'simrun init service', 'broadcaster' and 'buyer' work without them")
       }
       throw invocation.error(
         "there is no example '\(given)'",
@@ -37,11 +38,11 @@ enum InitVerb {
           ?? "the examples are \(examples.names.joined(separator: ", "))")
     }
     let count = try examples.copy(name, to: ".").count
-    let isExport = name == ExampleScenarios.export.name
+    let record = [ExampleScenarios.export, ExampleScenarios.log].first { $0.name == name }
     let isModel = name == ExampleScenarios.models.name
-    let file = isExport ? ExampleScenarios.export.file : isModel ? ExampleScenarios.models.files[0] : "\(name).json"
+    let file = record?.file ?? (isModel ? ExampleScenarios.models.files[0] : "\(name).json")
     printText("\(file): \(count) file\(count == 1 ? "" : "s") written")
-    if isExport {
+    if record != nil {
       printText("  fit a scenario:     simrun fit \(file) -o mine/service.json")
     } else if isModel {
       printText("  Quantize it to 8 and 4 bits:")
@@ -54,11 +55,14 @@ enum InitVerb {
       printText("  which disks?  simrun compare \(file) --vary cdn.edge.disk_factor=1,2,4")
       printText("  If it states today's figures, match them first, and ask about matched.json instead:")
       printText("                simrun fit \(file) -o matched.json")
+    } else if let starter = StarterScenario.all.first(where: { $0.name == name }) {
+      printText("  Put your own numbers into it, and then ask:")
+      for question in starter.text.matches(of: /simrun what-if .*/) { printText("  \(question.output)") }
     } else {
       printText("  estimate its size:  simrun explain \(file)")
       printText("  run it:             simrun \(file)")
     }
-    if name != StarterScenario.name { printText("  other examples:     simrun init") }
+    if !StarterScenario.all.contains(where: { $0.name == name }) { printText("  other examples:     simrun init") }
     return .success
   }
 }

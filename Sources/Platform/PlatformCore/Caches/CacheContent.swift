@@ -28,7 +28,7 @@ final class CacheContent: @unchecked Sendable {
   /// At the edge they are misses instead.
   let isBypassable: Bool
 
-  let faults: CacheFaults
+  var faults: CacheFaults
   let controls: CacheControls
   /// The periods in which the origin answers nothing.
   @exclusivity(unchecked) var originOutages: [Range<SimTime>] = []
@@ -70,6 +70,7 @@ final class CacheContent: @unchecked Sendable {
   /// How often each server has lost its content.
   private var contentLosses: [UInt16]
   private var writtenBeforeStart: Int64 = 0
+  private var prefillHitsBeforeStart = PrefillHits()
   /// Objects offered to the policy after a fetch, and the probes and audio among them.
   @exclusivity(unchecked) var offered = (all: 0, uncounted: 0)
 
@@ -108,8 +109,15 @@ final class CacheContent: @unchecked Sendable {
   @inline(__always)
   func lookup(_ key: SegmentKey, bytes: Int64, at now: SimTime) -> CacheAnswer {
     let answer: CacheAnswer =
-      providerContent?.hits(key, at: now) == true
-      ? .held : isUp(serverOf: key) ? servers.lookup(key, bytes: bytes, now: now.nanoseconds) : .unserved
+      if providerContent?.hits(key, at: now) == true {
+        .held
+      } else if !isUp(serverOf: key) {
+        .unserved
+      } else if let variant = keyVariant(of: key, at: now) {
+        servers.miss(key, variant: variant, bytes: bytes, now: now.nanoseconds)
+      } else {
+        servers.lookup(key, bytes: bytes, now: now.nanoseconds)
+      }
     guard !key.isWhole else { return answer }
     if sample.isVideo(key) {
       tally.count(answer.outcome, bytes: bytes)
@@ -151,6 +159,7 @@ final class CacheContent: @unchecked Sendable {
   /// Placed files and prefixes are looked up by the key itself.
   func peek(_ key: SegmentKey, standIn: SegmentKey, findsCause: Bool = false, at now: SimTime) -> CacheAnswer {
     if providerContent?.hits(standIn, at: now) == true { return .held }
+    if keyVariant(of: standIn, at: now) != nil, isUp { return .firstMiss }
     var answer = servers.peek(key, standIn: standIn, findsCause: findsCause, now: now.nanoseconds)
     if answer.isStale, revalidatesInBackground(standIn, at: now) { answer.isStale = false }
     return answer
@@ -220,6 +229,7 @@ final class CacheContent: @unchecked Sendable {
   func restartCounters() {
     servers.restartCounters()
     writtenBeforeStart = servers.reactiveWrittenBytes
+    prefillHitsBeforeStart = servers.prefillHits
     tally = CacheTally()
     offered = (0, 0)
     ofVisits = (0, 0)
@@ -262,6 +272,8 @@ final class CacheContent: @unchecked Sendable {
     observation.hitsByRank = hitsByRank
     observation.version = version
     observation.keyZoneUse = servers.keyZoneUse
+    observation.prefillHits.add(servers.prefillHits, times: Double(sample.rate))
+    observation.prefillHits.add(prefillHitsBeforeStart, times: -Double(sample.rate))
     observation.counted.add(sampled, times: Int64(sample.rate))
     if servers.count > 1 {
       observation.serverBytes = allServers.map { servers.requestedBytes(of: $0) * Int64(sample.rate) }

@@ -5,13 +5,14 @@ import TextFormats
 
 /// The scenarios that come with simrun.
 package struct ExampleScenarios {
-  /// `nil` if they are not installed; only the starter is available then.
+  /// `nil` if they are not installed; only the starters are available then.
   package let installedFolder: String?
   /// Where an installation has them.
   package let expectedFolder: String
   private var folder: String { installedFolder ?? expectedFolder }
-  /// The example that is no scenario, but input for `simrun fit`.
+  /// The examples that are no scenarios, but input for `simrun fit`.
   package static let export = (name: "views", file: "views.csv.gz")
+  package static let log = (name: "log", file: "edge.log.xz")
   /// The example for `simrun quant`; its files are in a folder of that name, and are copied without it.
   package static let models = (name: "quant", files: ["cnn.onnx", "cnn_imbalanced.onnx", "digits.csv"])
 
@@ -24,20 +25,22 @@ package struct ExampleScenarios {
     expectedFolder = installed.first ?? "scenarios"
   }
 
-  /// Their names: the starter, and then the others in alphabetical order.
+  /// Their names: the starters, and then the others in alphabetical order.
   package var names: [String] {
-    guard installedFolder != nil else { return [StarterScenario.name] }
+    let starters = StarterScenario.all.map(\.name)
+    guard installedFolder != nil else { return starters }
     let files = OutputDirectory.files(at: folder).filter { $0.hasSuffix(".json") }
-    return [StarterScenario.name]
-      + files.map { String($0.dropLast(".json".count)) }.filter { $0 != StarterScenario.name }
-      + [Self.export.name, Self.models.name]
+    return starters
+      + files.map { String($0.dropLast(".json".count)) }.filter { !starters.contains($0) }
+      + [Self.export.name, Self.log.name, Self.models.name]
   }
 
   /// What an example is about.
   package func description(of name: String) throws -> String {
-    switch name {
-    case StarterScenario.name: StarterScenario.description
+    if let starter = StarterScenario.all.first(where: { $0.name == name }) { return starter.description }
+    return switch name {
     case Self.export.name: "A made-up export of player analytics for 'simrun fit': two weeks in two countries."
+    case Self.log.name: "A made-up access log of an nginx for 'simrun fit': two weeks with expiry and CMCD."
     case Self.models.name: "Two small ONNX classifiers and synthetic digits for 'simrun quant', and the learned models."
     default: try read(name)["description"]?.plainText ?? ""
     }
@@ -67,7 +70,7 @@ package struct ExampleScenarios {
   }
 
   private func content(of file: String) throws -> [UInt8] {
-    if file == "\(StarterScenario.name).json" { return Array(StarterScenario.text.utf8) }
+    if let starter = StarterScenario.all.first(where: { file == "\($0.name).json" }) { return Array(starter.text.utf8) }
     let subfolder = Self.models.files.contains(file) ? "\(Self.models.name)/" : ""
     return try InputFile.bytes("\(folder)/\(subfolder)\(file)")
   }
@@ -79,8 +82,9 @@ package struct ExampleScenarios {
   /// The files that a scenario names, each with the rest of its subfolder, and then the scenario itself.
   private func files(of name: String) throws -> [String] {
     if name == Self.export.name { return [Self.export.file, "mux-\(Self.export.file)"] }
+    if name == Self.log.name { return [Self.log.file] }
     if name == Self.models.name { return Self.models.files + ["learned/abr.onnx", "learned/popularity.onnx"] }
-    if name == StarterScenario.name { return ["\(name).json"] }
+    if StarterScenario.all.contains(where: { $0.name == name }) { return ["\(name).json"] }
     let scenario = try read(name)
     let usesDefaultMedia = scenario["kind"] != "cluster" && scenario["catalog"]?["manifest"] == nil
     // A file may also be a parameter, as in `neural:model=learned/abr.onnx`.

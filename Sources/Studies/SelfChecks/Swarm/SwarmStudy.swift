@@ -213,6 +213,10 @@ package struct SwarmStudy: Sendable {
     set("catalog.audio.rate", pick(["null", "null", "32kbit/s", "640kbit/s"]))
     set("catalog.audio.segment", pick(["null", "1s", "16s"]))
     set("catalog.audio.languages", pick(["[]", #"[{"name":"en","share":3},{"name":"de","share":1}]"#]))
+    set("cdn.edge.session_keys.token", pick(["0", "0", "0", "0.4"]))
+    if !overrides.contains(where: { $0.path.hasPrefix("cdn.edge.stale_") }) {
+      set("cdn.edge.revalidate", pick(["true", "false"]))
+    }
     return overrides
   }
 
