@@ -26,9 +26,14 @@ public struct LoggedRequest: Sendable, BitwiseCopyable {
   public var player: PlayerReport
   /// Whether `cache` is unknown so far, and becomes a miss if the reader finds `hasCacheServer` later.
   package var missesIfCached = false
+  /// Whether the cache had a copy that had expired.
+  var wasExpired = false
+  var variant = KeyVariant()
 
   /// Whether the transfer was broken off by the client (nginx notes 499).
   public var isAborted: Bool { status == 499 || status == 0 }
+  /// Whether the response was meant to be the whole object.
+  @inlinable package var isWhole: Bool { status == 200 && rangeStart < 0 }
 }
 
 /// The keys of Common Media Client Data that a fit uses (CTA-5004, 2020).

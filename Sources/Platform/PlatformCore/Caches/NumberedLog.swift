@@ -23,7 +23,7 @@ struct NumberedLog: Sendable {
   /// Whether all requests are of the kind `demand`.
   let hasOnlyDemands: Bool
 
-  /// The requests by which the load of a title's row runs ahead of its use.
+  /// The prefetch distance for the rows of titles, in requests.
   private static var lead: Int { 12 }
 
   /// - Parameter cache: one of the caches that will take the log; all have the same catalog, sample and ranks.
@@ -63,7 +63,7 @@ struct NumberedLog: Sendable {
         for (index, entry) in log.enumerated() {
           requests[next] = entry
           starts[index &- next] = NumberedStart(entry.key, now: entry.at.nanoseconds, nextRequest: next)
-          next &+= entry.kind == .sessionStart ? 0 : 1
+          next &+= (entry.kind != .sessionStart).bit
         }
         requestCount = next
         startCount = log.count - next

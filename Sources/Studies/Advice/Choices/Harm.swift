@@ -19,6 +19,7 @@ extension ComparisonResults {
   /// - Parameter guardsViewers: `false` if the user has chosen the criterion, and so weighs quality and delays.
   func harms(guardsViewers: Bool) -> [Harm] {
     var harms = lostData + [unservedViewers]
+    if variedPaths.contains(where: { $0.isEmpty || $0.hasPrefix("cluster") }) { harms.append(openOutage) }
     if guardsViewers || variesServices { harms.append(lostAtStart) }
     if guardsViewers { harms += undoneWork + [lostPlays, lowerQuality, rebuffering, lostInPlayback] }
     return harms + [throttledViewers]
@@ -69,6 +70,14 @@ extension ComparisonResults {
     }
   }
 
+  /// The run has only the beginning of an outage that does not end, so that would look short.
+  private var openOutage: Harm {
+    harm(.work, in: Metrics.cluster.openOutage, leaders: []) { seconds in
+      let isNew = seconds.other.contains { $0 > 0 } && !seconds.best.contains { $0 > 0 }
+      return isNew ? "an outage that did not end" : nil
+    }
+  }
+
   /// Only finished work has a time, so a design that leaves work undone would look fast.
   private var undoneWork: [Harm] {
     let shown = variedParts.flatMap(\.others)
@@ -82,9 +91,15 @@ extension ComparisonResults {
       }
     }
     let ofRequests = shown.filter { $0.name == Metrics.gatewayCalls.failedShare.name }.map { metric in
-      harm(.work, in: metric) { shares in
+      let failures = harm(.work, in: metric) { shares in
         ViewerHarm.isHigher(shares, byMoreThan: 0.001) ? "\(Self.percent(shares.other)) of requests failed" : nil
       }
+      // A design that turns viewers away has fewer requests that could fail.
+      let viewers = lostAtStart
+      return Harm(
+        kind: .work, standard: failures.standard,
+        excess: { design, standard in viewers.excess(standard, design) == nil ? failures.excess(design, standard) : nil
+        })
     }
     return ofTitles + ofRequests
   }

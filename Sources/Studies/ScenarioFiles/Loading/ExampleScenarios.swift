@@ -10,8 +10,9 @@ package struct ExampleScenarios {
   /// Where an installation has them.
   package let expectedFolder: String
   private var folder: String { installedFolder ?? expectedFolder }
-  /// The example that is no scenario, but input for `simrun fit`.
+  /// The examples that are no scenarios, but input for `simrun fit`.
   package static let export = (name: "views", file: "views.csv.gz")
+  package static let log = (name: "log", file: "edge.log.xz")
   /// The example for `simrun quant`; its files are in a folder of that name, and are copied without it.
   package static let models = (name: "quant", files: ["cnn.onnx", "cnn_imbalanced.onnx", "digits.csv"])
 
@@ -31,7 +32,7 @@ package struct ExampleScenarios {
     let files = OutputDirectory.files(at: folder).filter { $0.hasSuffix(".json") }
     return starters
       + files.map { String($0.dropLast(".json".count)) }.filter { !starters.contains($0) }
-      + [Self.export.name, Self.models.name]
+      + [Self.export.name, Self.log.name, Self.models.name]
   }
 
   /// What an example is about.
@@ -39,6 +40,7 @@ package struct ExampleScenarios {
     if let starter = StarterScenario.all.first(where: { $0.name == name }) { return starter.description }
     return switch name {
     case Self.export.name: "A made-up export of player analytics for 'simrun fit': two weeks in two countries."
+    case Self.log.name: "A made-up access log of an nginx for 'simrun fit': two weeks with expiry and CMCD."
     case Self.models.name: "Two small ONNX classifiers and synthetic digits for 'simrun quant', and the learned models."
     default: try read(name)["description"]?.plainText ?? ""
     }
@@ -80,6 +82,7 @@ package struct ExampleScenarios {
   /// The files that a scenario names, each with the rest of its subfolder, and then the scenario itself.
   private func files(of name: String) throws -> [String] {
     if name == Self.export.name { return [Self.export.file, "mux-\(Self.export.file)"] }
+    if name == Self.log.name { return [Self.log.file] }
     if name == Self.models.name { return Self.models.files + ["learned/abr.onnx", "learned/popularity.onnx"] }
     if StarterScenario.all.contains(where: { $0.name == name }) { return ["\(name).json"] }
     let scenario = try read(name)
