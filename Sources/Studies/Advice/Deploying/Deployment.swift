@@ -152,7 +152,9 @@ package struct Deployment {
         ![".policy", ".admission", ".forecaster", ".revalidate", ".cmcd", ".token"].contains(where: setting.0.hasSuffix)
       }
     }
-    let possible = ranked.filter { !changes(by: $0, in: decision).isEmpty && decision.objections[$0]?.has(.prefill) != true }
+    let possible = ranked.filter {
+      !changes(by: $0, in: decision).isEmpty && decision.objections[$0]?.has(.prefill) != true
+    }
     let today = files[decision.name(decision.reference)]?.scenario.cdn.tiers ?? []
     // LRU is the default, and says nothing about the software.
     let ownSoftware = today.filter { $0.cache.policy != "lru" }.compactMap { ServerSetup($0.cache)?.software }

@@ -16,8 +16,6 @@ struct PrefillCheck {
 
   /// A saving is in doubt if the prefill could account for this share of it.
   private static let toleratedBias = 0.2
-  /// A design lives on its prefill if its `refusedShare` exceeds that of another by so much.
-  private static let toleratedRefusedShare = 0.1
   private static let upstreamParts: [CostPart] = [.midgress, .fill, .diskWrites, .backbone, .originTransit]
   private static let cacheKeys: Set<Substring> = [
     "policy", "admission", "disk", "disk_factor", "prefill", "prefix_segments", "prefix_share", "forecaster",
@@ -35,10 +33,13 @@ struct PrefillCheck {
 
   /// The candidates whose hits are on objects that they would never have stored.
   static func dependents(among runs: [[Replication]]) -> [Int] {
-    let shares = runs.map { PrefillCheck($0).refusedShare }
-    let least = shares.min() ?? 0
-    return shares.indices.filter { shares[$0] > least + toleratedRefusedShare }
+    let checks = runs.map(PrefillCheck.init)
+    let least = checks.map(\.refusedShare).min() ?? 0
+    return checks.indices.filter { checks[$0].refusedShare > least + checks[$0].toleratedRefusedShare }
   }
+
+  /// A strict rule that still renews its disk within a year is merely slow to admit some objects.
+  private var toleratedRefusedShare: Double { neededWarmupDays < 365 ? 0.25 : 0.1 }
 
   /// The warning of a comparison of cache settings whose savings the prefill could change.
   static func warnings(of results: ComparisonResults) -> [RunWarning] {
