@@ -55,7 +55,9 @@ struct NginxIncludes {
   }
 
   private var keyLines: [String] {
-    var lines = ["", "# A new key empties the cache. If your own key has more, such as $slice_range, append that."]
+    var lines = [
+      "", "# A new key empties the cache. If your key has more, such as a cookie or $slice_range, append that.",
+    ]
     if keys.cmcd > 0 { lines.append("\(Self.keyStart)$uri_without_cmcd;") }
     guard keys.token > 0 else { return lines }
     let usable = keys.contentParameters.filter {

@@ -7,7 +7,11 @@ extension PolicyComparison {
   /// Gives all policies the cures for misses that no policy causes, and returns the designs that the grid lacks.
   ///
   /// These are today's design, the cures alone, Traffic Server's `cache_promote`, and real servers that keep their tokens.
-  static func addCures(to variations: inout [ExperimentDesign.Variation], tier: String, cache: CacheSettings)
+  ///
+  /// - Parameter segments: those that fit on one server.
+  static func addCures(
+    to variations: inout [ExperimentDesign.Variation], tier: String, cache: CacheSettings, segments: Double
+  )
     -> [[String: String]]
   {
     let policy = "\(tier).policy"
@@ -23,7 +27,9 @@ extension PolicyComparison {
     var servers: [[String: String]] = []
     if ["trafficserver", "fifo"].contains(cache.policyDescription?.name) {
       if cache.admission == "none" { variations.append((admission, ["none"])) }
-      servers = ["none", "promote"].map { [admission: $0] }
+      // A short list admits only popular objects, which gains more but fills the disk more slowly.
+      let buckets = Int(min(2e9, max(10, segments / 5)))
+      servers = ["none", "promote", "promote:buckets=\(buckets)"].map { [admission: $0] }
     } else if cache.sessionKeys.token > 0 {
       let resets = Dictionary(uniqueKeysWithValues: variations.map { ($0.path, $0.values[0]) })
       servers = [resets.merging([policy: tunedNginx]) { $1 }]

@@ -34,7 +34,9 @@ package struct PolicyComparison {
     ].filter(\.2).map { (path: "\(tier).\($0.0)", values: [$0.1]) }
     let policies = (resets.isEmpty ? [cache.policy] : []) + Self.policies + (isEdge ? ["hot-title-placement"] : [])
     variations = [("\(tier).policy", policies.withoutRepeats)] + resets
-    let changes = Self.addCures(to: &variations, tier: tier, cache: cache)
+    let serverBytes = Double(isEdge ? edge.typicalDiskBytes : cache.diskBytes) / Double(cache.servers)
+    let changes = Self.addCures(
+      to: &variations, tier: tier, cache: cache, segments: serverBytes / file.catalog.meanSegmentBytes)
     let today = Scenario.settings.resolved(scenario)
     rows = changes.map { change in
       variations.map { ($0.path, change[$0.path] ?? UnchangedScenario.text(at: $0.path, in: today) ?? $0.values[0]) }
