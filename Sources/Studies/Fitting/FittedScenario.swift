@@ -263,8 +263,10 @@ struct FittedScenario {
       return "\(name) \(share(part, 1))"
         + (halfWidth > 0 ? " +- \(DisplayNumber.significant(halfWidth, digits: 2))" : "")
     }
+    // A measured value outside the limits of the simulated player has been replaced.
+    let isMeasured = sessions.bufferRange?.overlaps(sessions.bufferS - 0.5...sessions.bufferS + 0.5) == true
     let buffer =
-      sessions.bufferRange == nil
+      !isMeasured
       ? "a buffer of \(Int(sessions.bufferS)) s is assumed"
       : "players buffer \(Int(sessions.bufferS))\(range(sessions.bufferRange)) s"
     var lines = [
