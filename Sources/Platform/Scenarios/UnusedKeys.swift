@@ -21,6 +21,7 @@ package struct UnusedKeys {
         ["migration", "bandwidth", "pipeline", "key_bytes"], in: "cluster", "no event scales the cluster",
         if: cluster.reshardTimes(after: scenario.start).isEmpty)
       add(["cluster.pipeline"], "an atomic migration sends no MIGRATE", if: cluster.migration == .atomic)
+      add(["cluster.persistence"], "no event restarts a node", if: !cluster.restartsNodes)
     }
     if scenario.kind == .cluster {
       add(["catalog", "live", "regions", "player", "network", "cdn", "services", "ingest"], "a cluster runs alone")

@@ -87,7 +87,7 @@ package struct Deployment {
 
   /// A year's difference between the costs in the ranking.
   private static func saving(of candidate: Int, in decision: Decision) -> Double {
-    let costs = decision.figures(of: Metrics.monthlyCost.total)
+    let costs = decision.rankedCosts
     return 12 * (costs[decision.reference] - costs[candidate])
   }
 
@@ -189,6 +189,7 @@ package struct Deployment {
       ? "\(design) saves \(decision.candidates.currency.text(saving)) a year"
       : "no compared setting saves money: \(design) costs \(saving < 0 ? "\(decision.candidates.currency.text(-saving)) a year more" : "the same")"
     if active != best, saving <= 0 { text = "\(design) saves nothing while the cache key has tokens" }
+    if let upgrade = decision.upgrades[active] { text += ", after adding \(upgrade.items)" }
     if let objection = decision.objections[active] { text += ", and is \(Objection.kinds(of: [objection]))" }
     if !decision.assumptions.isEmpty { text += ", with \(SettingWords.list(decision.assumptions))" }
     steps.append(
