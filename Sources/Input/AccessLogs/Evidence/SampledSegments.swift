@@ -22,6 +22,8 @@ struct SampledSegments {
   private(set) var requests: [Request] = []
   /// Whether players name their sessions (CMCD `sid`), so that clients need not be told apart.
   private(set) var hasSessionNames = false
+  /// The requests with a token or CMCD in their URL.
+  private(set) var withVariants = 0
   /// The texts of the kept fields, line by line, and where each ends.
   private var texts: [UInt8] = []
   private var ends: [UInt32] = [0]
@@ -44,6 +46,7 @@ struct SampledSegments {
         let host = keys.number(ofHost: interpreter.address.host)
         guard let request = Request(logged, name: name[..<count], host: host, line: requests.count) else { return }
         requests.append(request)
+        withVariants += keys.variant.bits == 0 ? 0 : 1
         named += logged.player.session >= 0 ? 1 : 0
         for field in fields {
           texts += fieldCutter.slices[slot: field].prefix(400)
