@@ -70,6 +70,14 @@ struct RealServerAdviceTests {
     #expect(!output.contains("not recognised"))
   }
 
+  @Test("a log in which every session has a token does not put its status column in doubt")
+  func onlyTokens() throws {
+    try writeLog(query: { "?token=a\($0)" })
+    let output = try shell(Self.fit)
+    #expect(output.contains("100 % of the traffic never hits"))
+    #expect(!output.contains("--columns"))
+  }
+
   @Test("the cure is a row of its own, and no active line drops a token")
   func slowTierDirectives() throws {
     try writeLog(query: Self.mixedQuery)

@@ -13,7 +13,8 @@ enum CacheVerb {
       per cache. Policies: \(PolicyRegistry.withPlacement.names.joined(separator: ", ")). Parameters follow a colon: \
       s3fifo:small-ratio=0.1,threshold=2. For an access log, the row "measured" shows the log's own cache results, \
       and written_bytes is what a policy writes to its disk. A byte range counts the bytes that were sent, and its miss \
-      fetches the whole file, or with --slice the slices that it touches. hot-title-placement needs times and titles: an access log, a \
+      fetches the whole file, or with --slice the slices that it touches; nginx below min-uses fetches only the range. \
+      hot-title-placement needs times and titles: an access log, a \
       trace of simrun's own, or columns called title and rendition. It adds the column fill_bytes. \
       video-aware uses titles where there are any. Your own policy is score:FORMULA, score:FILE or plugin:NAME.
       """,

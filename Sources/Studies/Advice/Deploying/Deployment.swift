@@ -162,7 +162,10 @@ package struct Deployment {
       return (otherChanges(candidate).isEmpty ? 0 : 4) + (keepingTokens(candidate, in: decision) == nil ? 2 : 0)
         + (isOwn && Self.saving(of: candidate, in: decision) > 0 ? 0 : 1)
     }
-    let candidates = possible.map { ($0, distance($0)) }.sorted { $0.1 < $1.1 }.map(\.0)
+    let candidates = possible.map { ($0, distance($0)) }.sorted { $0.1 < $1.1 }.map { candidate, _ in
+      // The same files give a design with and without tokens, and name the saving of both.
+      possible.first { $0 != candidate && keepingTokens($0, in: decision) == candidate } ?? candidate
+    }
     guard let best = candidates.first else { return }
     var (written, names) = (Set<[String]>(), [String]())
     for candidate in candidates {
