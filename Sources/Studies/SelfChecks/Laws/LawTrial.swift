@@ -53,7 +53,7 @@ final class LawTrial {
 
   /// Fits an export or a scenario, and returns the path of the scenario and what was printed.
   func fit(_ input: String, suffix: String = "csv") throws -> (scenario: String, output: String) {
-    let scenario = folder.path(of: suffix == "csv" ? "fitted/service.json" : "matched-\(seed).json")
+    let scenario = folder.path(of: suffix == "csv" ? "fitted/service.json" : "matched/\(seed).json")
     let arguments = try ["fit", file(input, suffix: suffix), "--no-html", "--force", "-o", scenario]
     commands.append(ArgumentLine.text(["simrun"] + arguments))
     let (text, status) = try execute(arguments)
