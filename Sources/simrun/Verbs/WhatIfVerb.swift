@@ -43,6 +43,7 @@ enum WhatIfVerb {
     ],
     options: questions + ScenarioOptions.options.filter { !["until", "exact"].contains($0.name) }
       + PluginOptions.options + [
+        .flag("play", "Simulate the players of an event or an outage even if that takes over ten cache runs."),
         .value("out", "DIR", short: "o", completion: .folder, "Output folder; reports/NAME-what-if by default."),
         ForceOption.folder, .flag("no-html", "No report.html and no chart."),
         .flag("quiet", short: "q", "No progress and no summary."), SummaryOption.verbose,
@@ -69,7 +70,7 @@ enum WhatIfVerb {
     let invocation = implied.map { given.adding($0.name, $0.value) } ?? given
     if implied != nil { today = try read(paths[0], invocation) }
     guard today.scenario.runsCachesOnly else {
-      throw given.error("set", "both sides are cache runs, so omit 'fidelity'")
+      throw given.error("set", "both sides are cache runs", suggestion: "'simrun run' takes changed.json in any mode")
     }
     var change = ScenarioChange(today)
     if paths.count > 1 {
@@ -83,7 +84,10 @@ enum WhatIfVerb {
         change.origin = origin
         try step(&change) { try WhatIfStudy.run(today: today, on: scheduler) }
       }
-      let study = try WhatIfStudy(today: today, change: change)
+      var study = try WhatIfStudy(today: today, change: change)
+      if !invocation.flag("play") {
+        study.playCommand = ArgumentLine.text(["simrun"] + CommandLine.arguments.dropFirst() + ["--play"])
+      }
       try PluginOptions.checkUse(invocation, by: study.sides.flatMap(\.scenario.cachePolicies))
       ScenarioOptions.warnOfUnusedOverrides(in: study.sides)
       return try study.run(on: scheduler, writer: writer)

@@ -40,6 +40,7 @@ def what_if(
     bitrates: float | str | None = None,
     top_rung: str | None = None,
     split: Mapping[str, float | str] | str | None = None,
+    play: bool = False,
     both: Mapping[str, object] | None = None,
     plugins: Mapping[str, Path | str] | None = None,
     out: Path | str | None = None,
@@ -61,7 +62,7 @@ def what_if(
     question += options(growth=_percent(growth), bitrates=_percent(bitrates), top_rung=top_rung, codec=codec)
     question += options(changes=both, event=event, outage=outage, split=shares, days=days, seed=seed)
     folder = output_folder(out, f"{source.name}-what-if", {"question": question})
-    arguments = options(out=folder, jobs=jobs, force=force) + plugin_options(plugins)
+    arguments = options(out=folder, play=play, jobs=jobs, force=force) + plugin_options(plugins)
     answer = source.call("what-if", *question, *arguments, progress=Progress.wanted())
     pass_on(folder)
     played = read_table(folder / "played.csv") if (folder / "played.csv").exists() else None

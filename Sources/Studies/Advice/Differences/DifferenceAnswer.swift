@@ -48,10 +48,13 @@ package struct DifferenceAnswer {
     if let lost = played?.lostViewers, lost > 0 {
       return "about \(DisplayNumber.count(lost.rounded(toDigits: 2))) viewers give up"
     }
-    if case let row = month.unserved, row.changed > row.today + 0.001 {
-      return "\(row.text(row.changed)) of the demand in the outage is not served"
+    if case let row = month.unserved, row.changed > row.today + 1 {
+      return "\(row.text(row.changed)) viewing hours are not served"
     }
-    guard let played else { return nil }
+    guard let played else {
+      let held = month.throttled
+      return held.changed > held.today + 0.01 ? "full links lower the bit rate by \(held.text(held.changed))" : nil
+    }
     guard let row = played.viewerRows.first else { return "viewers see no difference" }
     return "the viewers' \(row.label) \(row.changed > row.today ? "rises" : "falls") to \(row.text(row.changed))"
   }
@@ -104,9 +107,12 @@ package struct DifferenceAnswer {
       facts.append(Fact("Investment", "\(month.bill.text(investment)), written off in the bill\(payback)"))
     }
     let purchases = sides.map { Purchase(for: $0.replications) }
-    if let needed = purchases[1], needed.text != purchases[0]?.text {
+    // An outage that the other sites or a vendor absorb needs no purchase.
+    let addsOutage = scenarios[1].failures.count > scenarios[0].failures.count
+    let isOverloaded = month.limits.contains { $0.changed >= 0.995 }
+    if let needed = purchases[1], needed.text != purchases[0]?.text, !addsOutage || isOverloaded {
       let already = purchases[0].map { "; today already needs \($0.items())" } ?? ""
-      let goal = "to carry the peak within \(DisplayNumber.percent(needed.target))"
+      let goal = "to keep the load within \(DisplayNumber.percent(needed.target))"
       facts.append(Fact("To buy", "\(needed.text), \(goal) (not in the bill\(already))"))
     }
     return facts + assumptions.facts(isBrief: isBrief)

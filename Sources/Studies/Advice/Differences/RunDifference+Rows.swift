@@ -50,7 +50,14 @@ extension RunDifference {
 
   var bill: Row { row("Bill a month", Metrics.monthlyCost.total, .essential) }
   var hitRatio: Row { row("Byte hit ratio", Metrics.edge.byteHitRatio) }
-  var unserved: Row { row("Unserved in the outage", Metrics.unserved.shareInOutages, .essential, absent: 0) }
+  var throttled: Row { row("Held back by full links", Metrics.unserved.throttledShare, absent: 0) }
+
+  var unserved: Row {
+    let hours = [today, changed].map { ($0.mean(Metrics.unserved.share) ?? 0) * ($0.mean(Metrics.usage.hours) ?? 0) }
+    return Row(label: "Viewing hours not served", today: hours[0], changed: hours[1], importance: .essential) {
+      DisplayNumber.count($0.rounded(toDigits: 3))
+    }
+  }
 
   var vendors: [String] {
     [today, changed].flatMap { $0.parts(Metrics.providers.concurrencyPeak) }.map(\.entity).withoutRepeats
@@ -73,7 +80,7 @@ extension RunDifference {
     var rows = (demand + vendors.map(peak)).filter { $0.differs() }
     rows += [hitRatio].filter { $0.differs(by: 0, atLeast: 0.005) }
     rows += [row("Origin peak", Metrics.origin.peakTraffic, .detail)].filter { $0.differs(by: 0.1) }
-    rows += limits + [unserved].filter { $0.differs(atLeast: 0.001) }
+    rows += limits + [unserved].filter { $0.differs(atLeast: 1) }
     return rows + costs.filter { $0.differs() } + [bill]
   }
 
@@ -98,12 +105,19 @@ extension RunDifference {
   var lostViewers: Double {
     let viewers = Metrics.viewers
     func sums(_ metrics: Metric...) -> [Double] { [today, changed].map { metrics.compactMap($0.total).reduce(0, +) } }
-    let lost = sums(viewers.leftAtStartup, viewers.leftInStall, viewers.leftAfterJump)
-    let sessions = sums(Metrics.arrivals.sessions)
-    let growth = sessions[1] / max(1, sessions[0])
     let rates = sums(Metrics.viewerSample.rate).map { max(1, $0) }
-    let variance = lost[1] * rates[1] + lost[0] * rates[0] * growth * growth
-    let excess = lost[1] - lost[0] * growth
+    // The usual exits grow with the sessions at the start, and with the viewing time after it.
+    let kinds = [
+      (sums(viewers.leftAtStartup), sums(Metrics.arrivals.sessions)),
+      (sums(viewers.leftInStall, viewers.leftAfterJump), sums(Metrics.playback.hoursPlayed)),
+    ]
+    var excess = 0.0
+    var variance = 0.0
+    for (lost, exposure) in kinds {
+      let growth = exposure[1] / max(1, exposure[0])
+      excess += lost[1] - lost[0] * growth
+      variance += lost[1] * rates[1] + lost[0] * rates[0] * growth * growth
+    }
     return excess > 2 * variance.squareRoot() ? excess : 0
   }
 

@@ -19,7 +19,7 @@ package struct TimelineChart: Chart {
       if chart.title.hasSuffix(strip.yAxis.unit) { strip.yAxis.unit = "" }
       strip.title = ""
       strip.isBlank = isBlank
-      strip.namedKinds = index == 0 ? [.failure, .event, .warmup] : []
+      strip.namedKinds = charts[..<index].allSatisfy(\.spans.isEmpty) ? [.failure, .event, .warmup] : []
       strip.hasLegend = index == 0 || names != charts[index - 1].legend.map(\.name)
       if index < charts.count - 1 { strip.xAxis = ChartAxis("", scale: chart.xAxis.scale, range: chart.xAxis.range) }
       let named = chart.spans.count { strip.namedKinds.contains($0.kind) }

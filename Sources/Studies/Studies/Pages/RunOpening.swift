@@ -104,6 +104,11 @@ struct RunOpening {
       }
       curves.append(curve)
     }
+    // Daily values begin a day later than the others.
+    let times = timeline.isCacheRun ? curves.flatMap(\.series).flatMap(\.points).map(\.x) : []
+    if let first = times.min(), let last = times.max() {
+      for index in curves.indices { curves[index].xAxis.range = first...last }
+    }
     return curves.isEmpty ? nil : TimelineChart("The run over time", charts: curves)
   }
 }

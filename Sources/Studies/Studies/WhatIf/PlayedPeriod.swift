@@ -17,7 +17,6 @@ struct PlayedPeriod {
   private static let margin = SimDuration.seconds(300)
   /// The run reaches this far for other events, so that it stays shorter than a day.
   private static let reach = SimDuration.seconds(10 * 3_600)
-  private static let players = 1_500.0
 
   /// `nil` without events.
   init?(of events: [Occurrence], in scenario: Scenario) {
@@ -32,8 +31,10 @@ struct PlayedPeriod {
 
   /// The short run of one side, with warm caches, ample upstream links and no back end.
   ///
-  /// - Parameter run: its cache run, which gives the size of the audience.
-  func scenario(of file: ScenarioFile, after run: Replication) throws -> ScenarioFile {
+  /// - Parameters:
+  ///   - run: its cache run, which gives the size of the audience.
+  ///   - players: about how many are simulated at once; many sites get more.
+  func scenario(of file: ScenarioFile, after run: Replication, players: Double) throws -> ScenarioFile {
     let scenario = file.scenario
     let moved = scenario.starting(earlierBy: .zero - start.sinceStart)
     var edits = events(of: file)
@@ -49,7 +50,7 @@ struct PlayedPeriod {
       earlier = min(earlier, moved.recordOffset)
     }
     edits.set("viewers.earlier", earlier.nanoseconds, .duration)
-    edits.set("viewers.sample_rate", .integer(sampleRate(of: scenario, after: run)))
+    edits.set("viewers.sample_rate", .integer(sampleRate(of: scenario, after: run, players: players)))
     edits.set("cdn.history", "0s")
     for tier in scenario.cdn.tiers where tier.cache.prefill == .empty { edits.set("\(tier.key).prefill", "popular") }
     // Caches without their history would fill these links, and the cache run has the true load on them.
@@ -93,13 +94,13 @@ struct PlayedPeriod {
     return edits
   }
 
-  private func sampleRate(of scenario: Scenario, after run: Replication) -> Int64 {
+  private func sampleRate(of scenario: Scenario, after run: Replication, players: Double) -> Int64 {
     let gbps = run.traffic(in: start.seconds...(measured.upperBound + scenario.output.interval).seconds).map(\.y).max()
     let viewersPerGbps = (run.value(Metrics.usage.peakViewers) ?? 0) / (run.value(Metrics.usage.peakTraffic) ?? 0)
     let shares = scenario.cdn.edge.siteShares.prefix(scenario.simulatedEdgeSites)
     // The smallest site gets enough players, unless it is tiny.
     let smallSites = min(shares.reduce(0, +) / (shares.min() ?? 1), 4 * Double(shares.count))
-    let rate = (gbps ?? 0) * viewersPerGbps / max(Self.players, 1.5 * Double(ViewerSample.leastPlayers) * smallSites)
+    let rate = (gbps ?? 0) * viewersPerGbps / max(players, 1.5 * Double(ViewerSample.leastPlayers) * smallSites)
     return rate >= 1 ? Int64(min(rate, Double(ViewerSettings.highestSampleRate))) : 1
   }
 }

@@ -12,10 +12,13 @@ import TextFormats
 package struct WhatIfStudy {
   /// Today, and then the change.
   package let sides: [ScenarioFile]
+  /// The command that simulates players however long that takes; `nil` if this is that command.
+  package var playCommand: String?
   private let change: ScenarioChange
 
   static let names = ["today", "changed"]
-  private static let playedName = "played.json"
+  /// The smaller sample of players is taken if the larger would take too long.
+  private static let sampleSizes = [800.0, 300]
   /// Players are simulated if they are expected to take no longer than so many cache runs.
   private static let mostCacheRuns = 10.0
 
@@ -89,11 +92,11 @@ package struct WhatIfStudy {
     let results = zip(sources, runs).map { ResultFiles.Configuration($0.file, name: $0.name, replications: [$1]) }
     var answer = DifferenceAnswer(Purchase.list(change.phrases), results, scenarios: sides.map(\.scenario))
     answer.remarks += change.remarks
-    var scenarios = sources.map { (name: "\($0.name).json", file: $0.file) }
     let events = Self.newEvents(of: sides[1].scenario, beside: sides[0].scenario)
     if let period = PlayedPeriod(of: events, in: sides[1].scenario) {
-      let played = try play(period, after: runs, on: scheduler, in: writer.directory, into: &answer)
-      if let played { scenarios.append((Self.playedName, played)) }
+      try play(period, after: runs, on: scheduler, into: &answer)
+    } else if playCommand == nil {
+      answer.remarks.append("--play has no effect without an event or an outage.")
     }
     let content = ResultWriter.Content(
       scenario: sides[0].scenario, configurations: results, sources: sources, files: sides.flatMap(\.inputs),
@@ -101,7 +104,8 @@ package struct WhatIfStudy {
     try writer.write(content) { folder in
       try folder.write(answer.month.table, to: RunDifference.schema.fileName)
       if let played = answer.played { try folder.write(played.table, to: RunDifference.playedSchema.fileName) }
-      for (index, (name, file)) in scenarios.enumerated() {
+      for (index, file) in sides.enumerated() {
+        let name = "\(Self.names[index]).json"
         var root = file.document.root.value
         if index > 0 { root["today"] = nil }
         var text = ScenarioText(bytes: Array((root.text(indented: true) + "\n").utf8))
@@ -116,29 +120,27 @@ package struct WhatIfStudy {
   }
 
   /// Adds what viewers see to the answer, or else how to find out.
-  ///
-  /// - Returns: the changed side's scenario with players, if there can be one.
   private func play(
-    _ period: PlayedPeriod, after cacheRuns: [Replication], on scheduler: RunScheduler, in folder: OutputDirectory,
-    into answer: inout DifferenceAnswer
-  ) throws -> ScenarioFile? {
-    let files: [ScenarioFile]
-    do {
-      files = try zip(sides, cacheRuns).map { try period.scenario(of: $0, after: $1) }
-    } catch let error as InputError {
-      answer.remarks.append("Players cannot be simulated: \(error.diagnostics[0]).")
-      return nil
+    _ period: PlayedPeriod, after cacheRuns: [Replication], on scheduler: RunScheduler, into answer: inout DifferenceAnswer
+  ) throws {
+    if let plugin = sides.lazy.compactMap(\.scenario.pluginSetting).first {
+      return answer.remarks.append("Players cannot be simulated with \(plugin).")
     }
-    if let plugin = files.lazy.compactMap(\.scenario.pluginSetting).first {
-      answer.remarks.append("Players cannot be simulated with \(plugin).")
-      return nil
+    let samples: [[ScenarioFile]]
+    do {
+      samples = try Self.sampleSizes.map { players in
+        try zip(sides, cacheRuns).map { try period.scenario(of: $0, after: $1, players: players) }
+      }
+    } catch let error as InputError {
+      return answer.remarks.append("Players cannot be simulated: \(error.diagnostics[0]).")
     }
     func seconds(_ file: ScenarioFile) -> Double {
       RunTime(scenario: file.scenario, pattern: file.pattern, sample: file.viewerSample, purpose: file.purpose).seconds
     }
-    guard files.map(seconds).reduce(0, +) <= Self.mostCacheRuns * seconds(sides[0]) else {
-      answer.playCommand = ArgumentLine.text(["simrun", "run", folder.path(of: Self.playedName)])
-      return files[1]
+    let budget = playCommand == nil ? .infinity : Self.mostCacheRuns * seconds(sides[0])
+    guard let files = samples.first(where: { $0.map(seconds).reduce(0, +) <= budget }) else {
+      answer.playCommand = playCommand
+      return
     }
     let runs = try Self.run(zip(Self.names, files).map { RunSource(name: "\($0), played", file: $1) }, on: scheduler)
     let times = [period.measured.lowerBound, period.measured.upperBound].map {
@@ -146,6 +148,5 @@ package struct WhatIfStudy {
     }
     answer.played = RunDifference(today: runs[0], changed: runs[1])
     answer.playedTime = times.joined(separator: " to ")
-    return files[1]
   }
 }
