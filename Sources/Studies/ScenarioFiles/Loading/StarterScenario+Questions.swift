@@ -82,7 +82,7 @@ extension StarterScenario {
       "network": { "edge_link": "10Gbps", "origin_link": "10Gbps" },
       "cdn": {
         // There are no own sites. The other keys describe one that could be built.
-        "edge": { "sites": 0, "servers": 1, "disk": "8TB", "server_throughput": "20Gbps" },
+        "edge": { "sites": 0, "servers": 1, "disk": "2TB", "server_throughput": "20Gbps" },
         // "share" is a vendor's part of the viewers. A commitment is paid even if it is not used.
         "providers": [
           { "name": "oak", "share": 0.7, "hit_ratio": 0.96, "contracts": [
@@ -97,7 +97,8 @@ extension StarterScenario {
             // The origin: its traffic and storage, and encoding an hour of video in one codec.
             "transit": { "per_gb": [{ "price": 0.025 }] }, "origin_storage_per_gb_month": 0.018, "encoding_per_hour": 3,
             // Own sites: a rented server with its disks and port, the staff, and traffic to viewers.
-            "server_month": 600, "disk_per_tb": 0, "port_per_gbps": 0, "sites_month": 1500, "peering": { "per_mbps": 0.30 }
+            "server_month": 600, "edge_server": 0, "disk_per_tb": 0, "port_per_gbps": 0,
+            "sites_month": 1500, "peering": { "per_mbps": 0.30 }
           }
         }
       }

@@ -67,7 +67,7 @@ extension ScenarioChange {
       when += " on \(weekday.capitalisedFirst)"
     case .number(let number)?:
       edits.set("\(path).day", .integer(Int64(number)))
-      when += " on day \(number)"
+      if scenario.duration >= .day || time.day != nil { when += " on day \(number)" }
     case nil: break
     }
     try apply(edits, "\(words) for \(DisplayNumber.duration(time.length.seconds)) from \(when)")

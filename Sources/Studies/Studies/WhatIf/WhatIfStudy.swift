@@ -37,9 +37,25 @@ package struct WhatIfStudy {
       guard case .number? = event.event.day else { continue }
       while event.span.lowerBound >= .zero + period.duration { period.duration += .day }
     }
-    let files = try [today, change.file].map { try Self.file($0, over: period, like: today.scenario) }
+    let files = try Self.sharingViewers([today, change.file]).map { try Self.file($0, over: period, like: today.scenario) }
     sides = try CompareStudy.sharingRates(files.map { Configuration([], file: $0) }).map(\.file)
     self.change = change
+  }
+
+  /// Each site draws its own viewers, so a side without sites gets those of the other as places that it does not own.
+  private static func sharingViewers(_ files: [ScenarioFile]) -> [ScenarioFile] {
+    zip(files, files.reversed()).map { file, other in
+      let edge = other.scenario.cdn.edge
+      guard file.document.root["cdn"]?["edge"]?["sites"]?.value == 0, file.scenario.viewers.recording == nil, edge.ownsSites
+      else { return file }
+      let listed = edge.listed.enumerated().map { number, site -> JSONValue in
+        ["name": .text(edge.name(ofSite: number)), "share": .number(site.share)]
+      }
+      var edits = ScenarioEdits()
+      edits.set("cdn.edge.sites", listed.isEmpty ? .integer(Int64(edge.sites)) : .array(listed))
+      edits.set("cdn.edge.owned", false)
+      return (try? file.with(edits.overrides(from: "the viewers of both sides"))) ?? file
+    }
   }
 
   /// A scenario whose text states its whole period, so that a plain run of that text gives the same results.
@@ -92,6 +108,9 @@ package struct WhatIfStudy {
     let results = zip(sources, runs).map { ResultFiles.Configuration($0.file, name: $0.name, replications: [$1]) }
     var answer = DifferenceAnswer(Purchase.list(change.phrases), results, scenarios: sides.map(\.scenario))
     answer.remarks += change.remarks
+    if sides[0].scenario.cdn.edge.sites != sides[1].scenario.cdn.edge.sites, sides[0].scenario.has(.drawnViewers) {
+      answer.remarks.append("Other sites draw other viewers, so small differences are chance.")
+    }
     let events = Self.newEvents(of: sides[1].scenario, beside: sides[0].scenario)
     if let period = PlayedPeriod(of: events, in: sides[1].scenario) {
       try play(period, after: runs, on: scheduler, into: &answer)
