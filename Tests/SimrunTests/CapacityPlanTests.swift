@@ -113,7 +113,7 @@ struct CapacityPlanTests {
     let changes = ["--set", "cdn.providers.0.contracts=[]", "--set", "cdn.prices.egress_per_gb=0.085"]
     let output = try call(["compare", own] + changes + vary, into: "c")
     #expect(
-      output.contains("free delivery by provider vendor in row 1 (cdn.providers[].contracts[].per_gb)"), "\(output)")
+      output.contains("free delivery by vendor in row 1 (cdn.providers[].contracts[].per_gb)"), "\(output)")
     #expect(output.contains(#/in row 2: [^;]*a cloud's list prices \(cdn.prices.egress_per_gb/#))
   }
 

@@ -24,7 +24,7 @@ struct ShadowTests {
     #expect(result.status == 0, "\(result.errors)")
     #expect(
       result.output.unwrapped.contains("effect on viewers was not simulated") && !result.output.contains("warning"))
-    #expect(result.output.contains("byte hits") && !result.output.contains("MOS"))
+    #expect(result.output.contains("byte hit ratio") && !result.output.contains("MOS"))
     let files = try scratch.files("out")
     func means(_ metric: String) -> [Double?] {
       rows(files["compare.csv"]).filter { $0[0] == metric }.map { Double($0[4]) }

@@ -175,6 +175,28 @@ struct WhatIfTests {
     #expect(result.errors.contains(message), "\(result.errors)")
   }
 
+  @Test("a summary leaves out idle vendors, default limits, and the stated figures after a change")
+  func plainSummary() throws {
+    try run("init buyer")
+    let line = "run buyer.json --days 1 --no-html -j 1"
+    #expect(try run(line).contains("\nToday "))
+    #expect(try !run(line + " --set catalog.rate_factor=0.5").contains("Today"))
+    let summary = try run(#"run tv.json --no-html --set live=[] --set cdn.providers=[{"name":"ash"}]"#)
+    #expect(!summary.contains("Vendors"))
+    #expect(!summary.contains("busiest resource"))
+  }
+
+  @Test("a comparison names a varied codec, and the fitted devices beside a varied ladder")
+  func slowTierNames() throws {
+    let line = [
+      "compare tv.json --replications 1 --no-html -j 1 --set live=[] --set today.bill=1 --set catalog.heights=[360,540,720]",
+      #"--set viewers.devices=[{"name":"any-540p","share":1,"height":540,"codecs":["*"]}]"#,
+      #"--set catalog.codecs=[{"name":"h264"},{"name":"av1","rate":0.5,"titles":0}]"#,
+    ].joined(separator: " ")
+    #expect(try run(line + " --vary catalog.codecs[1].titles=1").contains("share of titles in codec av1 at 1"))
+    #expect(try run(line + " --vary catalog.max_rate=1Mbps").unwrapped.contains("100 % of them capped at 540p"))
+  }
+
   @Test("--set appends a whole item to a list, but not a single key")
   func append() throws {
     let failure = #"{"what":"origin","at":"03:21","duration":"1min"}"#

@@ -73,7 +73,7 @@ struct FailureEffectTests {
     let failure =
       #"failures=[{"at": "21:00", "what": "edge-cache", "which": [0], "remaining": 0.25, "duration": "1h"}]"#
     let text = report(try run(["fidelity=caches", "duration=3h", "warmup=10min", failure], seed: 1))
-    #expect(text.contains(#/^edge cache of edge-0 .* for 60 min: byte hits fell from \d+ % to \d+ %$/#), "\(text)")
+    #expect(text.contains(#/^edge cache of edge-0 .* for 60 min: byte hit ratio fell from \d+ % to \d+ %$/#), "\(text)")
   }
 
   @Test("a run that cannot see an effect does not say that there was none")
@@ -81,7 +81,7 @@ struct FailureEffectTests {
     let failure = cut(to: 0.9)
     #expect(
       report(try run(["fidelity=caches", failure], seed: 1))
-        == "Effect unknown, because a cache run does not play viewers: edge link of edge-1.")
+        == "Effect unknown, because a cache run has no simulated players: edge link of edge-1.")
     #expect(
       report(try run(["viewers.memberships=500", "output.interval=6min", failure], seed: 1))
         == "Effect unknown, because output.interval is longer than the failure: edge link of edge-1.")

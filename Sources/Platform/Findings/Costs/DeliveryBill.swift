@@ -20,7 +20,7 @@ package enum CostPart: String, CaseIterable, Sendable {
     case .originTransit: "origin transit"
     case .sharedLinks: "shared links"
     case .originDelivery: "delivery from the origin"
-    case .overflow: "third-party CDNs"
+    case .overflow: "vendors"
     case .fixed: "fixed costs"
     case .originStorage: "origin storage"
     default: rawValue

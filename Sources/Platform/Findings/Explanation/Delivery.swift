@@ -49,7 +49,7 @@ struct Delivery {
         "egress", "Gbit/s", egress / 1e9,
         "the traffic of that sample with audio and headers, scaled to all sessions" + atEdge,
         source: .init("network", "edge_gbps", per: .share),
-        caution: scenario.cdn.overflow == nil ? "" : "what overflows to a provider is not subtracted"),
+        caution: scenario.cdn.overflow == nil ? "" : "what overflows to a vendor is not subtracted"),
       ExplanationRow(
         "edge_links", "", egress / Self.meanLink(scenario) / 0.8,
         "egress / (80 % of one site's link); the scenario has \(scenario.cdn.edge.sites) sites"),
@@ -152,7 +152,7 @@ struct Delivery {
       ? max(0, rate - limit) : loads.reduce(0) { $0 + ($1.mayGo ? max(0, $1.rate - $1.limit) : 0) }
     return ExplanationRow(
       "overflow", "Gbit/s", max(beyond, loads.reduce(0) { $0 + $1.fixed * $1.rate }) / 1e9,
-      "load above 'cdn.overflow.above', or the shares of the providers",
+      "load above 'cdn.overflow.above', or the shares of the vendors",
       source: .init("cdn", "provider_gbps", per: .share),
       caution: "follows the peak, not the mean, and includes the traffic of failed sites")
   }
@@ -168,7 +168,7 @@ struct Delivery {
     let path =
       "egress on demand, without headers, x (1 - hit ratio)"
       + (slice.regionalHit == nil ? "" : " x (1 - regional hit ratio)")
-      + (vendorMisses > 0 ? " + the misses of the providers" : "")
+      + (vendorMisses > 0 ? " + the misses of the vendors" : "")
     var rows: [ExplanationRow] = []
     let map = RegionalMap(scenario: scenario)
     let share = (0..<map.kept).reduce(0.0) { $0 + scenario.keptShare(of: map.sites(of: $1)) } / Double(max(1, map.kept))

@@ -37,7 +37,7 @@ package struct ProviderMetrics: MetricGroup {
   ) { $0.viewers ?? .nan }
   package let traffic = Measure<ProviderSpan>(
     "provider_gbps", "vendor egress rate", unit: "Gbit/s", in: [.summary, .series, .eachSummary, .eachSeries],
-    .chart(.edgeTraffic, as: "providers")
+    .chart(.edgeTraffic, as: "vendors")
   ) { Double($0.totals.carriedBytes) * 8e-9 / $0.seconds }
   package let peakTraffic = Measure<ProviderSpan>(
     "provider_peak_gbps", "peak vendor egress rate", unit: "Gbit/s", in: [.summary, .eachSummary],
@@ -59,7 +59,7 @@ package struct ProviderMetrics: MetricGroup {
     "provider_past_shield_bytes", "traffic that vendors fetched past the shield by default", unit: "bytes",
     .line(
       .warning,
-      "providers fetched {} from the origin past the shield (cdn.shield.for_providers=true sends that through it, and "
+      "vendors fetched {} from the origin past the shield (cdn.shield.for_providers=true sends that through it, and "
         + "false keeps it so)"), .quietAtZero, when: { $0.bypassedBytes != nil }
   ) { $0.bypassedBytes ?? 0 }
   package let bytes = Measure<ProviderSpan>(

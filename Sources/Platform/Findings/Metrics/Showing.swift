@@ -91,7 +91,7 @@ package enum SummaryLine: String, CaseIterable, Sendable {
   case steering
   case forecasts
   case hotTitles = "hot titles"
-  case overflow = "providers"
+  case overflow = "vendors"
   case origin
   case ingest
   case cluster
@@ -99,7 +99,7 @@ package enum SummaryLine: String, CaseIterable, Sendable {
   case gossip
   case fidelity
   case sampling
-  case played
+  case played = "simulated players"
   case notModelled = "not modelled"
   case warning
   case coldCache = "cold cache"

@@ -108,7 +108,7 @@ package struct VisitLimitMetrics: MetricGroup {
     .line(
       .warning,
       "the monthly bill assumes instant overflow, but a channel adds {} of the peak load before steering reacts, so the "
-        + "provider may get far less, and viewers lower bit rates (state the peak as an event with every=1d)"),
+        + "vendor may get far less, and viewers lower bit rates (state the peak as an event with every=1d)"),
     .quiet(upTo: VisitLimits.notableSurge),
     when: { $0.scenario.cdn.overflow != nil && $0.scenario.hasContinuousChannel }
   ) { $0.channelSurge }

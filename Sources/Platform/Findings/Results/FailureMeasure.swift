@@ -99,7 +99,7 @@ package struct FailureMeasure: Sendable {
     kind: .shareOfWindows, least: (0.2, 0)
   ) { Sample(sum: $0.origin.link.linkUse >= ResourceUse.full ? $0.seconds : 0, base: $0.seconds) }
   static let byteHits = FailureMeasure(
-    name: "byte_hit_ratio", unit: "", words: "byte hits", concernsViewers: false, better: .more,
+    name: "byte_hit_ratio", unit: "", words: "byte hit ratio", concernsViewers: false, better: .more,
     kind: .overViewers { _ in 0.4 }, least: (0.02, 0)
   ) { Sample(sum: Double($0.totals.cache.hitBytes), base: Double($0.totals.cache.requestedBytes), units: $0.viewers) }
   static let originShare = FailureMeasure(

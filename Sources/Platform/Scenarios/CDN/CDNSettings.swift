@@ -74,7 +74,7 @@ public struct CDNSettings: SettingsGroup, Equatable {
       .assumed("no failover", under: .steering, if: .noFailover)
       .marked(.impliedIfOmitted)
       .list("providers", \.providers, 0...20, "Third-party CDNs.")
-      .marked(.prefix("provider"))
+      .marked(.prefix("vendor"))
       .optionalGroup("overflow", \.givenOverflow, "Which viewers overflow to one of 'providers'; if omitted, none do.")
       .optionalGroup(
         "hot_titles", \.hotTitles, "Serves the popular titles and the long tail from different places; optional."

@@ -210,7 +210,7 @@ public struct OverflowSettings: SettingsGroup, Equatable {
       .fraction(
         "share", \.share, "Share of viewers sent there at any load. Without own sites, the vendors serve all viewers."
       )
-      .marked(.called("share of viewers at the third-party CDN"))
+      .marked(.called("share of viewers at the vendor"))
       .texts("regions", \.regions, 0...1_000, "Regions whose viewers may overflow; if omitted, all.")
   }
 }

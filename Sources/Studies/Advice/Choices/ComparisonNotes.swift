@@ -58,14 +58,16 @@ extension RankedChoices {
     let cacheKeys = ["policy", "disk", "disk_factor", "admission", "forecaster", "regional", "shield", "hot_titles"]
     let shown = rows.map { designs[$0.design] }
     let owners = shown.filter { $0.replications.first?.value(Metrics.edgeLinks.use)?.isFinite == true }
+    let variesLadder = varies("catalog.rungs", "catalog.rate_factor", "catalog.max_rate")
     let all: [(AnswerTopic, Bool)] = [
-      (.bitRate, varies("player", "catalog.rungs", "catalog.codecs", "catalog.manifest")),
+      (.bitRate, variesLadder || varies("player", "catalog.codecs", "catalog.manifest")),
       (.cacheChoice, keys.contains { $0.split(separator: ".").contains { cacheKeys.contains(String($0)) } }),
-      (.codecChoice, varies("catalog.codecs")), (.ladderChoice, varies("catalog.rungs")),
+      (.codecChoice, varies("catalog.codecs")), (.ladderChoice, variesLadder),
       (.ownOrVendor, !owners.isEmpty && owners.count < shown.count),
     ]
     let today = self.today
-    return (today?.facts(subject: "the unchanged scenario") ?? [])
+    let check = designs.contains(where: \.isChanged) ? nil : today?.facts(subject: "the unchanged scenario")
+    return (check ?? [])
       + Assumptions(
         designs: shown.map { .init(name: $0.name, figures: MetricSummary($0.replications), defaults: $0.defaults) },
         topics: Set(all.filter(\.1).map(\.0)), subject: subject, today: today

@@ -107,7 +107,7 @@ extension RankedChoices {
   /// What stands above a metric's values: `cost a month` or `cost of 4 h`, because money is for a time.
   package func heading(_ metric: Metric) -> String {
     let names = [
-      Metrics.monthlyCost.total: "cost a month", Metrics.edge.byteHitRatio: "byte hits",
+      Metrics.monthlyCost.total: "cost a month", Metrics.edge.byteHitRatio: "byte hit ratio",
       Metrics.regional.byteHitRatio: "regional hits", Metrics.bounds.closedShare: "gap closed",
       Metrics.origin.bytes: "origin", Metrics.upstream.bytes: "upstream", Metrics.playback.opinion: "MOS",
       Metrics.playback.rebufferRatio: "rebuffering", Metrics.playback.pictureQuality: "quality",

@@ -89,7 +89,8 @@ package struct RankedChoices {
       rows[index].number = number + 1
     }
     (self.results, self.designs, self.columns, self.decisions, self.rows) = (results, designs, columns, decisions, rows)
-    settings = VariedSettings(designs.map(\.settings))
+    let baseline = results.configurations[results.baseline]
+    settings = VariedSettings(designs.map { design in design.settings.map { (baseline.named($0.path), $0.value) } })
     hasOwnColumns = !metrics.isEmpty
   }
 

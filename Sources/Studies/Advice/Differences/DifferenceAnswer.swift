@@ -28,13 +28,13 @@ package struct DifferenceAnswer {
     self.subject = subject
     self.sides = sides
     self.scenarios = scenarios
-    if case let check = TodayCheck(month.today).verdict, check.hasDifferences {
+    if case let check = TodayCheck(month.today).verdict, check.hasDifferences, !sides[0].isChanged {
       remarks = ["Without the change, the scenario differs from its stated figures: \(check.differences)."]
     }
   }
 
-  package static func words(for override: ScenarioOverride, in scenario: Scenario) -> String {
-    SettingWords.setting(override.path, override.value).shortened(to: 80)
+  package static func words(for override: ScenarioOverride, in file: ScenarioFile) -> String {
+    SettingWords.setting(ResultFiles.Configuration(file).named(override.path), override.value).shortened(to: 80)
   }
 
   package var sentence: String {

@@ -23,7 +23,9 @@ package struct Recommendation {
   package var winner: Int? {
     ranking.isSame && (decision.upgrades.isEmpty || !decision.showsBill) ? nil : decision.winner
   }
-  package var assumptionWords: String { SettingWords.list(decision.assumptions) }
+  package var assumptionWords: String {
+    SettingWords.list(decision.assumptions.map { (decision.candidates.configurations[0].named($0.path), $0.value) })
+  }
 
   /// Whether the winner is in doubt, and more replications are the obvious remedy.
   package var lacksReplications: Bool {
@@ -86,7 +88,7 @@ package struct Recommendation {
       ("Viewers", effectOnViewers(winner)),
       ("Trade-off", timeoutCosts(winner)), ("Certainty", certainty),
       ("Limit", limits(winner)),
-      ("Capacity", capacity(winner)), ("Holds while", priceRanges), ("Range", endOfRange(winner)),
+      ("Capacity", capacity(winner)), ("Break-even", priceRanges), ("Range", endOfRange(winner)),
     ]
     return (decision.recordedSaving?.facts ?? []) + facts.compactMap { label, text in text.map { Fact(label, $0) } }
       + stress

@@ -115,7 +115,7 @@ package struct RecordBackTest: Sendable, Equatable {
     let days = [knownDays, predictedDays].map { DisplayNumber.amount($0, "d") }
     return Fact(
       Self.label,
-      "byte hits are \(errorText) too \(error > 0 ? "high" : "low") when the record's first \(days[0]) predict its next "
+      "the byte hit ratio is \(errorText) too \(error > 0 ? "high" : "low") when the record's first \(days[0]) predict its next "
         + days[1])
   }
 

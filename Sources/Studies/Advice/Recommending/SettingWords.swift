@@ -25,7 +25,7 @@ enum SettingWords {
     guard !path.isEmpty else { return text }
     let key = ScenarioKey(path).words
     if text == "null" { return "no \(key)" }
-    let endsInItem = key.last?.isNumber == true || key.contains(" of provider ")
+    let endsInItem = key.last?.isNumber == true || key.contains(/ (of|in) (vendor|codec) /)
     return key + (endsInItem && text.first?.isNumber == true ? " at " : " ") + value(text)
   }
 
@@ -35,14 +35,9 @@ enum SettingWords {
 }
 
 extension Decision {
-  /// The path of a varied key, with a provider's name in place of its index.
+  /// The path of a varied key, with the name of a vendor or a codec in place of its position.
   func namedPath(_ key: Int) -> String {
-    let path = settings.paths[key]
-    let names = candidates.configurations[reference].providerNames
-    guard let match = path.wholeMatch(of: #/cdn\.providers\.([0-9]+)(\..+)/#), let index = Int(match.1),
-      index < names.count, case let name = names[index], !name.contains("."), Int(name) == nil
-    else { return path }
-    return "cdn.providers.\(name)\(match.2)"
+    candidates.configurations[reference].named(settings.paths[key])
   }
 
   /// A candidate, by what sets it apart from another one: from the winner by default.

@@ -157,7 +157,7 @@ package struct Assumptions {
       ("traffic from the origin", "cdn.prices.owned.transit.per_mbps"),
     ]
     let key = keys.first { traffic.hasPrefix($0.0) }?.1 ?? "cdn.prices.owned.backbone.per_mbps"
-    return AssumedDefault(key: key, words: "free \(traffic)")
+    return AssumedDefault(key: key, words: "free \(BillText.vendorWords(traffic))")
   }
 }
 

@@ -49,7 +49,7 @@ package enum BillText {
       // Only the results of earlier releases have a lower peak in the line of the vendors.
       let isHigher = gbps > 1.001 * (figures.mean(Metrics.providers.peakTraffic) ?? 0)
       let vendors = isHigher ? ", and vendors then peak at \(figures.text(peak) ?? "")" : " and for the peaks"
-      return "the live event was played for it" + vendors + throttled
+      return "the live event had simulated players" + vendors + throttled
     }
   }
 
@@ -81,7 +81,7 @@ package enum BillText {
         + (line["price_source"] == "default" ? " (default)" : "")
       let quantity = mean(same, "quantity")
       let texts = [
-        line["item"] + tier, Self.quantity(quantity, pricedIn: line["price_unit"]),
+        vendorWords(line["item"]) + tier, Self.quantity(quantity, pricedIn: line["price_unit"]),
         line["price_source"] == "missing" ? "none per GB" : price, currency.text(mean(same, "cost_per_month")),
       ]
       table.append(texts.map { .init($0) })
@@ -89,6 +89,9 @@ package enum BillText {
     table.append(["total", "", "", currency.text(mean(rows, "cost_per_month"))].map { .init($0, isMarked: true) })
     return table
   }
+
+  /// The name of some unpriced traffic, for which the CSV files keep the word provider.
+  static func vendorWords(_ traffic: String) -> String { traffic.replacing(/^delivery by provider /, with: "delivery by ") }
 
   /// A quantity of the bill, with the unit that its price is for: `$ per TB` makes 2,300 `2.3 PB`.
   private static func quantity(_ amount: Double, pricedIn priceUnit: String) -> String {

@@ -3,11 +3,14 @@
 import Findings
 import Reporting
 package import Runs
+package import Scenarios
 
 /// Finds what limits the platform in the figures of a run.
 package struct PlatformLimit {
   private let figures: MetricSummary
   private let namesLosses: Bool
+  /// The links whose capacity is a default.
+  private let unstated: [Metric]
 
   /// From this share on, failures and losses are worth telling.
   private static let notable = 0.001
@@ -19,8 +22,12 @@ package struct PlatformLimit {
 
   /// The limits that some figures tell of.
   ///
-  /// - Parameter namesLosses: whether the shares of all sessions that were abandoned follow the resources.
-  package init(_ figures: MetricSummary, namesLosses: Bool = true) {
+  /// - Parameters:
+  ///   - namesLosses: whether the shares of all sessions that were abandoned follow the resources.
+  ///   - defaults: those of the scenario; a capacity among them is named only if it is reached.
+  package init(_ figures: MetricSummary, namesLosses: Bool = true, defaults: [AssumedDefault] = []) {
+    let links = ["network.origin_link": Metrics.originLink.peakUse, "network.edge_link": Metrics.edgeLinks.peakUse]
+    unstated = defaults.compactMap { links[$0.key] }
     self.figures = figures
     self.namesLosses = namesLosses
   }
@@ -32,7 +39,7 @@ package struct PlatformLimit {
     }
     return nearest.map {
       "nothing reached its limit, and the busiest resource was \($0.name), at \(DisplayNumber.percent($0.use))"
-    }
+    } ?? (unstated.isEmpty ? nil : "nothing reached its limit")
   }
 
   /// All that limits the platform; where nothing does, what was nearest to its limit.
@@ -102,9 +109,9 @@ package struct PlatformLimit {
   /// The resource that was nearest to full in its busiest window.
   private var nearest: (name: String, use: Double)? {
     var nearest: (name: String, use: Double)?
-    for metric in Metrics.all {
+    for metric in Metrics.all where !unstated.contains(metric) {
       for case .use(let words) in metric.shown {
-        guard let use = figures.parts(metric).first?.value ?? figures.mean(metric), use > nearest?.use ?? -1 else {
+        guard let use = figures.parts(metric).first?.value ?? figures.mean(metric), use > nearest?.use ?? 0 else {
           continue
         }
         nearest = (figures.placed(words, metric), use)

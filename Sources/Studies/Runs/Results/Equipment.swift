@@ -31,7 +31,7 @@ package enum Equipment {
       ("regional caches", cdn.regional.map { "\(scenario.regionalCount), each with \(size($0.tier))" }),
       ("origin shield", cdn.shield.map(size)),
       ("origin link", scenario.network.statedOriginBitsPerSecond.map { rate(Double($0)) }),
-      ("providers", providers(of: scenario)),
+      ("vendors", providers(of: scenario)),
       (members, scenario.viewers.recording == nil ? DisplayNumber.count(Double(scenario.viewers.memberships)) : nil),
     ]
     return facts + others.compactMap { label, text in text.map { Fact(label, $0) } }

@@ -26,7 +26,10 @@ package enum ResultFiles {
     package var equipment: [Fact] = []
     /// The defaults that its scenario uses; empty in the results of earlier releases.
     package var defaults: [AssumedDefault] = []
-    package var providerNames: [String] = []
+    /// The names of its vendors and codecs, by the path of their list.
+    package var itemNames: [String: [String]] = [:]
+    /// Whether `--set` has changed the service, so that the figures under `today` no longer apply.
+    package var isChanged = false
     /// The clock of its scenario; `nil` if it was read back from a folder.
     package var calendar: EventCalendar?
   }

@@ -182,7 +182,7 @@ package struct ScenarioTimeline {
       } else if member.key == "name", case .text(let text) = member.value {
         targets.append(text)
       } else if kinds.contains(member.key), case .text(let text) = member.value {
-        words = text
+        words = text == ProviderFailure.name ? "vendor" : text
       } else if ["which", "nodes"].contains(member.key), case .array(let numbers) = member.value {
         let names = numbers.map(\.plainText)
         targets += names.count > 3 ? [names[0], "and \(names.count - 1) more"] : names

@@ -39,7 +39,8 @@ extension ResultFiles.Configuration {
     self.init(
       name: name ?? (settings.isEmpty ? ResultFiles.baseName : ExperimentDesign.name(settings)),
       replications: replications, settings: settings, equipment: Equipment.list(file.scenario),
-      defaults: file.assumedDefaults, providerNames: file.scenario.cdn.providers.map(\.name),
+      defaults: file.assumedDefaults, itemNames: Self.itemNames(in: file.document.root.value),
+      isChanged: file.overrides.contains { Self.changesService($0.origin) },
       calendar: file.scenario.calendar)
   }
 
@@ -70,7 +71,36 @@ extension ResultFiles.Configuration {
     }
     self.init(
       name: name, replications: [], settings: entry.map { pairs($0["settings"]) } ?? Self.legacySettings(name),
-      equipment: pairs(entry?["equipment"]).map { Fact($0.path, $0.value) }, defaults: defaults)
+      equipment: pairs(entry?["equipment"]).map { Fact($0.path, $0.value) }, defaults: defaults,
+      itemNames: Self.itemNames(in: manifest?["scenario"]))
+    let arguments = items(manifest?["argv"]).map(\.plainText)
+    isChanged = zip(arguments, arguments.dropFirst() + [""]).contains { Self.changesService("\($0) \($1)") }
+  }
+
+  /// Whether an option sets a key of the service, and not one that says how it is simulated.
+  private static func changesService(_ option: String) -> Bool {
+    // The bare comparison sets the forecaster, which has no effect on today's design.
+    let neutral = [
+      "today", "name", "seed", "fidelity", "start", "weekday", "duration", "warmup", "replications", "scale", "output",
+      "cdn.history", "cdn.sample_rate", "viewers.sample_rate", "cdn.edge.forecaster",
+    ]
+    return option.prefixMatch(of: /--set[ =]([^=]+)/).map { !neutral.contains(where: $0.1.hasPrefix) } ?? false
+  }
+
+  private static func itemNames(in scenario: JSONValue?) -> [String: [String]] {
+    ["cdn.providers": scenario?["cdn"]?["providers"], "catalog.codecs": scenario?["catalog"]?["codecs"]].mapValues {
+      guard case .array(let items)? = $0 else { return [] }
+      return items.map { $0["name"]?.plainText ?? "" }
+    }
+  }
+
+  /// A path with the name of a vendor or a codec in place of its position.
+  package func named(_ path: String) -> String {
+    guard let match = path.wholeMatch(of: #/(\w+\.\w+)[.\[]([0-9]+)\]?(\..+)/#), let index = Int(match.2),
+      let name = itemNames[String(match.1)]?.dropFirst(index).first, match.3 != ".name",
+      !name.isEmpty, !name.contains("."), Int(name) == nil
+    else { return path }
+    return "\(match.1).\(name)\(match.3)"
   }
 
   /// Releases up to 0.5.0 stored only the name; a piece that begins with no key belongs to the value before it.

@@ -42,7 +42,8 @@ extension RunScheduler {
     of file: ScenarioFile, as scenario: Scenario, playing sample: ViewerSample, gigabytes: Double
   ) {
     let time = RunTime(scenario: scenario, pattern: file.pattern, sample: sample, purpose: file.purpose)
-    let reason = scenario.runsFast ? "an upstream link is full, so everyone is played" : "the run needs exact mode"
+    let reason =
+      scenario.runsFast ? "an upstream link is full, so every player is simulated" : "the run needs exact mode"
     announce("\(scenario.name) restarts: \(reason)", runs: 1, seconds: time.seconds, gigabytes: gigabytes)
   }
 

@@ -89,7 +89,7 @@ package struct HeadroomReport {
     func losses(_ effect: Headroom.FailureEffect) -> String? {
       let parts = [
         (effect.unserved, "would go unserved" + upstreamCause(effect)),
-        (effect.overflow, "would go to a third-party CDN"),
+        (effect.overflow, "would go to a vendor"),
       ]
       .filter { $0.0 > 0 }.map { "\(Self.gbps($0)) \($1)" }
       return parts.isEmpty ? nil : parts.joined(separator: " and ")
@@ -223,7 +223,7 @@ package struct HeadroomReport {
   private var failureTable: MarkedTable {
     var table = MarkedTable([
       .init("failure", .text), .init("kind", .text), .init("displaced [Gbit/s]"),
-      .init("to a third-party CDN [Gbit/s]"),
+      .init("to a vendor [Gbit/s]"),
       .init("unserved [Gbit/s]"), .init("busiest affected link", .text), .init("its demand [% of capacity]"),
     ])
     for effect in study.failures.prefix(Self.pageRows) {
@@ -287,7 +287,7 @@ package struct HeadroomReport {
     }
     figures.append((Self.gbps(study.failures.map(\.unserved).max() ?? 0), "unserved in the worst failure today"))
     if scenario.cdn.edge.ownsSites {
-      figures.append((Self.gbps(study.failures.map(\.overflow).max() ?? 0), "most overflow to a third-party CDN today"))
+      figures.append((Self.gbps(study.failures.map(\.overflow).max() ?? 0), "most overflow to a vendor today"))
     }
     var files = DataPackage.simulation.links(to: directory.contains)
     files.insert((HeadroomStudy.overridesName, "the additions as --set options, to try them in a run"), at: 2)

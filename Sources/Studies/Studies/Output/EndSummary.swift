@@ -19,7 +19,7 @@ package struct EndSummary: Sendable {
   let warnings: [RunWarning]
   let interruption: String?
   let machine: ProcessMeasure
-  /// Whether options have changed the scenario of the file.
+  /// Whether options have changed the service, so that its stated figures no longer apply.
   var isChanged = false
 
   /// How much is said about failures: the rows of the table, the other failures with a sentence, and the advice.
@@ -47,11 +47,10 @@ package struct EndSummary: Sendable {
     }
     let harmless = effects.worst == nil ? effects.others(limit: isVerbose ? .max : 0).joined(separator: " ") : ""
     // A failure that viewers noticed already says how many of them were lost.
-    let limit = PlatformLimit(figures, namesLosses: isVerbose || !effects.isNoticed).summary
+    let limit = PlatformLimit(figures, namesLosses: isVerbose || !effects.isNoticed, defaults: defaults).summary
     let facts = [Fact("Failures", harmless), Fact("Limit", limit ?? "")].filter { !$0.text.isEmpty }
     let today =
-      interruption != nil
-      ? [] : TodayCheck(figures).facts(subject: isChanged ? "with these options, the run" : "the scenario")
+      interruption != nil || isChanged ? [] : TodayCheck(figures).facts()
     screen.facts(
       summary.topics + today + facts + Assumptions.ofRun(figures, defaults: defaults).facts(isBrief: isBrief))
     screen.gap()
@@ -113,7 +112,7 @@ package struct EndSummary: Sendable {
       precision.map { "Precision: \($0.text)" },
       reused > 0 ? "Reused \(reused) of \(count) replications from the output folder" : nil,
       scenario.settingThatNeedsExactMode.map { "Mode: exact, because fast mode does not support \($0)" },
-      figures.line(.fidelity, of: fallbacks).map { "Mode: \($0)" }, played(figures).map { "Played \($0)" },
+      figures.line(.fidelity, of: fallbacks).map { "Mode: \($0)" }, played(figures).map { "Simulated players: \($0)" },
       "The run took \(DisplayNumber.duration(machine.wallSeconds))",
     ]
     return sentences.compactMap { $0.map { $0 + "." } }

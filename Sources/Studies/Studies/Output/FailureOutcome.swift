@@ -31,7 +31,7 @@ struct FailureOutcome {
 
   /// Why a run cannot show what viewers notice of a failure; the words follow "because".
   enum Obstacle: String, CaseIterable {
-    case noPlayers = "a cache run does not play viewers"
+    case noPlayers = "a cache run has no simulated players"
     case longWindows = "output.interval is longer than the failure"
     case noReference = "nobody watched both during and outside the failure"
   }
@@ -224,7 +224,7 @@ extension FailureOutcome.Effect {
     }
   }
 
-  /// `byte hits fell from 84 % to 21 %`.
+  /// `byte hit ratio fell from 84 % to 21 %`.
   var words: String {
     "\(measure.words) \(observed > expected ? "rose" : "fell") from \(values[0]) to \(values[1])"
       + (isAfter ? " afterwards" : isAtReceivers ? " at other sites" : "")

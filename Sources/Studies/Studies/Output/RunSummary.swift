@@ -40,7 +40,7 @@ struct RunSummary {
       ("Steering", figures.line(.steering)), ("Hot set", figures.line(.hotTitles)),
     ]
     let vendors: [(String, String?)] = providers(atMost: mostProviders).enumerated().map {
-      ($0 == 0 ? "Providers" : "", $1)
+      ($0 == 0 ? "Vendors" : "", $1)
     }
     let cluster = ClusterSummary(figures: figures).topics
     let rest: [(String, String?)] = [("Back end", backEnd)] + cluster + [("Ingest", ingest), ("Cost", cost)]
@@ -131,20 +131,20 @@ struct RunSummary {
     return phrases(
       [
         hasEdge
-          ? ("{} of bytes hit at the edge", Metrics.edge.byteHitRatio)
-          : ("{} of bytes hit at the shield", Metrics.shield.byteHitRatio)
+          ? ("byte hit ratio {}", Metrics.edge.byteHitRatio)
+          : ("byte hit ratio {} at the shield", Metrics.shield.byteHitRatio)
       ]
         + (wasFull ? [] : [("links at most {} full", Metrics.edgeLinks.peakUse)])
         + [("origin at most {}", Metrics.origin.peakTraffic)], separator: "; ")
   }
 
-  /// A line for each provider that has carried or cost anything, or that could take the overflow.
+  /// A line for each provider that has carried or cost anything.
   private func providers(atMost mostProviders: Int) -> [String] {
     let metrics = Metrics.providers
     func isUsed(_ name: String) -> Bool {
       [metrics.bytes, Metrics.providerBills.monthlyBill].contains { figures.mean($0, entity: name) ?? 0 > 0 }
     }
-    guard isUsed("all") || figures.mean(Metrics.visitLimits.overflowSwing) != nil else { return [] }
+    guard isUsed("all") else { return [] }
     let lines = figures.parts(metrics.concurrencyPeak).map(\.entity).filter(isUsed).map { name in
       var phrases = [
         ("at most {} viewers", metrics.concurrencyPeak), ("peak {}", metrics.peakTraffic),

@@ -159,9 +159,9 @@ package struct CompareReport {
   ) throws -> [ReportPage.Item] {
     let drawn = choices.order.prefix(Self.lineLimit)
     var plotter = ReportPlotter(
-      folder: folder,
+      folder: timeline.charted(folder),
       groups: drawn.map { .init(name: settings.brief($0), runs: folder.runs(of: results.configurations[$0].name)) },
-      timeAxis: timeline.axis, spans: timeline.spans)
+      timeAxis: timeline.chartAxis, spans: timeline.spans)
     return try Metrics.all.filter { $0.shown.contains(.comparedOverTime) }.compactMap { metric in
       let layout = FigureLayout(
         file: metric.fileName, metric.phrase.capitalisedFirst, axis: MetricText(metric.name, unit: metric.unit).name,

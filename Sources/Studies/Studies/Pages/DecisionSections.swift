@@ -31,7 +31,7 @@ struct DecisionSections {
     guard decision.showsBill else { return [.facts(advice.facts)] }
     var figures: [(value: String, meaning: String)] = []
     if isChange, let saving = decision.saving(of: winner) {
-      let error = saving.halfWidth.map { " ± \(currency.text($0, digits: 2))" }
+      let error = saving.halfWidth.flatMap { $0 >= 0.01 ? " ± \(currency.text($0, digits: 2))" : nil }
       let interval = error ?? decision.shapes?.text(isCost: saving.mean < 0) ?? ""
       let share = old.total > 0 ? ", \(DisplayNumber.percent(abs(saving.mean) / 12 / old.total)) of the bill" : ""
       figures.append(
@@ -179,7 +179,7 @@ struct DecisionSections {
     var table = MarkedTable(columns)
     for advice in recommendations {
       let saving = advice.decision.winner.flatMap(advice.decision.saving)
-      let error = saving?.halfWidth.flatMap { $0 > 0 ? " ± \(advice.currency.text($0, digits: 2))" : nil }
+      let error = saving?.halfWidth.flatMap { $0 >= 0.01 ? " ± \(advice.currency.text($0, digits: 2))" : nil }
       let interval = error ?? advice.decision.shapes?.text() ?? ""
       let texts = [
         advice.assumptionWords, advice.headline, saving.map { advice.currency.text($0.mean) + interval } ?? "",

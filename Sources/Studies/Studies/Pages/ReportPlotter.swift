@@ -319,7 +319,7 @@ struct ReportPlotter {
     }
     if categories.count == 1, series.count == 1, let value = series[0].values.first {
       // One bar says no more than its number.
-      let interval = value.halfWidth.map { " ± \(DisplayNumber.significant($0, digits: 2))" } ?? ""
+      let interval = value.halfWidth.flatMap { $0 > 0 ? " ± \(DisplayNumber.significant($0, digits: 2))" : nil } ?? ""
       let name = ["", "all"].contains(categories[0]) ? "" : "\(categories[0]) "
       let number = "\(DisplayNumber.significant(value.value, digits: 3))\(interval)"
       let spoken = ["1/s": "per second", "1/h": "per hour"][shownUnit] ?? shownUnit

@@ -123,7 +123,7 @@ enum ReportSections {
       FigureLayout(
         .sharedUtilisation, "Shared link utilisation", axis: "share of link capacity",
         entities: .parts),
-      FigureLayout(.providerUtilisation, "Utilisation of the providers", axis: "share of capacity", entities: .parts),
+      FigureLayout(.providerUtilisation, "Utilisation of the vendors", axis: "share of capacity", entities: .parts),
     ])
 
   private static let services = SectionLayout(
@@ -192,7 +192,7 @@ enum ReportSections {
     [
       FigureLayout(.periodCost, "Cost of the measured period", axis: "cost", by: "component", form: .bars),
       FigureLayout(
-        .providerCost, "Cost of the measured period, by provider", axis: "cost", by: "provider", form: .bars,
+        .providerCost, "Cost of the measured period, by vendor", axis: "cost", by: "vendor", form: .bars,
         entities: .parts),
     ])
 }

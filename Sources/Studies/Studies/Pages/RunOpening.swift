@@ -21,7 +21,8 @@ struct RunOpening {
 
   func sections(_ plotter: inout ReportPlotter, _ charts: inout [ReportFiles.NamedChart]) throws -> [ReportPage.Section]
   {
-    let verdict = RunVerdict(figures: summary.figures, effects: effects)
+    let stored = ResultFiles.Configuration(named: configuration, in: folder.manifest)
+    let verdict = RunVerdict(figures: summary.figures, effects: effects, defaults: stored.defaults)
     let measured = try MeasuredVerdict(storedIn: folder, runs: runs)
     let incident = effects.worst.flatMap { $0.isNoticed && measured == nil ? $0 : nil }
     let spans = effects.marking(timeline.spans).map { span in
@@ -39,10 +40,10 @@ struct RunOpening {
     let day = busiestDay(spans: spans)
     if let day { charts.append(.init(name: "busiest-day", chart: day)) }
     let firstChart: [ReportPage.Item] = day.map { [.wide($0)] } ?? []
-    let defaults = ResultFiles.Configuration(named: configuration, in: folder.manifest).defaults
+    let today = stored.isChanged ? [] : TodayCheck(summary.figures).facts(subject: "the run")
     let caveats =
-      [summary.backTest?.fact].compactMap(\.self) + TodayCheck(summary.figures).facts(subject: "the run")
-      + Assumptions.ofRun(summary.figures, defaults: defaults).facts()
+      [summary.backTest?.fact].compactMap(\.self) + today
+      + Assumptions.ofRun(summary.figures, defaults: stored.defaults).facts()
     let advice = incident.flatMap { $0.advice.isEmpty ? nil : Fact("What to do", $0.advice.joined(separator: " ")) }
     var opening: [ReportPage.Item] = (measured?.sentence ?? verdict.sentence).map { [.lead($0)] } ?? []
     var platform: [ReportPage.Item] = []

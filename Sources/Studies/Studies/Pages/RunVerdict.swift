@@ -2,11 +2,13 @@ import Advice
 import Findings
 import Reporting
 import Runs
+import Scenarios
 
 /// The top of a run's page: one sentence, and the figures that a reader compares between reports.
 struct RunVerdict {
   let figures: MetricSummary
   let effects: FailureEffects
+  var defaults: [AssumedDefault] = []
 
   private static let mostTiles = 6
   /// A page shows the first of these that the run has.
@@ -17,7 +19,7 @@ struct RunVerdict {
     (Metrics.edge.byteHitRatio, "edge byte hit ratio"), (Metrics.monthlyCost.total, "a month, whole platform"),
     (Metrics.playback.meanBitrate, "mean bit rate"), (Metrics.edgeLinks.peakUse, "peak link utilisation, at {where}"),
     (Metrics.providers.peakUse, "peak utilisation, at {where}"), (Metrics.origin.peakTraffic, "peak origin traffic"),
-    (Metrics.providers.concurrencyPeak, "peak concurrent viewers at providers"),
+    (Metrics.providers.concurrencyPeak, "peak concurrent viewers at vendors"),
     (Metrics.arrivals.sessions, "sessions"),
     (Metrics.cluster.reshardTime, "for the reshard"),
     (Metrics.cluster.unavailable, "with unavailable slots"), (Metrics.cluster.lostWrites, "acknowledged writes lost"),
@@ -31,7 +33,8 @@ struct RunVerdict {
       return effects.headline(of: worst) + "."
     }
     let clauses = [
-      billClause, ClusterSummary(figures: figures).clause, effects.harmlessClause, PlatformLimit(figures).clause,
+      billClause, ClusterSummary(figures: figures).clause, effects.harmlessClause,
+      PlatformLimit(figures, defaults: defaults).clause,
     ]
     .compactMap(\.self)
     return clauses.isEmpty ? nil : clauses.joined(separator: "; ").capitalisedFirst + "."
@@ -48,7 +51,9 @@ struct RunVerdict {
   }
 
   var keyFigures: [(value: String, meaning: String)] {
-    let all = Self.tiles.compactMap { metric, words in
+    let areVendorsIdle = figures.mean(Metrics.providers.bytes) == 0
+    let tiles = Self.tiles.filter { !areVendorsIdle || !Metrics.providers.all.contains($0.0) }
+    let all = tiles.compactMap { metric, words in
       figures.split(metric, hasSamplingError: false).map { value, halfWidth, unit in
         (value + unit, figures.placed(words, metric) + (halfWidth.map { ", ± \($0)\(unit)" } ?? ""))
       }

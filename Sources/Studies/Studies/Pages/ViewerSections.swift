@@ -114,7 +114,7 @@ struct ViewerSections {
       let estimates = viewers.map { column -> MarkedTable.Cell in
         func error(_ rows: [TableRecord]) -> Double { rows.mean(column.name + "_se") / Double(rows.count).squareRoot() }
         let (value, own) = (row.mean(column.name), error(row))
-        guard own.isFinite else { return .init(column.scale.text(value)) }
+        guard own.isFinite, own > 0 else { return .init(column.scale.text(value)) }
         let sign = ViewerColumn.all.first { $0.name == column.name }?.better == .less ? 1.0 : -1
         let spread = (own * own + error(platform) * error(platform)).squareRoot()
         return .init(

@@ -115,7 +115,7 @@ package struct TodayFit {
     if !scenario.runsCachesOnly {
       let days = Self.comparedDays(of: matched.run.file).first { $0.cause == .days }
       let period = days.map { "with \($0.origin), as in compare" } ?? "of the scenario's period"
-      screen.paragraph("These are cache runs \(period); played viewers may differ a little.")
+      screen.paragraph("These are cache runs \(period); simulated players may differ a little.")
     }
     let warnings = ResultFiles.Configuration(matched.run.file, replications: [matched.run.replication]).warnings
     let said = earlyWarnings.map(\.code)

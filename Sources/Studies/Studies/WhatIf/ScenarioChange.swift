@@ -28,7 +28,7 @@ package struct ScenarioChange {
   package mutating func set(_ overrides: [ScenarioOverride]) throws {
     guard !overrides.isEmpty else { return }
     file = try file.with(overrides)
-    phrases += overrides.map { DifferenceAnswer.words(for: $0, in: scenario) }
+    phrases += overrides.map { DifferenceAnswer.words(for: $0, in: file) }
   }
 
   package mutating func grow(by growth: Double) throws {

@@ -37,7 +37,9 @@ package struct WhatIfStudy {
       guard case .number? = event.event.day else { continue }
       while event.span.lowerBound >= .zero + period.duration { period.duration += .day }
     }
-    let files = try Self.sharingViewers([today, change.file]).map { try Self.file($0, over: period, like: today.scenario) }
+    let files = try Self.sharingViewers([today, change.file]).map {
+      try Self.file($0, over: period, like: today.scenario)
+    }
     sides = try CompareStudy.sharingRates(files.map { Configuration([], file: $0) }).map(\.file)
     self.change = change
   }
@@ -46,7 +48,8 @@ package struct WhatIfStudy {
   private static func sharingViewers(_ files: [ScenarioFile]) -> [ScenarioFile] {
     zip(files, files.reversed()).map { file, other in
       let edge = other.scenario.cdn.edge
-      guard file.document.root["cdn"]?["edge"]?["sites"]?.value == 0, file.scenario.viewers.recording == nil, edge.ownsSites
+      guard file.document.root["cdn"]?["edge"]?["sites"]?.value == 0, file.scenario.viewers.recording == nil,
+        edge.ownsSites
       else { return file }
       let listed = edge.listed.enumerated().map { number, site -> JSONValue in
         ["name": .text(edge.name(ofSite: number)), "share": .number(site.share)]
@@ -140,7 +143,8 @@ package struct WhatIfStudy {
 
   /// Adds what viewers see to the answer, or else how to find out.
   private func play(
-    _ period: PlayedPeriod, after cacheRuns: [Replication], on scheduler: RunScheduler, into answer: inout DifferenceAnswer
+    _ period: PlayedPeriod, after cacheRuns: [Replication], on scheduler: RunScheduler,
+    into answer: inout DifferenceAnswer
   ) throws {
     if let plugin = sides.lazy.compactMap(\.scenario.pluginSetting).first {
       return answer.remarks.append("Players cannot be simulated with \(plugin).")
