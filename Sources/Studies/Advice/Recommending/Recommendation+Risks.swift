@@ -36,8 +36,8 @@ extension Recommendation {
   var priceRanges: String? {
     let ranges = BreakEven.all(of: decision)
     let nearest = BreakEven.nearest(in: ranges, within: Self.farthestFactor).map(\.price).withoutRepeats.prefix(2)
-    guard !nearest.isEmpty else { return ranges.isEmpty ? nil : "no single price changes more than tenfold" }
-    return nearest.compactMap { price in ranges.first { $0.price == price } }.map { range in
+    guard !nearest.isEmpty else { return ranges.isEmpty ? nil : "none, unless a price changes more than tenfold" }
+    let conditions = nearest.compactMap { price in ranges.first { $0.price == price } }.map { range in
       let price = range.price
       let ends = [range.lower, range.upper].map { limit in
         limit.flatMap { $0.distance <= Self.farthestFactor ? currency.text(price.value * $0.factor) : nil }
@@ -45,7 +45,8 @@ extension Recommendation {
       let side = ends[0] == nil ? "under " : ends[1] == nil ? "over " : ""
       return "\(subject(of: price, among: ranges)) costs \(side)\(ends.compactMap(\.self).joined(separator: " to ")) "
         + "\(price.words.unit) (now \(currency.text(price.value, digits: 6)))"
-    }.joined(separator: ", and ")
+    }
+    return "holds while " + conditions.joined(separator: ", and ")
   }
 
   /// What a price is for; where designs pay different prices for the same thing, also whose price it is.

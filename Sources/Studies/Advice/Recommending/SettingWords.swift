@@ -25,7 +25,7 @@ enum SettingWords {
     guard !path.isEmpty else { return text }
     let key = ScenarioKey(path).words
     if text == "null" { return "no \(key)" }
-    let endsInItem = key.last?.isNumber == true || key.contains(/ (of|in) (vendor|codec) /)
+    let endsInItem = key.last?.isNumber == true || key.contains(#/ (of|in) (vendor|codec) /#)
     return key + (endsInItem && text.first?.isNumber == true ? " at " : " ") + value(text)
   }
 

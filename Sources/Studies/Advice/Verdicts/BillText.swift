@@ -91,7 +91,9 @@ package enum BillText {
   }
 
   /// The name of some unpriced traffic, for which the CSV files keep the word provider.
-  static func vendorWords(_ traffic: String) -> String { traffic.replacing(/^delivery by provider /, with: "delivery by ") }
+  static func vendorWords(_ traffic: String) -> String {
+    traffic.replacing(#/^delivery by provider /#, with: "delivery by ")
+  }
 
   /// A quantity of the bill, with the unit that its price is for: `$ per TB` makes 2,300 `2.3 PB`.
   private static func quantity(_ amount: Double, pricedIn priceUnit: String) -> String {
