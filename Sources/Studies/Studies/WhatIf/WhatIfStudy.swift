@@ -52,7 +52,7 @@ package struct WhatIfStudy {
         edge.ownsSites
       else { return file }
       let listed = edge.listed.enumerated().map { number, site -> JSONValue in
-        ["name": .text(edge.name(ofSite: number)), "share": .number(site.share)]
+        ["name": .text(edge.name(ofSite: number)), "share": site.share.map { .number($0) } ?? .null]
       }
       var edits = ScenarioEdits()
       edits.set("cdn.edge.sites", listed.isEmpty ? .integer(Int64(edge.sites)) : .array(listed))
