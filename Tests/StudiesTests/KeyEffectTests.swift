@@ -90,7 +90,9 @@ struct KeyEffectTests {
   @Test("each key is in the table, recurs in a group that is, or is listed as untested")
   func coverage() {
     let keys = Scenario.settings.leafPaths
-    let tested = Set(Self.entries.map(\.key))
+    // These change a written file and no metric, so RealServerAdviceTests shows their effect.
+    let inFiles = ["cdn.edge.session_keys.content_parameters", "viewers.record.date"]
+    let tested = Set(Self.entries.map(\.key) + inFiles)
     let untested = Set(Self.lines(of: "untested.txt"))
     let groups = Self.table.filter { $0[0].hasPrefix("like ") }.flatMap { line in
       Self.split(line[1], at: " ").map { (group: $0, model: String(line[0].dropFirst(5))) }

@@ -7,7 +7,7 @@ final class PromoteAdmission: PredictableAdmission {
       PolicyParameter("hits", .integer(2...255), default: "3", "the miss at which an object is stored"),
       PolicyParameter(
         "buckets", .integer(10...2_000_000_000), default: "",
-        "names in the list; if omitted, one for each MB of disk, and at least 4000"),
+        "names in the list; if omitted, one for every 5 MB of disk, and at least 4000"),
     ])
 
   private let hits: Int
@@ -25,10 +25,10 @@ final class PromoteAdmission: PredictableAdmission {
     buckets = Int64((Double(listed) / sample.rate).rounded())
   }
 
-  /// A list with about as many names as the disk has segments remembers a miss as long as the disk would keep it.
+  /// A list as long as the disk has segments admits nearly everything, and one of a fortieth of that too little.
   fileprivate static func buckets(_ arguments: PolicyArguments, diskBytes: Double) -> Int {
     if arguments.isGiven("buckets") { return arguments.integer("buckets") }
-    return Int(min(2e9, max(4_000, (diskBytes / 1e6).rounded())))
+    return Int(min(2e9, max(4_000, (diskBytes / 5e6).rounded())))
   }
 
   private func key(of request: CacheRequest) -> SegmentKey { SegmentKey(rawValue: request.key & (1 << 58 - 1)) }

@@ -18,6 +18,7 @@ struct FittedScenario {
   let content: FittedContent
   let measured: MeasuredFigures
   let disks: FittedDisks
+  let causes: MissCauses
   /// Viewers of the time that is foretold: only their arrivals are known.
   let foretold: [ListedSession]
   /// Begin of the run, in microseconds since 1970.
@@ -35,10 +36,10 @@ struct FittedScenario {
 
   func writeTables(to output: OutputDirectory) throws {
     var titles = Table(fields: TableSchema.fittedTitles.fields)
-    for title in catalog.titles {
+    for (title, paths) in zip(catalog.titles, catalog.paths(in: log)) {
       titles.append([
         .text(title.name), .number(rounded(title.lengthS)), .number(rounded(title.weight)), .text(title.kind),
-        .number(title.segmentS), .number(rounded(title.rate)),
+        .number(title.segmentS), .number(rounded(title.rate)), paths.isEmpty ? .empty : .text(paths),
       ])
     }
     if !isAllLive {
@@ -177,7 +178,10 @@ struct FittedScenario {
       edge["//content"] = "initial cache content, inferred from the first responses in the log"
       edge["content"] = "content.csv"
     }
-    if !isAllLive { disks.policy.addKeys(to: &edge) }
+    if !isAllLive {
+      disks.policy.addKeys(to: &edge)
+      causes.addKeys(to: &edge)
+    }
     var scenario: JSONValue = [
       "format_version": .integer(FormatVersion.scenario.current), "name": .text(name),
       "description": .text("Fitted to \(sessions.all.count) sessions at \(log.sites.count) sites."),
@@ -208,7 +212,9 @@ struct FittedScenario {
           ? "the sessions of the log are replayed"
           : "sessions of the fitted hours are replayed; later ones keep only their arrival times",
       "\(table)": "sessions.csv",
-      "//access": "transfer rates of large responses", "access": .array(access),
+      "//access": sessions.all.contains { $0.session.accessMbps != nil }
+        ? "transfer rates of large responses" : "assumed, because the log has no durations of large responses",
+      "access": .array(access),
       "//devices": "the highest rung that players requested", "devices": .array(devices),
       "//sample_rate": "in fast mode, a large audience is played by a sample", "sample_rate": "auto",
     ]
@@ -221,7 +227,9 @@ struct FittedScenario {
       scenario["fidelity"] = "fast"
     }
     scenario["player"] = [
-      "//abr": "assumed", "abr": "dynamic", "//buffer": "media fetched beyond what is watched",
+      "//abr": "assumed", "abr": "dynamic",
+      "//buffer": sessions.bufferRange == nil
+        ? "assumed, because no session filled its buffer" : "media fetched beyond what is watched",
       "buffer": .text("\(Int(sessions.bufferS))s"),
     ]
     scenario["network"] = ["tcp": ["//header_bytes": "logs count payload only", "header_bytes": 0]]
@@ -255,12 +263,18 @@ struct FittedScenario {
       return "\(name) \(share(part, 1))"
         + (halfWidth > 0 ? " +- \(DisplayNumber.significant(halfWidth, digits: 2))" : "")
     }
+    // A measured value outside the limits of the simulated player has been replaced.
+    let isMeasured = sessions.bufferRange?.overlaps(sessions.bufferS - 0.5...sessions.bufferS + 0.5) == true
+    let buffer =
+      !isMeasured
+      ? "a buffer of \(Int(sessions.bufferS)) s is assumed"
+      : "players buffer \(Int(sessions.bufferS))\(range(sessions.bufferRange)) s"
     var lines = [
       "format      \(log.formatName), \(log.lines) lines",
       "addresses   " + log.addresses.patterns.map(\.text).joined(separator: ", "),
       "sites       " + sites.joined(separator: ", "),
       "sessions    \(sessions.all.count), \(DisplayNumber.significant(watch.mean, digits: 3))\(interval) s watched "
-        + "on average; players buffer \(Int(sessions.bufferS))\(range(sessions.bufferRange)) s",
+        + "on average; \(buffer)",
       "titles      \(catalog.seenCount) seen, \(popularity.unseenCount)\(range(unseen)) more estimated; popularity falls like "
         + "(rank + \(DisplayNumber.significant(popularity.shift, digits: 2)))^-"
         + DisplayNumber.significant(popularity.exponent, digits: 3) + range(popularity.exponents),
@@ -278,8 +292,13 @@ struct FittedScenario {
     } else {
       lines.append("hits        not in the log")
     }
-    if !isAllLive { lines += disks.policy.findings }
+    if !isAllLive { lines += causes.findings + disks.policy.findings }
     lines += ["recorded    \(record.days)"] + (isAllLive ? [] : record.findings + disksInWords)
+    if catalog.assumesSegmentS {
+      lines.append(
+        "assumed     segments of \(NumberText.shortest(catalog.segmentS)) s, and so the bit rates and watch times, because "
+          + "no session requests them at the pace of playback")
+    }
     lines.append(
       "assumed     latencies, ABR algorithm and patience; link capacities and prices, until you set "
         + "network.edge_link (or the column link of sites.csv) and cdn.prices")

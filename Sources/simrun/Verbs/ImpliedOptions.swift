@@ -11,6 +11,8 @@ struct ImpliedOptions {
   private(set) var invocation: Invocation
   private(set) var file: ScenarioFile
   let variations: [ExperimentDesign.Variation]
+  /// The designs beside the grid of `variations`.
+  private(set) var rows: [[ExperimentDesign.Setting]] = []
   private var added: [String] = []
   private var hasOneCatalog = false
 
@@ -29,6 +31,7 @@ struct ImpliedOptions {
         suggestion: "vary something else: \(examples.joined(separator: ", or "))")
     }
     variations = comparison.variations
+    rows = comparison.rows
     if let option = try Self.cacheRunOption(for: file, given) { add(option.name, option.value) }
     for setting in comparison.settings { add("set", setting) }
     if !added.isEmpty { file = try read(invocation) }
@@ -57,7 +60,7 @@ struct ImpliedOptions {
 
   /// The lines that the result has about them; a shell takes the options as they are printed.
   var remarks: [String] {
-    var lines = ["Options:"]
+    var lines = [rows.isEmpty ? "Options:" : "Options for the policies:"]
     func append(_ text: String, isNewWord: Bool) {
       let (last, gap) = (lines.removeLast(), isNewWord ? " " : "")
       let fits = last.count + gap.count + text.count + 2 <= Screen.width()

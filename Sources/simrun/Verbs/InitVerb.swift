@@ -38,11 +38,11 @@ enum InitVerb {
           ?? "the examples are \(examples.names.joined(separator: ", "))")
     }
     let count = try examples.copy(name, to: ".").count
-    let isExport = name == ExampleScenarios.export.name
+    let record = [ExampleScenarios.export, ExampleScenarios.log].first { $0.name == name }
     let isModel = name == ExampleScenarios.models.name
-    let file = isExport ? ExampleScenarios.export.file : isModel ? ExampleScenarios.models.files[0] : "\(name).json"
+    let file = record?.file ?? (isModel ? ExampleScenarios.models.files[0] : "\(name).json")
     printText("\(file): \(count) file\(count == 1 ? "" : "s") written")
-    if isExport {
+    if record != nil {
       printText("  fit a scenario:     simrun fit \(file) -o mine/service.json")
     } else if isModel {
       printText("  Quantize it to 8 and 4 bits:")

@@ -31,7 +31,7 @@ extension CacheContent {
   /// Whether nothing but the policy of one server has to follow the requests one by one.
   var servesWholeLogs: Bool {
     providerContent == nil && workingShare >= 1 && spills == nil && turnover == nil && pending.isEmpty
-      && prefetched.fetchedBytes == 0 && servers.servesWholeLogs
+      && prefetched.fetchedBytes == 0 && controls.sessionKeyShare == 0 && servers.servesWholeLogs
   }
 
   private typealias Requests = UnsafeBufferPointer<NumberedRequest>
@@ -67,7 +67,7 @@ extension CacheContent {
       let request = requests[misses[place]]
       let label = labels[misses[place]]
       tally.values[CacheTally.fetchedBytes(group: Int(label.group))] &+= label.content == .probe ? 0 : request.bytes
-      ofVisits.upstreamRequests &+= label.isVisit && label.content == .video ? 1 : 0
+      ofVisits.upstreamRequests &+= Int64(label.isVisit.bit & (label.content == .video).bit)
       return LoggedRequest(request.key, at: SimTime(nanoseconds: request.now), isVisit: label.isVisit)
     }
     return UpstreamLog(entries: entries, sizes: Array(count: misses.count) { requests[misses[$0]].bytes })

@@ -112,7 +112,7 @@ final class PlaybackTemplates: @unchecked Sendable {
   }
 
   private static func release(_ template: Template) {
-    template.pointee.choices.deallocate()
+    template.pointee.deallocate()
     template.deallocate()
   }
 
@@ -152,6 +152,8 @@ final class PlaybackTemplates: @unchecked Sendable {
     /// The size of the group less one; 0 if the session has only one template.
     fileprivate let mask: Int
 
+    @inline(__always) var areSeveral: Bool { mask > 0 }
+
     /// Where lines vary, the next variant has a line of the neighbouring stratum.
     @inline(always)
     mutating func advance() { member = member & ~mask | (member + 1) & mask }
@@ -189,12 +191,17 @@ final class PlaybackTemplates: @unchecked Sendable {
   @inline(always)
   func preload(_ variants: Variants) {
     var variants = variants
-    for _ in 0..<3 {
+    for part in 0..<3 {
       guard let template = slots[variants.firstSlot + variants.member].load(ordering: .relaxed) else { return }
-      load_line(template)
+      if part == 0 { load_line(template) }
       load_line(UnsafeRawPointer(template) + 64)
       variants.advance()
     }
+  }
+
+  @inline(always)
+  func prefetchChoices(of variants: Variants) {
+    slots[variants.firstSlot + variants.member].load(ordering: .acquiring)?.pointee.prefetchChoices()
   }
 
   /// The first child of a key whose stream begins in one of `count` strata.

@@ -36,7 +36,7 @@ extension RunDifference {
     let currency = today.currency
     let format = MetricText(metric.name, unit: metric.unit)
     var row = Row(label: label, today: values[0], changed: values[1], importance: importance) {
-      metric.unit == "$" ? currency.text($0) : $0 == 0 ? "0" : format.text($0)
+      metric.unit == "$" ? currency.text($0) : abs($0) * format.factor < 1e-4 ? "0" : format.text($0)
     }
     if format.unit != "%" { row.note = Self.relativeChange(values) }
     return row

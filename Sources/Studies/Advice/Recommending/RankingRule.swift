@@ -26,6 +26,7 @@ struct RankingRule {
       if choosesOracle, candidates.isOracle(index) { exclude(index, .oracle, "oracle") }
       if let reason = Objection.unfinishedReshard(in: runs[index]) { exclude(index, .work, reason) }
     }
+    for index in PrefillCheck.dependents(among: runs) { exclude(index, .prefill, "lives on its prefill") }
     excludeHarm(candidates.harms(guardsViewers: criterion.guardsViewers))
     excludeUnpricedUpgrades()
   }

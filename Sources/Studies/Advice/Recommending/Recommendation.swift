@@ -32,7 +32,7 @@ package struct Recommendation {
     winner != nil && !decision.isRepeated && decision.shapes == nil && !results.usesSubsamples
       && !results.hasUnlikeSites
       && results.replications < Self.fewReplications
-      && (!ranking.hasIntervals || decision.rivals.count > decision.twins.count)
+      && (!ranking.hasIntervals || decision.hasOpenRivals)
   }
 
   /// Whether the runs do not show that the winner is better than the reference.

@@ -69,7 +69,19 @@ struct ComparedValue {
     /// An absolute difference; the others are relative to the reference.
     case hitRatio = 0.015
     case total = 0.05
+    case steeredViewers = 0.1
     case peak = 0.15
+    case lostViewers = 0.2
+    case rebuffering = 0.25
+
+    /// A smaller reference counts as this, because a few sampled players then decide the value.
+    var leastScale: Double {
+      switch self {
+      case .rebuffering: 0.004
+      case .lostViewers, .steeredViewers: 150
+      case .hitRatio, .total, .peak: 0
+      }
+    }
   }
 
   let name: String
@@ -86,7 +98,7 @@ struct ComparedValue {
     return (deviations.reduce(0) { $0 + $1 * $1 } / Double(max(1, runs.count * (runs.count - 1)))).squareRoot()
   }
 
-  private var scale: Double { bound == .hitRatio ? 1 : abs(reference) }
+  private var scale: Double { bound == .hitRatio ? 1 : max(bound.leastScale, abs(reference)) }
   private var allowed: Double { bound.rawValue * scale + 3 * standardError }
   var agrees: Bool { abs(shortcut - reference) <= allowed }
 

@@ -76,6 +76,12 @@ struct OrdinaryPlatform {
     }
     maybe("today", #"{"traffic":"900TB","viewing_hours":500000,"bill":9000}"#)
     maybe("cdn.prices.currency", "EUR")
+    maybe("cdn.edge.session_keys", #"{"cmcd":0.1,"token":0.1}"#, chance: 0.1)
+    if has("cdn.edge.ttl"), !settings.contains(where: { $0.hasPrefix("cdn.edge.stale_") }) {
+      maybe("cdn.edge.revalidate", "false", chance: 0.5)
+    }
+    maybe("catalog.rate_factor", "0.75", chance: 0.1)
+    maybe("catalog.max_rate", "3.5Mbit/s", chance: 0.1)
   }
 
   private func has(_ key: String) -> Bool { settings.contains { $0.hasPrefix(key + "=") } }
@@ -318,7 +324,7 @@ struct OrdinaryPlatform {
 
   private mutating func drawCache(_ tier: String) {
     maybe("\(tier).policy", pick(Self.policies + ["nginx:inactive=30d,min-uses=2,keys-zone=64MiB"]), chance: 0.5)
-    maybe("\(tier).admission", "second-hit", Self.promote, chance: 0.1)
+    maybe("\(tier).admission", "second-hit", "promote:hits=2", chance: 0.1)
     maybe("\(tier).prefill", "empty")
     if maybe("\(tier).servers", "2", "4") {
       maybe("\(tier).spread", "segment", "title")
