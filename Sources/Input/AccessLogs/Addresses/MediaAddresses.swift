@@ -38,7 +38,7 @@ public struct MediaAddresses: Sendable {
   private(set) var parts: [Int] = []
   /// The pattern that each object matches.
   private(set) var patternNumbers: [Int16]
-  /// The titles whose segments differ in length, and those whose addresses got new content.
+  /// The titles whose segments differ in length, and those whose numbers or times began again.
   private(set) var unevenTitles: Set<Int32> = []
   private(set) var restartedTitles: Set<Int32> = []
   /// Patterns that the addresses follow.
@@ -221,7 +221,9 @@ public struct MediaAddresses: Sendable {
         let title = Int(entries[file[0]].title)
         if hasTimes || file.contains(where: { numbers[$0] >= SegmentTimeline.largeNumber }) {
           let step = steps.isEmpty ? timelines[title].first?.step ?? 1 : steps[steps.count / 2]
+          let earlier = timelines[title].count
           SegmentTimeline.add(track, usualStep: step, to: &timelines[title])
+          if timelines[title].count > earlier + 1 { restartedTitles.insert(Int32(title)) }
         } else {
           for object in file { entries[object].segment = Int32(numbers[object]) }
           counted += file

@@ -75,8 +75,9 @@ struct ColumnChoice {
     let hasChannels = columns.contains { !$0.subject.isEmpty }
     for column in all {
       if columns.contains(where: { $0.index == column.index }) {
+        let isCount = column.rank < .unknown && column.words.last != column.subject.last
         let isMeasure =
-          column.subject.isEmpty || audiences.isEmpty && (column.rank < .unknown || column.isNamedAsOtherUnit)
+          column.subject.isEmpty || audiences.isEmpty && (isCount || column.isNamedAsOtherUnit)
         if columns.count > 1, isMeasure { doubts.append((column.name, Self.doubtfulChannel)) }
       } else if column.subject.isEmpty ? hasChannels : !columns.contains(where: { $0.subject == column.subject }),
         hasChannels || column.isNamedAsAudience || columns[0].rank > .concurrent && !column.isNamedAsOtherUnit
