@@ -80,6 +80,8 @@ struct OrdinaryPlatform {
     if has("cdn.edge.ttl"), !settings.contains(where: { $0.hasPrefix("cdn.edge.stale_") }) {
       maybe("cdn.edge.revalidate", "false", chance: 0.5)
     }
+    maybe("catalog.rate_factor", "0.75", chance: 0.1)
+    maybe("catalog.max_rate", "3.5Mbit/s", chance: 0.1)
   }
 
   private func has(_ key: String) -> Bool { settings.contains { $0.hasPrefix(key + "=") } }

@@ -82,6 +82,8 @@ struct LawPlatform {
   private let diskGB: Int
   /// Whether the edge fetches expired segments whole, and has CMCD in some keys.
   private var isUntuned = false
+  /// Whether `rate_factor` and `max_rate` make its ladder from a higher one.
+  private var adjustsLadder = false
   private var stream: RandomStream
 
   static let (memberships, topRate) = (20_000.0, 4e6)
@@ -113,6 +115,7 @@ struct LawPlatform {
     requestPrice = pick([nil, 0.75])
     hasServices = (event == .match || hasChannel) && self.stream.chance(0.5)
     isUntuned = !sites.isEmpty && self.stream.chance(0.1)
+    adjustsLadder = self.stream.chance(0.3)
   }
 
   private mutating func drawVendorOptions() {
@@ -226,10 +229,15 @@ struct LawPlatform {
     let network = Self.object([
       "edge_link": sites.first.map(link), "origin_link": "20Gbit/s", "cross_traffic": crossTraffic,
     ])
-    let catalog: JSONValue = [
+    var catalog: JSONValue = [
       "titles": 500, "lengths": [["share": 1, "mean": "45min"]], "manifest": "none",
       "rungs": ["800kbit/s", "2Mbit/s", Self.rate(Self.topRate)],
     ]
+    if adjustsLadder {
+      catalog["rungs"] = ["1600kbit/s", "4Mbit/s", Self.rate(2 * Self.topRate), Self.rate(3 * Self.topRate)]
+      catalog["rate_factor"] = 0.5
+      catalog["max_rate"] = Self.rate(Self.topRate)
+    }
     let drawn = Self.object([
       "name": "laws", "fidelity": "fast", "start": "19:55", "weekday": .text(weekday), "duration": "20min",
       "warmup": "5min", "catalog": catalog, "viewers": viewers, "live": live, "network": network, "cdn": cdn,

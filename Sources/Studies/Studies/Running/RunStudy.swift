@@ -60,7 +60,7 @@ package struct RunStudy {
     let summary = EndSummary(
       scenario: file.scenario, media: file.mediaDescription, defaults: base.defaults, replications: base.replications,
       precision: report, backTest: backTest, warnings: warnings, interruption: interruption, machine: writer.machine,
-      isChanged: !file.overrides.isEmpty || file.purpose.isCutShort)
+      isChanged: base.isChanged || file.purpose.isCutShort)
     let content = ResultWriter.Content(
       scenario: file.scenario, configurations: [base], sources: [source], files: file.inputs, warnings: warnings,
       isComplete: isComplete)
