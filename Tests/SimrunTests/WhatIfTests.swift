@@ -108,9 +108,11 @@ struct WhatIfTests {
 
   @Test("the stated share of recorded sessions plays a new codec")
   func slowTierRecordedCodec() throws {
-    try ask("--codec av1:devices=40%,rate=1", about: .fitted)
-    let bytes = try ["av1", "h264"].map { try #require(column("changed")["requested_bytes codec-\($0)"]) }
-    #expect(abs(bytes[0] / (bytes[0] + bytes[1]) - 0.4) < 0.08)
+    let savings = try ["40%", "100%"].map { share in
+      try ask("--codec av1:devices=\(share),rate=0.5", about: .fitted)
+      return try 1 - ratio("month_traffic_bytes all")
+    }
+    #expect(abs(savings[0] / savings[1] - 0.4) < 0.1)
   }
 
   @Test("the others share the rest in proportion, and the vendor for overflow stays idle")
@@ -131,9 +133,11 @@ struct WhatIfTests {
 
   @Test("an outage defaults to the busiest hour and day, and the answer says what viewers see")
   func slowTierOutage() throws {
-    let answer = try ask("--outage south --set viewers.weekly=[1,1,1,2,1,1,1] --set cdn.overflow=null").unwrapped
+    let answer = try ask(
+      "--outage south --play --set live=[] --set viewers.memberships=40000 --set viewers.weekly=[1,1,1,2,1,1,1] --set cdn.overflow=null"
+    ).unwrapped
     #expect(answer.contains(/from (20|21):[03]0 on Thursday, about [0-9]+ viewers give up/), "\(answer)")
-    #expect(try column("difference", of: "out/played.csv")["left_at_startup all"] ?? 0 > 0)
+    #expect(try column("difference", of: "out/played.csv")["left_in_stall all"] ?? 0 > 0)
     #expect(try scratch.files("out")["report.html"]?.contains("Thu 18:00") == true)
   }
 

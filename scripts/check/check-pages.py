@@ -79,7 +79,9 @@ def differences(folder: Path, metric: str) -> dict[str, list[float]]:
 
 def check_bills(page: Page, folder: Path) -> list[str]:
     """Compares the totals of the page with the bills in a folder."""
-    shown = [float(re.sub(r"[^0-9.]", "", text)) for text in page.locator(".prices tfoot .number").all_inner_texts()[:2]]
+    shown = [
+        float(re.sub(r"[^0-9.]", "", text)) for text in page.locator(".prices tfoot .number").all_inner_texts()[:2]
+    ]
     billed = differences(folder, "cost_per_month")["all"]
     agree = all(abs(value - bill) <= 0.005 * bill for value, bill in zip(shown, billed, strict=True))
     return [] if agree else [f"the page has the bills {shown}, and {folder.name} has {billed}"]

@@ -66,7 +66,9 @@ def what_if(
     answer = source.call("what-if", *question, *arguments, progress=Progress.wanted())
     pass_on(folder)
     played = read_table(folder / "played.csv") if (folder / "played.csv").exists() else None
-    return WhatIf(answer, read_table(folder / "difference.csv"), played, folder / "changed.json", folder / "report.html")
+    return WhatIf(
+        answer, read_table(folder / "difference.csv"), played, folder / "changed.json", folder / "report.html"
+    )
 
 
 def _percent(share: float | str | None) -> str | None:

@@ -44,8 +44,12 @@ package struct DifferenceAnswer {
     return "With \(subject), \(Purchase.list([viewerClause, loadClause, cost].compactMap(\.self)))."
   }
 
+  private var addsOutage: Bool { scenarios[1].failures.count > scenarios[0].failures.count }
+  private var isAtLimit: Bool { month.limits.contains { $0.changed >= 0.995 } }
+
   private var viewerClause: String? {
-    if let lost = played?.lostViewers, lost > 0 {
+    // Live viewers give up more often than others on any platform, so that needs a cause to be a finding.
+    if let lost = played?.lostViewers, lost > 0, addsOutage || isAtLimit {
       return "about \(DisplayNumber.count(lost.rounded(toDigits: 2))) viewers give up"
     }
     if case let row = month.unserved, row.changed > row.today + 1 {
@@ -108,9 +112,7 @@ package struct DifferenceAnswer {
     }
     let purchases = sides.map { Purchase(for: $0.replications) }
     // An outage that the other sites or a vendor absorb needs no purchase.
-    let addsOutage = scenarios[1].failures.count > scenarios[0].failures.count
-    let isOverloaded = month.limits.contains { $0.changed >= 0.995 }
-    if let needed = purchases[1], needed.text != purchases[0]?.text, !addsOutage || isOverloaded {
+    if let needed = purchases[1], needed.text != purchases[0]?.text, !addsOutage || isAtLimit {
       let already = purchases[0].map { "; today already needs \($0.items())" } ?? ""
       let goal = "to keep the load within \(DisplayNumber.percent(needed.target))"
       facts.append(Fact("To buy", "\(needed.text), \(goal) (not in the bill\(already))"))

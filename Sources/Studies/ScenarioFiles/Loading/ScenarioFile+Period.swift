@@ -66,6 +66,13 @@ extension ScenarioFile {
     return file
   }
 
+  /// The same scenario with overrides that state its period, which `--days` then no longer adjusts.
+  package func withStatedPeriod(_ overrides: [ScenarioOverride]) throws -> ScenarioFile {
+    var file = self
+    file.writtenPeriod = nil
+    return try file.with(overrides)
+  }
+
   /// The `headroomRun` of its scenario.
   package var headroomRun: ScenarioFile {
     var file = changed { $0 = $0.headroomRun }

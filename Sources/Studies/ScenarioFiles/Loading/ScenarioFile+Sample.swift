@@ -39,13 +39,6 @@ extension ScenarioFile {
     return file
   }
 
-  /// The same scenario with overrides that state its period, which `--days` then no longer adjusts.
-  package func withStatedPeriod(_ overrides: [ScenarioOverride]) throws -> ScenarioFile {
-    var file = self
-    file.writtenPeriod = nil
-    return try file.with(overrides)
-  }
-
   /// The sampling rate of the caches in a run of this scenario by itself.
   package var sampleRate: Int { scenario.samplesCaches ? SegmentSample.rate(scenario: scenario, catalog: catalog) : 1 }
 
