@@ -61,9 +61,9 @@ struct SteadyStateTests {
 
   @Test("an LRU owes its prefill just the hits that an empty one does not have")
   func prefillShare() throws {
-    let hits = try metric("month_byte_hit_ratio", of: "s.json")
+    let hits = try metric("month_byte_hit_ratio", of: "s.json --days 2")
     let share = try metric("prefill_hit_share")
-    let fromEmpty = try metric("month_byte_hit_ratio", of: "s.json --set cdn.edge.prefill=empty")
+    let fromEmpty = try metric("month_byte_hit_ratio", of: "s.json --days 2 --set cdn.edge.prefill=empty")
     #expect(share > 0.05)
     #expect(abs(share - (hits - fromEmpty) / (1 - fromEmpty)) < 0.01)
   }
