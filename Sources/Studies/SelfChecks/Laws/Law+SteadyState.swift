@@ -39,7 +39,7 @@ extension Law {
     var service = smallService(of: trial)
     let original = try trial.file(service.text(indented: true), suffix: "json")
     let output = try bareComparison(of: original, trial).output
-    let days = output.firstMatch(of: #/Options: --days (\d+)/#).flatMap { Int($0.1) }
+    let days = output.firstMatch(of: #/Options[ a-z]*: --days (\d+)/#).flatMap { Int($0.1) }
     func gigabytes(_ part: String, of file: String) throws -> Double {
       let run = try trial.simrun("run", file: file, days: days, set: days == nil ? ["fidelity=caches"] : [])
       return try run.rows("bill").filter { $0["part"] == part }.reduce(0) { $0 + $1.number("quantity") }
