@@ -49,6 +49,8 @@ final class PlaybackTemplates: @unchecked Sendable {
   /// By kind of viewer, and then by class of titles.
   private let groups: [Group]
   private let classCount: Int
+  /// The classes before those of premieres and live channels, which must not change the templates of other titles.
+  private let regularClassCount: Int
   /// For each title its class times `parts`, plus its part.
   private let places: [Int32]
   /// The title that is played for each place.
@@ -66,6 +68,7 @@ final class PlaybackTemplates: @unchecked Sendable {
     var places = [Int32](repeating: 0, count: catalog.titleCount)
     let classes = Self.classes(of: catalog, channels: scenario.firstEqualChannels)
     classCount = classes.count
+    regularClassCount = classes.count { !catalog.isPremiere($0[0]) }
     for titles in classes {
       for number in 0..<Self.parts {
         let first = number * titles.count / Self.parts
@@ -83,7 +86,7 @@ final class PlaybackTemplates: @unchecked Sendable {
     var groups: [Group] = []
     var slotCount = 0
     let kinds = viewers.accessClasses.count * limits * devices * players
-    let hasManyGroups = kinds * classes.count > Self.manyGroups
+    let hasManyGroups = kinds * regularClassCount > Self.manyGroups
     let templates = scenario.runsCachesOnly ? Self.templates.cacheRun : Self.templates.playedRun
     for kind in 0..<kinds {
       let access = kind / players / devices / limits
@@ -222,7 +225,10 @@ final class PlaybackTemplates: @unchecked Sendable {
     let (kind, titles) = group.quotientAndRemainder(dividingBy: classCount)
     let number = Int(groups[group].firstSlot) + member
     let count = Int(groups[group].count)
-    let groupKey = key.child(UInt64(group))
+    let groupKey =
+      titles < regularClassCount
+      ? key.child(UInt64(kind * regularClassCount + titles))
+      : key.child(.max - 1).child(UInt64(kind)).child(UInt64(titles - regularClassCount))
     // Random shifts, and an odd stride, keep title, line and round-trip time independent of each other.
     var shifts = RandomStream(groupKey)
     // A small group shares its strata with the groups of the neighbouring classes of titles.
