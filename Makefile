@@ -85,8 +85,7 @@ run: build
 	@echo
 	@echo "The report is reports/peak/report.html, with the CSV files beside it."
 	@echo "One region of ten:       .build/release/simrun scenarios/peak.json --set scale.fraction=0.1"
-	@echo "Compare cache policies:  .build/release/simrun compare scenarios/national.json \\"
-	@echo "                           --vary cdn.edge.policy=lru,s3fifo,hot-title-placement"
+	@echo "Compare cache policies:  .build/release/simrun compare scenarios/national.json"
 
 build: dependencies
 	$(BUILD) --product simrun
