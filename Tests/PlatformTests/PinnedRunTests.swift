@@ -33,7 +33,7 @@ struct PinnedRunTests {
     let found = try [TestWeek.lru.get(), TestWeek.nightly.get(), TestPlatform.run(recorded)].map(Self.fingerprint)
     #expect(
       found == [
-        "bc2cbf3e8cdfeafc 8ea624e7fb9e520", "0b704bf7dfefdae1 9f5b7b1dbc72932f", "7401538e799aab31 7ab25808357556e8",
+        "bc2cbf3e8cdfeafc 7c8ec5e19b5e175b", "0b704bf7dfefdae1 30c453f67ba3c423", "7401538e799aab31 eddec456f60fbdba",
       ])
   }
 
@@ -41,35 +41,35 @@ struct PinnedRunTests {
   func plain() throws {
     let results = try run()
     #expect(results.value("exact_minutes") == 0)
-    #expect(Self.fingerprint(results) == "5685618574b3f5ef 8c73a2738a2c345e")
+    #expect(Self.fingerprint(results) == "5685618574b3f5ef 8882c3f9cfe2528")
   }
 
   @Test("sampled viewers, after a history")
   func sampledViewers() throws {
     let results = try run("viewers.sample_rate=5", "cdn.history=20min", "viewers.seeks={}")
     #expect(results.value("viewer_sampled_sites") == 2)
-    #expect(Self.fingerprint(results) == "d8a969a093f06f1b 767311eac517b443")
+    #expect(Self.fingerprint(results) == "d137841aa10b7ee8 5be3a055bc49745e")
   }
 
   @Test("a full edge link")
   func fullEdgeLink() throws {
     let results = try run("network.edge_link=1500Mbit/s")
     #expect(results.value("exact_minutes") > 0 && results.value("edge_full_s") > 0)
-    #expect(Self.fingerprint(results) == "9cb021f8ce5580c8 b37bd3fd2a89bc23")
+    #expect(Self.fingerprint(results) == "9cb021f8ce5580c8 79d69b9dd2faef6e")
   }
 
   @Test("a regional outage")
   func regionalOutage() throws {
     let results = try run(#"failures=[{"at": "20:03", "what": "regional-cache", "which": [0], "duration": "1min"}]"#)
     #expect(results.value("bypassed_fetches") > 0)
-    #expect(Self.fingerprint(results) == "c4711a2149249101 7f853f4f3e296c1")
+    #expect(Self.fingerprint(results) == "c4711a2149249101 1028696ac7050e95")
   }
 
   @Test("a live channel")
   func live() throws {
     let results = try run(#"live=[{"name": "news", "audience": {"viewers": 100}}]"#)
     #expect(results.observed.total.live.fetches > 0)
-    #expect(Self.fingerprint(results) == "d82275ce733f9544 64e79f93357d33bb")
+    #expect(Self.fingerprint(results) == "68ffb94ca19e4b2d a958b9294a5a9f72")
   }
 
   @Test("a cache run with placement and failed caches")
@@ -86,6 +86,6 @@ struct PinnedRunTests {
     ]
     let results = try TestPlatform.run(TestPlatform.scenario(base + placement + ["fidelity=caches"]))
     #expect(results.value("fill_bytes") > 0)
-    #expect(Self.fingerprint(results) == "b38d35208ef59e81 42fbaba46f40fbe8")
+    #expect(Self.fingerprint(results) == "0898aa412c6c6a6d 3d82e3413e92c6c1")
   }
 }

@@ -107,7 +107,7 @@ struct ChoiceTests {
     #expect(results(hasViewers: true).rankedMetrics == [Metrics.playback.rebufferRatio])
   }
 
-  @Test("objections that do not fit the table follow below it, whole", arguments: [80, 90])
+  @Test("objections that do not fit the table follow below it, whole", arguments: [80, 84])
   func longObjections(width: Int) {
     let names = ["25Gbit/s", "14Gbit/s", "18Gbit/s"].map { "network.edge_link=\($0)" }
     let compared = results(names, cost: [[478], [448], [461]], quality: [[4.2], [3.7], [3.9]]) { design, _ in

@@ -29,7 +29,7 @@ struct MonthAccountsTests {
   func dailyShow(weekday: String) throws {
     let show = Self.show(10, #""every": "1d""#)
     let bills = try [
-      run(show, with: ["weekday=\(weekday)"]), run(with: ["weekday=\(weekday)", "duration=1d", "warmup=0s"]),
+      run(show, with: ["weekday=\(weekday)"]), run(with: ["weekday=\(weekday)"]),
       run(show, with: ["viewers.memberships=0"]),
     ].map { $0.value("cost_per_month_egress") }
     #expect(abs(bills[0] / (bills[1] + bills[2]) - 1) < 0.01, "\(bills)")

@@ -96,18 +96,23 @@ struct LiveSettingTests {
     "a slow manifest costs start-up time and latency; stale-while-revalidate saves the former",
     arguments: Fidelity.allCases)
   func slowManifests(fidelity: Fidelity) throws {
-    func run(_ service: String, stale: String = "0s") throws -> PlatformResults {
+    func run(_ service: String, stale: String = "0s") throws -> (startupS: Double, latencyS: Double) {
       let overrides = [
         "warmup=0s", "cdn.origin.service=\(service)", "cdn.origin.service_cv=0",
         "cdn.edge.stale_while_revalidate=\(stale)",
       ]
-      return try TestPlatform.run(Self.scenario(fidelity, overrides), tolerance: .infinity)
+      // The difference in latency varies by 0.13 s between seeds.
+      let runs = try (1...8).map {
+        try TestPlatform.run(Self.scenario(fidelity, overrides), identity: RunIdentity(seed: $0), tolerance: .infinity)
+      }
+      func mean(_ metric: String) -> Double { runs.reduce(0) { $0 + $1.value(metric) } / Double(runs.count) }
+      return (mean("startup_mean_s"), mean("latency_mean_s"))
     }
     let (fast, slow, stale) = (try run("1ms"), try run("1s"), try run("1s", stale: "10s"))
     // A request waits for a part of a fetch, and its playlist is on average over half a fetch older.
-    #expect((0.2..<1).contains(slow.value("startup_mean_s") - stale.value("startup_mean_s")))
-    #expect(slow.value("latency_mean_s") > fast.value("latency_mean_s") + 0.5)
-    #expect(stale.value("latency_mean_s") > fast.value("latency_mean_s") + 0.5)
+    #expect((0.2..<1).contains(slow.startupS - stale.startupS))
+    #expect(slow.latencyS > fast.latencyS + 0.5)
+    #expect(stale.latencyS > fast.latencyS + 0.5)
   }
 
   @Test("each channel's ads follow its own settings, and a channel without viewers changes nothing")

@@ -137,15 +137,15 @@ struct LiveTests {
     func run(_ setting: String) throws -> PlatformResults {
       try Self.run(
         #""latency": "\#(latency)", \#(setting)"#, "player.abr=\(player)", "cdn.edge.sites=1", "warmup=90s",
-        "viewers.memberships=0", "cdn.edge.live.playlist_ttl=1s",
+        "duration=270s", "viewers.memberships=0", "cdn.edge.live.playlist_ttl=1s",
         #"catalog.rungs=["900kbit/s", "400Mbit/s", "500Mbit/s"]"#)
     }
     let results = try run(#""manifest_bytes": "1500B""#)
     let (requests, fetches) = (results.value("manifest_requests"), results.value("manifest_fetches"))
-    // 100 viewers for 150 s; a playlist is loaded sooner again where nothing was new or the quality changes.
-    #expect((0.95...1.25).contains(requests / (100 * 150 / seconds)), "\(requests)")
+    // 100 viewers for three whole minutes; a playlist is loaded sooner again where nothing was new or the quality changes.
+    #expect((0.95...1.25).contains(requests / (100 * 180 / seconds)), "\(requests)")
     // At most one a second, or one blocking reload for each part.
-    #expect(fetches > 0 && fetches <= 150 / min(1, seconds) + 1, "\(fetches)")
+    #expect(fetches > 0 && fetches <= 180 / min(1, seconds) + 1, "\(fetches)")
     // They cost what they weigh, with the headers of their packets.
     let more = results.value("edge_bytes") - (try run(#""manifest_bytes": "0B""#)).value("edge_bytes")
     #expect((0.9...1.2).contains(more / (requests * 1_500)), "\(more)")

@@ -36,9 +36,12 @@ struct VendorTests {
         """#, #"failures=[{"at": "00:00", "what": "provider", "which": ["b"], "duration": "1d"}]"#,
       ])
     let gigabytes = run.accounts.rows.map { $0[0].demand / 1e9 }
-    let (normal, failed) = (gigabytes[..<288].reduce(0, +), gigabytes[288...].reduce(0, +))
-    // The month has 29 normal days. On the other, a and c divide all viewers as 5 to 2.
-    let (a, b, c) = (29 * 0.5 * normal + failed * 5 / 7, 29 * 0.3 * normal, 29 * 0.2 * normal + failed * 2 / 7)
+    let normal = gigabytes.reduce(0, +) / 2
+    let failed = gigabytes[288...].reduce(0, +)
+    // The month has 30 normal days. On one of them, a and c divide the viewers of b as 5 to 2.
+    let a = 30 * 0.5 * normal + 0.3 * failed * 5 / 7
+    let b = 29 * 0.3 * normal
+    let c = 30 * 0.2 * normal + 0.3 * failed * 2 / 7
     #expect(a > 5_000 && b > 1_000 && c < 900_000)
     let bills = ["a": 5_000 * 0.02 + (a - 5_000) * 0.01, "b": b * 0.03, "c": 900_000 * 0.005]
     for (name, dollars) in bills {

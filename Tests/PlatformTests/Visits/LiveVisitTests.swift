@@ -49,7 +49,8 @@ struct LiveVisitTests {
 
   @Test("the default player keeps its quality on an ample link, where plain BOLA switches with every few segments")
   func defaultPlayer() throws {
-    let small = ["live.0.audience.viewers=30"]
+    // A few viewers on slow lines make all the switches, so the mean needs a larger audience than the bit rate.
+    let small = ["live.0.audience.viewers=200"]
     let standard = try run(small)
     let preset = try run(small + ["player.abr=dash.js@5.1"])
     let plain = try run(small + [#"player.mix=[{"player": "bola", "share": 1}]"#])
