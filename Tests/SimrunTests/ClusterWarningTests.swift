@@ -30,7 +30,7 @@ struct ClusterWarningTests {
   @Test("only a run with a restart names the default persistence")
   func persistence() throws {
     let restart = #""for": "3s""#
-    #expect(try summary(killing: restart).contains("every write on disk (cluster.persistence)"))
+    #expect(try summary(killing: restart).contains("durable writes (cluster.persistence)"))
     #expect(try !summary(killing: #""masters": 1"#).contains("persistence"))
     let empty = try summary(killing: restart, options: "--set cluster.persistence=none")
     #expect(empty.contains(#/Writes \d\d acknowledged writes lost/#), "\(empty)")

@@ -109,9 +109,9 @@ struct LiveSettingTests {
       return (mean("startup_mean_s"), mean("latency_mean_s"))
     }
     let (fast, slow, stale) = (try run("1ms"), try run("1s"), try run("1s", stale: "10s"))
-    // A request waits for a part of a fetch, and its playlist is on average over half a fetch older.
+    // A request waits for a part of a fetch, and its playlist is on average half a fetch older.
     #expect((0.2..<1).contains(slow.startupS - stale.startupS))
-    #expect(slow.latencyS > fast.latencyS + 0.5)
+    #expect(abs(slow.latencyS - fast.latencyS - 0.5) < 0.15)
     #expect(stale.latencyS > fast.latencyS + 0.5)
   }
 

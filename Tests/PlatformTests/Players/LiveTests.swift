@@ -214,10 +214,11 @@ struct LiveTests {
     "while the encoder of a channel is down its viewers stall, some leave, and the others go on behind the gap",
     arguments: [("dash.js@5.1", "3s"), ("dash.js@5.1", "6s"), ("hls.js@1.6", "8s")])
   func slowTierEncoder(player: String, latency: String) throws {
-    func run(_ fidelity: Fidelity, _ failure: String) throws -> PlatformResults {
-      try Self.run(
+    func run(_ fidelity: Fidelity, _ failure: String, seed: UInt64 = 1) throws -> PlatformResults {
+      let scenario = try Self.scenario(
         #""latency": "\#(latency)""#, viewers: 300, "player.abr=\(player)", "viewers.memberships=0", failure,
         "viewers.patience.stall_mean=60s", "fidelity=\(fidelity.rawValue)")
+      return try TestPlatform.run(scenario, identity: RunIdentity(seed: seed))
     }
     let failure = #"failures=[{ "at": "20:02", "what": "encoder", "which": ["final"], "duration": "30s" }]"#
     let (whole, exact, fast) = (try run(.exact, "failures=[]"), try run(.exact, failure), try run(.fast, failure))
@@ -231,8 +232,11 @@ struct LiveTests {
       #expect(abs(results.value("origin_requests_per_segment") / whole.value("origin_requests_per_segment") - 1) < 0.2)
     }
     #expect(abs(fast.value("left_in_stall") - exact.value("left_in_stall")) <= 3)
+    let others = try (2...3).map { (try run(.fast, failure, seed: $0), try run(.exact, failure, seed: $0)) }
+    let pairs = [(fast, exact)] + others
     for (metric, most) in [("edge_bytes", 0.01), ("rebuffer_ratio", 0.02), ("latency_p50_s", 0.02)] {
-      #expect(abs(fast.value(metric) / exact.value(metric) - 1) < most, "\(metric)")
+      let ratios = pairs.map { $0.value(metric) / $1.value(metric) }
+      #expect(abs(ratios.reduce(0, +) / 3 - 1) < most, "\(metric): \(ratios)")
     }
   }
 

@@ -40,7 +40,8 @@ struct VendorTests {
     let failed = gigabytes[288...].reduce(0, +)
     // The month has 30 normal days. On one of them, a and c divide the viewers of b as 5 to 2.
     let a = 30 * 0.5 * normal + 0.3 * failed * 5 / 7
-    let b = 29 * 0.3 * normal
+    // The first of the two days stands for the weekday of the failure.
+    let b = 0.3 * (30 * normal - gigabytes[..<288].reduce(0, +))
     let c = 30 * 0.2 * normal + 0.3 * failed * 2 / 7
     #expect(a > 5_000 && b > 1_000 && c < 900_000)
     let bills = ["a": 5_000 * 0.02 + (a - 5_000) * 0.01, "b": b * 0.03, "c": 900_000 * 0.005]

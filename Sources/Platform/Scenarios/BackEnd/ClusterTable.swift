@@ -97,7 +97,7 @@ public struct ClusterTable: SettingsGroup, Equatable {
       .choice(
         "persistence", \.persistence, "What a restarted node has: every write, all but the last second, or nothing."
       )
-      .assumed("a restarted node has every write on disk", under: .any, if: .clusterRestart)
+      .assumed("durable writes", under: .any, if: .clusterRestart)
     let network =
       nodes
       .choice(
