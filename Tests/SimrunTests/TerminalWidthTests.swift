@@ -20,6 +20,7 @@ struct TerminalWidthTests {
     "compare \(short) --vary cdn.edge.policy=lru,s3fifo --replications 2",
     "compare \(short) --vary cdn.edge.policy=lru,s3fifo --replications 2 --format table",
     "headroom \(short) --set viewers.memberships=500", "headroom \(short) --set viewers.memberships=500 --format table",
+    "what-if smoke.json --set viewers.memberships=500 --growth 40%",
     "fit mux-views.csv.gz -o mine/service.json",
     "fit logs/muc1.log.gz -o log/evening.json", "logs logs/muc1.log.gz",
     "run log/evening.json --set cdn.edge.sites.muc1.disk=1GB --against log/measured",

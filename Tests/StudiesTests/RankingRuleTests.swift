@@ -73,6 +73,15 @@ struct RankingRuleTests {
     #expect(advice.headline.hasSuffix("and add 1 server (no price given)"))
   }
 
+  @Test("an upgrade without a price counts if it is far larger than that of the reference")
+  func largerUpgrade() throws {
+    let larger = [
+      row(Metrics.hardware.serverUse, 2.4), row(Metrics.hardware.serverUse, 2.4, entity: "north"),
+      row(Metrics.capacity.servers, 4), row(Metrics.unpricedOverloads.use, 2.4, entity: "edge server north"),
+    ]
+    #expect(try rank([design(cost: 100, overload(serverPrice: 0)), design(cost: 50, larger)]).winner == 0)
+  }
+
   @Test("a dearer winner names the harm that it removes")
   func removedHarm() throws {
     let unserved = Metrics.unserved.share

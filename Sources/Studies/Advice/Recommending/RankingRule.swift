@@ -71,8 +71,7 @@ struct RankingRule {
 
   /// An upgrade without a price cannot be weighed, unless the reference needs it too or there is no other choice.
   private mutating func excludeUnpricedUpgrades() {
-    let common = upgrades[reference]?.unpriced ?? []
-    let unpriced = all.filter { upgrades[$0]?.unpriced.isSubset(of: common) == false }
+    let unpriced = all.filter { upgrades[$0]?.needsMoreUnpriced(than: upgrades[reference]) == true }
     let hasAlternative = remaining.contains { !unpriced.contains($0) }
     // A design that is excluded anyway also names its limit.
     for index in all where objections[index] != nil || hasAlternative && unpriced.contains(index) {

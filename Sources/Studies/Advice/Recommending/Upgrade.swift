@@ -9,8 +9,11 @@ package struct Upgrade {
   package let limit: String
   /// `nil` if the capacity plan has nothing for them, as for an origin link that the scenario does not state.
   package let purchase: Purchase?
-  /// The kinds of resources that are over their limit and have no price, such as `edge server`.
-  let unpriced: Set<String>
+  /// The kinds of resources that are over their limit and have no price, such as `edge server`, with their utilisation.
+  let unpriced: [String: Double]
+
+  /// A purchase is sized for this utilisation, so it also carries a somewhat higher load.
+  private static let plannedUtilisation = 0.8
 
   private static let utilisations: [(resource: CapacityPlan.Resource, metric: Metric)] = [
     (.server, Metrics.hardware.serverUse), (.disk, Metrics.hardware.writeUse), (.link, Metrics.cacheRuns.overload),
@@ -32,22 +35,29 @@ package struct Upgrade {
     limit = (PlatformLimit.exceededRatings(figures) + [link].compactMap(\.self)).joined(separator: ", ")
     purchase = Purchase(for: runs)
     let costsMoney = hasPrices && purchase?.price != nil
-    unpriced = Set(
-      exceeded.flatMap { resource, metric in
-        let kinds = Self.unpricedKinds(of: resource, measuredBy: metric, in: figures)
-        return kinds.isEmpty && !costsMoney ? [resource.rawValue] : kinds
-      })
+    let overloads = exceeded.flatMap { resource, metric -> [(String, Double)] in
+      let kinds = Self.unpricedKinds(of: resource, measuredBy: metric, in: figures)
+      let utilisation = Estimate(known: runs.compactMap { $0.value(metric) }).mean
+      return kinds.isEmpty && !costsMoney ? [(resource.rawValue, utilisation)] : kinds
+    }
+    unpriced = Dictionary(overloads, uniquingKeysWith: max)
+  }
+
+  /// Whether a part without a price is one that another upgrade lacks, or has too little of.
+  func needsMoreUnpriced(than other: Upgrade?) -> Bool {
+    unpriced.contains { kind, utilisation in utilisation * Self.plannedUtilisation > other?.unpriced[kind] ?? 0 }
   }
 
   /// The sites of a tier are one kind, because chance decides which is busiest; each vendor is its own.
   private static func unpricedKinds(
     of resource: CapacityPlan.Resource, measuredBy metric: Metric, in figures: MetricSummary
-  ) -> [String] {
+  ) -> [(String, Double)] {
     figures.parts(Metrics.unpricedOverloads.use).compactMap { entity, _ in
       guard let match = entity.wholeMatch(of: #/(?s)(?<tier>[a-z]+) (?<resource>[a-z]+) (?<name>.*)/#),
-        match.resource == resource.rawValue, figures.mean(metric, entity: String(match.name)) ?? 0 > 1
+        match.resource == resource.rawValue, let utilisation = figures.mean(metric, entity: String(match.name)),
+        utilisation > 1
       else { return nil }
-      return match.tier == "provider" ? entity : "\(match.tier) \(match.resource)"
+      return (match.tier == "provider" ? entity : "\(match.tier) \(match.resource)", utilisation)
     }
   }
 
