@@ -50,7 +50,7 @@ struct AudienceLabels: Sendable {
     return [channel] + kept.filter { $0.index != channel.index }
   }
 
-  /// Whether its texts take turns, as channels with times of their own do; programmes follow each other.
+  /// Whether its texts alternate, as channels with times of their own do; programmes follow each other.
   private func alternates(at times: [Double]) -> Bool {
     let rows = zip(times, numbers).sorted(by: <)
     let steps = Set(zip(rows, rows.dropFirst()).map { $1.0 - $0.0 })
