@@ -206,7 +206,7 @@ public struct MediaAddresses: Sendable {
     let segments = entries.indices.filter {
       entries[$0].title >= 0 && (numbers[$0] >= 0 || objects.starts[$0] >= 0) && objects.bytes[$0] > 0
     }
-    var timelines = titles.map { _ in [SegmentTimeline]() }
+    var timelines = [[SegmentTimeline]](repeating: [], count: titles.count)
     var counted: [Int] = []
     for rendition in groups(segments, by: { Int(patternNumbers[$0]) << 32 + Int(entries[$0].rendition) }) {
       let files = groups(rendition) { Int(entries[$0].title) }

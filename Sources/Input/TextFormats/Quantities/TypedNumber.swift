@@ -13,7 +13,8 @@ enum TypedNumber {
       number = groups.1.filter(\.isNumber) + (groups.3.map { "." + $0 } ?? "")
     }
     guard Double(number) != nil else { return nil }
-    let exponent = ["k": 3, "K": 3, "M": 6, "million": 6][String(parts.2).trimmed]
+    let exponents = ["k": 3, "K": 3, "M": 6, "million": 6]
+    let exponent = exponents[String(parts.2).trimmed]
     let plain = exponent.flatMap { Double("\(number)e\($0)") }.map(NumberText.shortest) ?? "\(number)\(parts.2)"
     return plain == text ? nil : plain
   }

@@ -50,9 +50,9 @@ package struct AudienceSeries: Sendable {
   }
 
   /// Its viewers at some times; NaN where it has no row.
-  func values(at all: [Double]) -> [Double] {
+  func values(at instants: [Double]) -> [Double] {
     let own = Dictionary(uniqueKeysWithValues: zip(times, viewers))
-    return all.map { own[$0] ?? .nan }
+    return instants.map { own[$0] ?? .nan }
   }
 
   /// Adds another part of the same channel.

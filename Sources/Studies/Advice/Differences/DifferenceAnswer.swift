@@ -133,7 +133,8 @@ package struct DifferenceAnswer {
     let designs = zip(sides, [month.today, month.changed]).map {
       Assumptions.Design(name: $0.name, figures: $1, defaults: $0.defaults)
     }
-    var assumptions = Assumptions(designs: designs, topics: Set(topics.filter(\.1).map(\.0)))
+    let relevant = Set(topics.filter(\.1).map(\.0))
+    var assumptions = Assumptions(designs: designs, topics: relevant)
     assumptions.subject = { [sides] in $0 == [sides[0].name] ? "today's design" : "the new design" }
     return assumptions
   }
