@@ -18,11 +18,13 @@ struct CacheRunCost {
     let work = CacheRunWork(scenario: scenario, catalog: catalog, segmentsPerSession: segments.isFinite ? segments : 0)
     // The misses go through a regional cache too, and a video-aware policy is told of every session.
     let lookups: Double = work.requests * (scenario.cdn.regional == nil ? 0.06e-6 : 0.1e-6)
-    let starts: Double = scenario.cdn.edge.cache.bytesPerCountedTitle > 0 ? work.sessions * 0.25e-6 : 0
-    cacheSeconds = lookups + starts + work.siteWindows * 30e-6 + work.rankedFiles * 8e-9
-    // A seek adds a ramp of short runs, which costs about as much as two plain visits.
+    let starts: Double = scenario.cdn.edge.cache.bytesPerCountedTitle > 0 ? work.sessions * 0.2e-6 : 0
+    // Each site is set up, gets a copy of its history, and has its own rows in the results.
+    let sites: Double = Double(scenario.simulatedEdgeSites) * 10e-3 + work.siteWindows * 10e-6
+    cacheSeconds = lookups + starts + sites + work.rankedFiles * 8e-9
+    // A seek adds a ramp of short runs, which costs more than a plain visit.
     let seeks = (scenario.viewers.seeks?.perHour ?? 0) * segments * catalog.meanSegmentSeconds / 3_600
-    let visits = work.sessions * (seeks.isFinite ? 1 + 2 * seeks : 1)
+    let visits = work.sessions * (seeks.isFinite ? 1 + 1.4 * seeks : 1)
     seconds =
       (visits + ViewerSample.expectedLive(scenario, asVisits: true).sessions) * RunTime.Cost.drawnVisit
       + cacheSeconds

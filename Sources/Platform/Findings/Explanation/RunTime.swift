@@ -20,7 +20,8 @@ package struct RunTime {
     static let run = 0.4
     static let exactSegment = 2e-6
     static let playedSegment = 0.45e-6
-    /// At a site that plays everyone, with its checkpoints and some exact windows.
+    /// At a site that plays everyone: on constant lines without failures, and else with some exact windows.
+    static let steadySegment = 0.3e-6
     static let validatedSegment = 0.9e-6
     static let liveSegment = 4e-6
     static let livePiece = 0.5e-6
@@ -97,7 +98,11 @@ package struct RunTime {
     let cacheSeconds = lookups * factor + history.drawnSessions * Cost.drawnVisit + snapshots
     let backEnd = scenario.services == nil ? 0 : sessions * scale.toldShare / scale.keptShare * Cost.backEndSession
     let sampledSegment = sample.busyShare * Cost.exactSegment + (1 - sample.busyShare) * Cost.playedSegment
-    let playedSegment = sample.sampledSites > 0 ? sampledSegment : Cost.validatedSegment
+    let isSteady =
+      scenario.failures.allSatisfy { $0.kind is WorkersFailure }
+      && scenario.viewers.access.allSatisfy { $0.line == nil && $0.traces.isEmpty }
+    let unsampledSegment = isSteady ? Cost.steadySegment : Cost.validatedSegment
+    let playedSegment = sample.sampledSites > 0 ? sampledSegment : unsampledSegment
     let segment =
       scenario.runsFast
       ? played * playedSegment + (1 - played) * Cost.visitSegment : Cost.exactSegment * (isPlain ? 1 : 3)

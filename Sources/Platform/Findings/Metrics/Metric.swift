@@ -118,7 +118,8 @@ package final class MetricList<Group: MetricGroup>: Sendable {
   }
 
   package subscript(dynamicMember measure: KeyPath<Group, Measure<Group.Subject>>) -> Metric {
-    Metric(component, group[keyPath: measure])
+    let wanted = group[keyPath: measure]
+    return measures.firstIndex { $0 === wanted }.map { all[$0] } ?? Metric(component, wanted)
   }
 
   /// The rows of what was observed.

@@ -1,7 +1,7 @@
 import Findings
 import Runs
 
-/// The rule that decides which designs compete, and at what price (docs/recommendation.md).
+/// The rule that decides which designs compete, and at what price (docs/reference/ranking.md).
 ///
 /// What money cures is a price: a design over a limit competes with its upgrade. What money does not cure is harm: a design
 /// with more harm than the reference never wins. The rule is the same for the CDN, the back end, ingest and the cluster.

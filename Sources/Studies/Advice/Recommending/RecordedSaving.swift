@@ -6,7 +6,7 @@ import SimEngine
 /// What a winner saves on recorded demand: over a whole repetition of the record, and with a range for other weeks.
 ///
 /// The sampling error of such a saving is small. What makes it uncertain is that later weeks differ from the recorded ones,
-/// so the range grows with the difference between the two halves of the record (docs/recommendation.md).
+/// so the range grows with the difference between the two halves of the record (docs/reference/ranking.md).
 package struct RecordedSaving {
   /// The runs of the winner and of the reference in one part of the record.
   private struct Part {

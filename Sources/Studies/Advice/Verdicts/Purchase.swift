@@ -49,7 +49,8 @@ package struct Purchase {
     diskBytes = most[3]
     investment = most[4]
     target = most[5]
-    for row in runs[plans.firstIndex(of: most) ?? 0].summary where row.metric == Metrics.prices.addedMonthly.name {
+    let addedMonthly = Metrics.prices.addedMonthly.name
+    for row in runs[plans.firstIndex(of: most) ?? 0].summary where row.metric == addedMonthly {
       if row.value > 0 { monthlyByPrice[row.entity] = row.value }
     }
   }

@@ -49,6 +49,8 @@ package struct RunRequest: Sendable {
   package var sources: [RunSource]
   package var numbers: Range<Int>
   package var hasSeries = true
+  /// For repetitions, of which only the measured period is read.
+  package var skipsWarmupTotals = false
   /// A comparison shares work between its configurations, and continues without a cache run whose plug-in has failed.
   package var isComparison = false
   /// Whether the cache runs of a comparison get the bounds of their edge caches.

@@ -131,10 +131,11 @@ package struct RunScheduler: Sendable {
       let file = sources[batch[0]].file
       let all = BoundedComparison(batch.map { sources[$0].file.scenario }, addsBounds: request.addsBounds)
       let finished = try memory.lending(needs.reduce(0, +)) { _ in
-        let run = try CacheRun(
+        var run = try CacheRun(
           all.scenarios, pattern: file.pattern, edgeTrace: file.edgeTrace,
           identity: request.identity(of: file, task.number),
           addsBounds: request.addsBounds)
+        run.skipsWarmupTotals = request.skipsWarmupTotals
         let records = run.run(for: file.purpose, jobs: threads) { share in
           progress(1 - (Double(waiting.count) - share * Double(batch.count)) / Double(sources.count))
           return !Interruption.requested

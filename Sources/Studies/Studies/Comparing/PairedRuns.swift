@@ -15,6 +15,8 @@ struct PairedRuns {
     _ configurations: [Configuration], numbers: Range<Int>, played: (source: Int, file: ScenarioFile)? = nil,
     addsBounds: Bool = false, areExtra: Bool = false, engine: EngineOptions
   ) {
+    // Other extra runs are paired with the first runs, and must be counted as those are.
+    let areRepetitions = areExtra && numbers.lowerBound > 0
     let sources = zip(configurations.withSharedViewers, configurations).map { configuration, own in
       RunSource(name: own.name, file: configuration.file, isExtra: areExtra) { hash in
         // Results with `--shadow` are reused only with the same played baseline, and likewise where other configurations
@@ -22,7 +24,7 @@ struct PairedRuns {
         let sample = configuration.file.viewerSample
         let viewers =
           played.map { "shadow of \(hash($0.file))" } ?? (sample == own.file.viewerSample ? nil : "\(sample)")
-        return [viewers, addsBounds ? "with bounds" : nil].compactMap(\.self)
+        return [viewers, addsBounds ? "with bounds" : nil, areRepetitions ? "repetition" : nil].compactMap(\.self)
       }
     }
     request = RunRequest(sources, numbers: numbers)
@@ -30,6 +32,7 @@ struct PairedRuns {
     request.played = played
     request.addsBounds = addsBounds
     request.hasSeries = !areExtra
+    request.skipsWarmupTotals = areRepetitions
     request.engine = engine
   }
 

@@ -143,7 +143,9 @@ final class CacheLedger: @unchecked Sendable {
       for window in requested[span] { all.add(CacheTraffic(requested: window).tally) }
       observations[index].predicted = all
     }
-    var totals = CacheCurves(usesPredictions: false, endOfWarmup: nil, correctsMisses: true).totals(
+    let skipped = schedule.lastSkippedSnapshot
+    let breaks = breaks + (skipped.map { [schedule.snapshots[$0] + 1] } ?? [])
+    var totals = CacheCurves(usesPredictions: false, endOfWarmup: skipped, correctsMisses: true).totals(
       observations, seesEveryRequest: true)
     let curve =
       cache.sample.rate > 1

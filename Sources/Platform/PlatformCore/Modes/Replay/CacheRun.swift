@@ -18,6 +18,8 @@ package struct CacheRun {
   var phases: PhaseTimes?
   /// Gets the state of the first scenario at its time.
   var checkpoint: ReplayCheckpoint?
+  /// Whether the run has no time series, and so needs no totals of its warm-up.
+  package var skipsWarmupTotals = false
 
   /// A fill counts from the start of the step in which it arrives, so steps are short.
   private static let longestStep = SimDuration.seconds(900)
@@ -103,7 +105,8 @@ package struct CacheRun {
     branches: Bool = false,
     jobs: Int, keepsGoing: (Double) -> Bool
   ) -> [Findings]? {
-    let windows = given ?? CacheRunWindows(world.scenario, until: .zero + world.scenario.duration)
+    var windows = given ?? CacheRunWindows(world.scenario, until: .zero + world.scenario.duration)
+    if skipsWarmupTotals { windows.skipWarmupTotals() }
     let branch = branches ? EventFreeBranch(of: self, windows: windows) : nil
     var found: [Findings] = batches.plans.map { (PlatformTraffic($0.scenario, world.visitPlan, windows: windows), nil) }
     let isComplete = try? batches.forEach(skipsEqualGroups: skipsEqualGroups, jobs: jobs, keepsGoing: keepsGoing) {

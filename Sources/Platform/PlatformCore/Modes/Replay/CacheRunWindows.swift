@@ -12,6 +12,8 @@ struct CacheRunWindows: Sendable {
   let detailedFrom: SimTime
   /// The start of the accounts.
   let accountsFrom: SimTime
+  /// The time from which the requests of all visits are added up; before it, only the sample is counted.
+  private(set) var totalsFrom: SimTime
   /// The end of each window.
   private(set) var ends: [SimTime] = []
   /// The numbers of the windows that end with a snapshot.
@@ -43,6 +45,8 @@ struct CacheRunWindows: Sendable {
     self.detailedFrom = detailedFrom
     self.accountsFrom = accountsFrom
     start = period.lowerBound
+    // Visits of the history that last into the observed days get their sizes at their start.
+    totalsFrom = start - .seconds(6 * 3_600)
     var time = start
     while time < period.upperBound {
       let snapshot = min(period.upperBound, time.next(.day), time < cut ? cut : period.upperBound)
@@ -52,6 +56,16 @@ struct CacheRunWindows: Sendable {
       ends.append(time)
     }
   }
+
+  /// Leaves out the totals of the warm-up, which only the time series shows.
+  ///
+  /// Its last whole day keeps them, because `MissCurve` smooths the first measured windows with those before them.
+  mutating func skipWarmupTotals() {
+    totalsFrom = snapshotTimes.last { $0 + .day <= accountsFrom } ?? totalsFrom
+  }
+
+  /// The number of the last snapshot without totals; `nil` if all windows have them.
+  var lastSkippedSnapshot: Int? { snapshotTimes.lastIndex { $0 <= totalsFrom } }
 
   subscript(window: Int) -> Range<SimTime> { (window == 0 ? start : ends[window - 1])..<ends[window] }
 

@@ -186,10 +186,8 @@ final class RoutedVisits: @unchecked Sendable {
     }
     var empty = VisitLog(from: step.lowerBound, ends: ends, sample, withSessions: withSessions)
     empty.firstPremiere = plan.model.profile.catalog.regularCount
-    // Visits that last into the observed days get their sizes at their start.
     empty.needsSizes =
-      !isHistory || step.upperBound + .seconds(6 * 3_600) > windows.start || plan.routing.followsLoad
-      || plan.routing.followsProviderLoad
+      step.upperBound > windows.totalsFrom || plan.routing.followsLoad || plan.routing.followsProviderLoad
     empty.live = isHistory ? nil : plan.model.live
     empty.measured = SimTime.zero + plan.scenario.warmup..<SimTime.zero + plan.scenario.duration
     if isHistory { empty.measured = windows.start..<SimTime.zero }

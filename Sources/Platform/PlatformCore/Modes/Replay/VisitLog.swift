@@ -68,7 +68,7 @@ struct VisitLog: VisitSink, Sendable {
   /// Whether no live segment reaches the viewers, and what they have requested meanwhile in each period.
   var isLiveDown = false
   private(set) var unservedLiveBytes: [Int64]
-  /// Whether the totals are counted; the early days of a history need only the log.
+  /// Whether the totals are counted; the early days of a history or a repetition need only the log.
   var needsSizes = true
   var titles = RankedPlays()
   /// The period in which watch time is counted, and that time.

@@ -74,8 +74,11 @@ package struct CacheRunAccounts: Sendable {
   func sampled(at site: Int) -> CacheTally { inMeasuredPeriod(caches[site].observations.map(\.counted)) }
 
   private func snapshots(of link: Int) -> [(totals: CacheTally, mark: CacheMark)] {
-    windows.snapshotTimes.enumerated().map { index, time in
-      let (totals, state) = (caches[link].totals[index], caches[link].observations[index])
+    // A trend needs the same measure on all days, and only the sample covers the days without totals.
+    let usesSample = windows.lastSkippedSnapshot != nil
+    return windows.snapshotTimes.enumerated().map { index, time in
+      let state = caches[link].observations[index]
+      let totals = usesSample ? state.counted : caches[link].totals[index]
       return (totals, CacheMark(at: time, totals, fillBytes: state.fills.bytes, residentBytes: state.residentBytes))
     }
   }
