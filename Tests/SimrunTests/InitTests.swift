@@ -19,6 +19,22 @@ struct InitTests {
     }
   }
 
+  @Test("the list has the starters first and every example under a topic, on one screen", arguments: [80, 100])
+  func list(width: Int) throws {
+    let scratch = try Scratch()
+    let shown = try scratch.shell("script -qec 'stty cols \(width); simrun init' /dev/null < /dev/null").output
+    let entries = OneScreenTests.check(shown, width: width).compactMap { $0.prefixMatch(of: #/(\w*) {2,}(\S+) {2}/#) }
+    let names = entries.map { String($0.2) }
+    let topics = entries.map(\.1).filter { !$0.isEmpty }
+    #expect(names.starts(with: ["service", "broadcaster", "buyer"]))
+    #expect(topics == ["Starters", "Platform", "Caching", "Vendors", "Outages", "Ingest", "Redis", "Data"])
+    let files = try FileManager.default.contentsOfDirectory(atPath: Tool.path("scenarios"))
+    let scenarios = files.filter { $0.hasSuffix(".json") }.map { $0.replacing(".json", with: "") }
+    #expect(Set(scenarios).subtracting(names) == [])
+    let piped = try scratch.shell("simrun init | cut -d, -f1").output.split(separator: "\n").map(String.init)
+    #expect(piped == ["name"] + names)
+  }
+
   @Test("nothing is overwritten, and a conflict writes nothing")
   func conflicts() throws {
     let scratch = try Scratch()

@@ -6,8 +6,8 @@ enum InitVerb {
   static let verb = Verb(
     "init", "Copy an example scenario with its media into the current folder.",
     discussion: """
-      Without a name, lists the examples. No file is overwritten: if a different file has the name of one that the \
-      example needs, nothing is written and the exit status is 74.
+      Without a name, lists the starters and then the examples by topic. No file is overwritten: if a different file \
+      has the name of one that the example needs, nothing is written and the exit status is 74.
       """,
     operands: [Operand("NAME", "The example to copy.", count: 0...1)],
     options: [OutputFormat.option],
@@ -20,9 +20,12 @@ enum InitVerb {
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     let examples = ExampleScenarios(near: SourceRevision.executablePath)
     guard let given = invocation.operand("NAME") else {
-      var table = Table(["name", "description"], text: ["name", "description"])
-      for name in examples.names { table.append([.text(name), .text(try examples.description(of: name))]) }
-      try OutputFormat.show(table, invocation)
+      let list = try ExampleList(examples)
+      if TerminalSummary.isWanted(invocation) {
+        TerminalSummary.show(list.screen)
+      } else {
+        try OutputFormat.show(list.table(), invocation)
+      }
       return .success
     }
     guard let name = examples.names.first(where: { given == $0 || given == "\($0).json" }) else {
