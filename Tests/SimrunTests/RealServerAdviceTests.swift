@@ -117,6 +117,31 @@ struct RealServerAdviceTests {
     try shell("cp p/placement.csv second; \(plan); cmp second p/placement.csv")
   }
 
+  @Test("an edited plan gives the same next plan, or a message that names the cell")
+  func editedPlan() throws {
+    try writeLog()
+    try shell("\(Self.fit); \(Self.plan); sed s/,add,/,keep,/ p/placement.csv > kept.csv; cp p/placement.csv added.csv")
+    func replan(_ file: String, edit: String) throws -> String {
+      try shell("sed '\(edit)' \(file) > p/placement.csv; \(Self.plan) -q --force || true").unwrapped
+    }
+    let respelled = "2s/^edge/EDGE/; 3s/,keep,/,Keep,/; s/2026-03-06/6 Mar 2026/"
+    for file in ["kept.csv", "added.csv"] {
+      _ = try replan(file, edit: "")
+      let clean = try shell("cat p/placement.csv")
+      #expect(try !replan(file, edit: respelled).contains("previous plan"))
+      #expect(try shell("cat p/placement.csv") == clean)
+    }
+    for (edit, message) in [
+      ("2s/^edge/edgy/", "placement.csv:2 (column 1): the previous plan has the unknown site 'edgy'"),
+      ("2s/vod/VOD/", "'/VOD/t0/r0/seg-' of the previous plan is now '/vod/t0/r0/seg-'"),
+      ("s,2026-03-06,06/03/2026,", "'06/03/2026' is ambiguous"), ("s/2026-03-06/46087/", "'46087' is not a date"),
+      ("$s/2026-03-06//", "the night differs"),
+    ] {
+      let output = try replan("kept.csv", edit: edit)
+      #expect(output.contains(message))
+    }
+  }
+
   @Test("paths are decoded, safe, and only those that were delivered")
   func plannedPaths() throws {
     let names = [0: "a%20b", 3: "%2e%2e", 5: "x%0Ay"]

@@ -47,7 +47,9 @@ package struct PlacementPlan {
       keepsGoing: { !Interruption.requested })
     try Interruption.check()
     guard let night, date != nil else { return }
-    describe(night.siteNames.indices.flatMap(night.files))
+    let filesBySite = night.siteNames.indices.map(night.files)
+    previous?.warnAboutRenamedFiles(in: filesBySite)
+    describe(Array(filesBySite.joined()))
     if scenario.cdn.edge.cache.sessionKeys.token > 0 { remarks.append(Self.tokenCondition) }
   }
 
