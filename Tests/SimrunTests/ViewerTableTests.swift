@@ -107,6 +107,30 @@ struct ViewerTableTests {
     #expect(found.errors == "")
   }
 
+  @Test("a missing number in one part of a channel is interpolated", arguments: ["", "n/a"])
+  func missingPart(cell: String) throws {
+    let clean = table(["time,channel,country,ccv", "@,News,DE,<", "@,News,AT,>", "@,All,All,+"])
+    let found = try fit(clean.replacing("18:30,News,AT,250", with: "18:30,News,AT,\(cell)"))
+    // The trapezoids of the eight rows add up to 2,020.5 viewers for ten minutes.
+    #expect(found.output.contains(/viewing hours +337 in the file/), "\(found.output.prefix(900))")
+    #expect(found.errors == "")
+  }
+
+  @Test("a missing number that cannot be interpolated is named", arguments: ["", "n/a"])
+  func missingEnds(cell: String) throws {
+    let clean = table(["time,News,Sport", "@,<,>"])
+    for (number, line) in [(50, 2), (40, 9)] {
+      let found = try fit(clean.replacing(",\(number),", with: ",\(cell),"))
+      #expect(found.errors.contains("t.csv:\(line): 'News': a cell without a number counts as no viewers"))
+    }
+  }
+
+  @Test("many empty cells are a time off air, and need no warning")
+  func offAir() throws {
+    let text = table(["time,News,Sport", "@,<,>"]).replacing(/,(190|95|6)\n/, with: ",\n")
+    #expect(try fit(text).errors == "")
+  }
+
   @Test("a date that nothing settles is named")
   func ambiguousDate() throws {
     #expect(try fit(table(["time,viewers", "@,+"], date: "03/04/2026")).errors.contains("'03/04/2026"))

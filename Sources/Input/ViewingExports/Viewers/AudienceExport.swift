@@ -150,6 +150,7 @@ package struct AudienceExport: Sendable {
     var series: [AudienceSeries] = []
     var doubts = choice.doubts
     var sums: [String] = []
+    var missing: [(name: String, row: Int)] = []
     for column in chosen {
       var parts: [(labels: [String], series: AudienceSeries)] = []
       for (labels, rows) in groups {
@@ -169,13 +170,17 @@ package struct AudienceExport: Sendable {
           sums.append(name)
           doubts.removeAll { $0.name == name }
           if !isSum || !AudienceSums.isNamedAsSum(name) { doubts.append((name, ColumnChoice.doubtfulSum)) }
-        } else if groups.count > 1, let index = series.firstIndex(where: { $0.name == own.name }) {
+          continue
+        }
+        missing += own.rowsWithMissingData.map { (own.name, $0) }
+        if groups.count > 1, let index = series.firstIndex(where: { $0.name == own.name }) {
           series[index].add(own)
         } else {
           series.append(own)
         }
       }
     }
+    warn(aboutMissing: missing)
     let sizes = series.map { $0.viewers.reduce(0, +) }
     for (own, size) in zip(series, sizes)
     where series.count > 1 && size > 0.48 * sizes.reduce(0, +) && AudienceSums.isNamedAsSum(own.name) {
@@ -192,6 +197,15 @@ package struct AudienceExport: Sendable {
         suggestion: "it has \(Self.list(groups.count > 1 ? labels[0].texts : columnNames))")
     }
     return (series, chosen.map(\.name), sums)
+  }
+
+  private func warn(aboutMissing cells: [(name: String, row: Int)]) {
+    guard let firstRow = cells.map(\.row).min() else { return }
+    let names = Self.list(Set(cells.map(\.name)).sorted())
+    let subject = cells.count == 1 ? "a cell without a number counts" : "\(cells.count) cells without a number count"
+    InputWarnings.post(
+      place(ofRow: firstRow), "\(names): \(subject) as no viewers, which lowers the viewing hours",
+      suggestion: "fill in the viewers, or 0 for a time off air")
   }
 
   /// Whether each curve adds up others that differ from it in one label, or all that are no sums.

@@ -7,6 +7,8 @@ package struct AudienceSeries: Sendable {
   /// In seconds, on the clock of its table.
   package private(set) var times: [Double] = []
   package private(set) var viewers: [Double] = []
+  /// The rows whose cell is empty or a placeholder.
+  private var emptyCells: [(time: Double, row: Int)] = []
 
   private static let dayS = 86_400.0
 
@@ -18,13 +20,13 @@ package struct AudienceSeries: Sendable {
     if let doubt = column.doubt { InputWarnings.post(doubt.place, doubt.message, suggestion: doubt.suggestion) }
     self.name = name
     var points: [(time: Double, row: Int)] = []
-    for row in rows where !column.values[row].isNaN {
+    for row in rows {
       var time = table.times[row]
       // A time of day that is much earlier than the one before it is after midnight.
       if table.clock == .timesOfDay, let last = points.last?.time {
         time += ((last - time) / Self.dayS + 0.25).rounded() * Self.dayS
       }
-      points.append((time, row))
+      if column.values[row].isNaN { emptyCells.append((time, row)) } else { points.append((time, row)) }
     }
     points.sort { $0.time < $1.time }
     guard let first = points.first?.time, let last = points.last else { return nil }
@@ -57,17 +59,49 @@ package struct AudienceSeries: Sendable {
 
   /// Adds another part of the same channel.
   mutating func add(_ other: AudienceSeries) {
-    let all = Set(times + other.times).sorted()
-    viewers = zip(values(at: all), other.values(at: all)).map { .maximum(0, $0) + .maximum(0, $1) }
-    times = all
+    let sums = viewersByTime.merging(other.viewersByTime, uniquingKeysWith: +).sorted { $0.key < $1.key }
+    times = sums.map(\.key)
+    viewers = sums.map(\.value)
+    emptyCells = []
+  }
+
+  /// The viewers of each row, with the empty cells that can be interpolated.
+  private var viewersByTime: [Double: Double] {
+    var values = Dictionary(uniqueKeysWithValues: zip(times, viewers))
+    let longestStep = longestStep
+    var next = 0
+    for time in emptyCells.map(\.time).sorted() where span.contains(time) && values[time] == nil {
+      while times[next] < time { next += 1 }
+      let step = times[next] - times[next - 1]
+      guard step <= longestStep else { continue }
+      let slope = (viewers[next] - viewers[next - 1]) / step
+      values[time] = viewers[next - 1] + slope * (time - times[next - 1])
+    }
+    return values
+  }
+
+  /// The rows whose empty cells count as no viewers, although they look like missing data.
+  ///
+  /// Under 1 % of the rows hardly change the hours, and over a quarter are taken as times off air.
+  var rowsWithMissingData: [Int] {
+    guard !emptyCells.isEmpty else { return [] }
+    let known = viewersByTime
+    let rows = emptyCells.filter { known[$0.time] == nil }.map(\.row)
+    let share = Double(rows.count) / Double(times.count + emptyCells.count)
+    return 0.01...0.25 ~= share ? rows : []
+  }
+
+  /// The longest time between two numbers that is interpolated.
+  private var longestStep: Double {
+    let steps = zip(times, times.dropFirst()).map { $1 - $0 }.sorted()
+    return steps.count < 10 ? .infinity : max(7_200, 10 * steps[steps.count / 2])
   }
 
   package var span: ClosedRange<Double> { times[0]...times[times.count - 1] }
 
   /// The mean viewers in successive minutes: linear between the rows, and zero outside them and in long gaps.
   package func minutes(from start: Double, count: Int) -> [Double] {
-    let steps = zip(times, times.dropFirst()).map { $1 - $0 }.sorted()
-    let longestStep = steps.count < 10 ? .infinity : max(7_200, 10 * steps[steps.count / 2])
+    let longestStep = longestStep
     var means = [Double](repeating: 0, count: count)
     for index in times.indices.dropLast() where times[index + 1] - times[index] <= longestStep {
       let (from, to) = (times[index] - start, times[index + 1] - start)
