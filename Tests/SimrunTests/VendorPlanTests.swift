@@ -33,7 +33,9 @@ struct VendorPlanTests {
 
   @Test("headroom reserves for the loss of the largest other vendor, and that failure then holds")
   func reservations() throws {
-    #expect(try call("headroom").contains("more at 3 vendors"))
+    let answer = try call("headroom")
+    #expect(answer.contains("more at 3 vendors"))
+    #expect(answer.contains(#/alpha +vendor /#))
     let peak = try ["alpha", "beta", "gamma"].reduce(0) { try $0 + number("normal_peak_gbps", of: $1) }
     for (name, share, other, price) in [("alpha", 0.5, 0.3, 20.0), ("beta", 0.3, 0.5, 20), ("gamma", 0.2, 0.5, 30)] {
       #expect(try abs(number("worst_peak_gbps", of: name) / (peak * share / (1 - other)) - 1) < 0.01)

@@ -179,6 +179,11 @@ struct WhatIfTests {
     #expect(result.errors.contains(message), "\(result.errors)")
   }
 
+  @Test("an event of one viewer is named in the singular")
+  func singleViewer() throws {
+    #expect(try ask("--event 1:for=10min").unwrapped.contains("a live event of 1 viewer for"))
+  }
+
   @Test("a summary leaves out idle vendors, default limits, and the stated figures after a change")
   func plainSummary() throws {
     try run("init buyer")

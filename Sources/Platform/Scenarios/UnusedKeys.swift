@@ -95,11 +95,11 @@ package struct UnusedKeys {
     add(["owned"], in: "cdn.edge", "'sites' is 0", if: !scenario.cdn.edge.hasSites)
     add(["above", "of"], in: "cdn.overflow", reason)
     add(
-      ["share", "regions"], in: "cdn.overflow", "the only provider serves everyone",
+      ["share", "regions"], in: "cdn.overflow", "the only vendor serves everyone",
       if: scenario.cdn.providers.count < 2)
     let target = scenario.cdn.providers.first { $0.name == scenario.cdn.givenOverflow?.to }
     add(
-      ["to"], in: "cdn.overflow", "without sites nothing overflows, and that provider has its own share",
+      ["to"], in: "cdn.overflow", "without sites nothing overflows, and that vendor has its own share",
       if: target?.share != nil && scenario.cdn.givenOverflow?.share == 0)
     add(["regions"], in: "cdn.overflow", reason, if: scenario.cdn.givenOverflow?.share == 0)
     add(["edge_server", "per_circuit", "by_site", "setup", "sites_month"], in: "cdn.prices.owned", reason)
@@ -121,10 +121,10 @@ package struct UnusedKeys {
     add([group], "no site fails, and 'above' is not set", if: !hasDowntime && !hasThreshold && !measuresLoad)
     add(["candidates", "extra_round_trip"], in: group, "there is no second site to steer to", if: isAlone)
     add(
-      ["above"], in: group, "there is no second site, and no provider has a capacity", if: isAlone && !relievesProviders
+      ["above"], in: group, "there is no second site, and no vendor has a capacity", if: isAlone && !relievesProviders
     )
     add(["candidates"], in: group, "there is only one other site", if: scenario.simulatedEdgeSites == 2)
-    add(["detection"], in: group, "no site or third-party CDN fails", if: !hasDowntime)
+    add(["detection"], in: group, "no site or vendor fails", if: !hasDowntime)
     add(["interval"], in: group, "nothing is steered by load", if: !hasThreshold && !measuresLoad)
     add(["prefer"], in: group, "it needs both 'above' and cdn.overflow", if: !hasThreshold || cdn.overflow == nil)
     add(
@@ -138,13 +138,13 @@ package struct UnusedKeys {
         "it has no share, and cdn.overflow sends nobody there",
         if: !isUsed && cdn.hotTitles?.uses(provider.name) != true)
       add(
-        ["extra_round_trip"], in: key, "a cache run counts it only for a provider with a share",
+        ["extra_round_trip"], in: key, "a cache run counts it only for a vendor with a share",
         if: scenario.runsCachesOnly
           && !sites.flatMap(scenario.providerShares).contains { points[$0.point].number == number })
       add(["capacity_per_gbps"], in: key, "it has no 'capacity'", if: provider.capacityBitsPerSecond == nil)
       add(["origin_per_gb"], in: key, "it fetches from the shield", if: cdn.shieldsProviders)
     }
-    add(["cdn.shield.for_providers"], "there are no providers", if: cdn.shield != nil && cdn.providers.isEmpty)
+    add(["cdn.shield.for_providers"], "there are no vendors", if: cdn.shield != nil && cdn.providers.isEmpty)
   }
 
   private mutating func addPrices() {
@@ -284,7 +284,7 @@ package struct UnusedKeys {
     )
     add(["player.abr"], "player.mix replaces it", if: !scenario.player.mix.isEmpty)
     add(["player.inference"], "no player has a learned ABR algorithm", if: !isLearned)
-    add(["request_timeout", "request_retries"], in: "player", "no site or third-party CDN fails", if: !hasDowntime)
+    add(["request_timeout", "request_retries"], in: "player", "no site or vendor fails", if: !hasDowntime)
     add(["viewers.services"], "there are no 'services'", if: scenario.services == nil)
     add(
       ["viewers.services.resume_write_interval"], "cluster.resume sets that interval", if: scenario.cluster != nil)

@@ -234,8 +234,8 @@ struct FittedLive {
       let viewers = peak < 100 ? DisplayNumber.significant(peak, digits: 3) : DisplayNumber.count(peak.rounded())
       let start = time(ofMinute: channel.firstMinute).suffix(days > 1 ? 16 : 5)
       return
-        "\(channel.name.shortened(to: 26)): \(channel.isEvent ? "an event" : "a channel") with up to \(viewers) viewers"
-        + (channel.isEvent ? ", from \(start)" : "")
+        "\(channel.name.shortened(to: 26)): \(channel.isEvent ? "an event" : "a channel") with up to \(viewers) "
+        + (viewers == "1" ? "viewer" : "viewers") + (channel.isEvent ? ", from \(start)" : "")
     }
     return [total] + largest + (channels.count > 3 ? ["and \(channels.count - 3) more"] : [])
   }

@@ -40,7 +40,7 @@ enum SwarmVerb {
       Example("simrun swarm --seeds 50", "Around scenarios/smoke.json."),
       Example("simrun swarm --seeds 200 --kind cluster", "Clusters alone: faults, partitions, reshards, restarts."),
       Example("simrun swarm --seeds 200 --fidelity fast", "Scenarios in fast mode."),
-      Example("simrun swarm --agree --seeds 12", "Each of the six shortcuts on two platforms."),
+      Example("simrun swarm --agree --seeds 20", "Each of the ten shortcuts on two platforms."),
       Example("simrun swarm --laws --seeds 10", "The advice for ten platforms."),
       Example("simrun swarm --seed 85 --kind cluster", "Reproduce one seed."),
     ], action: run)

@@ -84,16 +84,16 @@ extension Scenario {
     for (number, provider) in cdn.providers.enumerated() where builtIn.contains(provider.name) {
       report(
         "cdn.providers[\(number)].name", "'\(provider.name)' has its own meaning in cdn.hot_titles",
-        "rename the provider")
+        "rename the vendor")
     }
     for side in TitleSide.allCases {
       let key = "cdn.hot_titles.\(side.name)"
       if !names.contains(settings[side]) {
         report(
-          key, "there is no provider '\(settings[side])'",
+          key, "there is no vendor '\(settings[side])'",
           NameSuggestion.phrase(for: settings[side], in: names) ?? "use one of \(names.joined(separator: ", "))")
       } else if settings[side] == HotTitleSettings.edge, !cdn.edge.ownsSites {
-        report(key, "\"edge\" \(needsSites)", "name a provider, or \"origin\"")
+        report(key, "\"edge\" \(needsSites)", "name a vendor, or \"origin\"")
       }
     }
   }

@@ -65,8 +65,8 @@ extension Scenario {
     if cdn.providers.isEmpty {
       let message =
         cdn.edge.hasSites
-        ? "the platform has no sites of its own, so it needs a provider"
-        : "must be at least 1, unless a provider serves the viewers"
+        ? "the platform has no sites of its own, so it needs a vendor"
+        : "must be at least 1, unless a vendor serves the viewers"
       object("cdn.edge.sites", message, "add 'cdn.providers'")
     }
     // With `owned` false, the scenario still describes the platform that could be built.
@@ -75,7 +75,7 @@ extension Scenario {
       .map { "failures[\($0)]" }
     if !network.sharedLinks.isEmpty { keys.append("network.shared_links") }
     for key in keys { object(key, needsSites, "remove it") }
-    if cdn.givenRegional != nil { object("cdn.regional", needsSites, "a cache behind the providers is 'cdn.shield'") }
+    if cdn.givenRegional != nil { object("cdn.regional", needsSites, "a cache behind the vendors is 'cdn.shield'") }
   }
 
   /// The message for a key that has no meaning without own sites.
@@ -107,7 +107,7 @@ extension Scenario {
     }
     for (number, provider) in cdn.providers.enumerated() {
       if names.firstIndex(of: provider.name) != number {
-        object("cdn.providers[\(number)].name", "two providers are called '\(provider.name)'", nil)
+        object("cdn.providers[\(number)].name", "two vendors are called '\(provider.name)'", nil)
       }
       check(provider.regionShares.map(\.region), at: "cdn.providers[\(number)].region_shares")
       for (place, contract) in provider.contracts.enumerated() {
@@ -116,10 +116,10 @@ extension Scenario {
     }
     guard let overflow = cdn.overflow else { return }
     if cdn.providers.isEmpty {
-      object("cdn.overflow", "there are no providers", "\"providers\": [{ \"name\": \"second\" }]")
+      object("cdn.overflow", "there are no vendors", "\"providers\": [{ \"name\": \"second\" }]")
     } else if !overflow.to.isEmpty, !names.contains(overflow.to) {
       object(
-        "cdn.overflow.to", "there is no provider '\(overflow.to)'", NameSuggestion.phrase(for: overflow.to, in: names))
+        "cdn.overflow.to", "there is no vendor '\(overflow.to)'", NameSuggestion.phrase(for: overflow.to, in: names))
     }
     check(overflow.regions, at: "cdn.overflow.regions")
   }

@@ -5,7 +5,7 @@ package import TextFormats
 package struct ProviderFailure: FailureKind {
   package static let name = "provider"
   package static let victims = FailureVictims(
-    one: "third-party CDN", key: "cdn.providers", count: { $0.cdn.providers.count },
+    one: "vendor", key: "cdn.providers", count: { $0.cdn.providers.count },
     name: { $0.cdn.providers[$1].name })
   package static let refusesRequests = true
 

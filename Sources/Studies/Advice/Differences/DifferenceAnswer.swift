@@ -50,7 +50,8 @@ package struct DifferenceAnswer {
   private var viewerClause: String? {
     // Live viewers give up more often than others on any platform, so that needs a cause to be a finding.
     if let lost = played?.lostViewers, lost > 0, addsOutage || isAtLimit {
-      return "about \(DisplayNumber.count(lost.rounded(toDigits: 2))) viewers give up"
+      let count = DisplayNumber.count(lost.rounded(toDigits: 2))
+      return "about \(count) \(count == "1" ? "viewer gives" : "viewers give") up"
     }
     if case let row = month.unserved, row.changed > row.today + 1 {
       return "\(row.text(row.changed)) viewing hours are not served"

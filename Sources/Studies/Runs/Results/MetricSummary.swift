@@ -91,9 +91,12 @@ package struct MetricSummary {
 
   /// Words with `{}` replaced by a metric's value, and `{s}` left out after 1; `nil` if the runs lack the metric.
   package func phrase(_ words: String, _ metric: Metric, hasSamplingError: Bool = true) -> String? {
-    text(metric, hasSamplingError: hasSamplingError).map { value in
-      placed(words, metric).replacing("{s}", with: value == "1" ? "" : "s").replacing("{}", with: value)
-    }
+    text(metric, hasSamplingError: hasSamplingError).map { Self.phrase(placed(words, metric), value: $0) }
+  }
+
+  /// The same for a value that is already formatted.
+  package static func phrase(_ words: String, value: String) -> String {
+    words.replacing("{s}", with: value == "1" ? "" : "s").replacing("{}", with: value)
   }
 
   private func isQuiet(_ metric: Metric) -> Bool {

@@ -36,11 +36,13 @@ package struct HeadroomReport {
       let vendors = study.plan.orders.count { $0.link.kind == .provider }
       let (place, isAll) = ("at \(vendors) vendor\(vendors == 1 ? "" : "s")", vendors == study.plan.orders.count)
       let isSlice = scenario.simulatedEdgeSites < scenario.cdn.edge.sites && scenario.cdn.edge.listed.isEmpty
-      let items = purchase.items(
+      let list = purchase.items(
         ports: isSlice
           ? "of ports"
           : "\(portCount > 1 ? "in total " : "")to \(portCount) of \(study.links.count { $0.link.kind != .provider }) links",
         reserved: isAll ? "more \(place)" : place)
+      // Without the comma, "to 2 links and 2 servers" reads as bandwidth for the servers.
+      let items = list.replacing(" links and ", with: " links, and ")
       return "\(isAll ? "Reserve" : "Add") \(items)\(isSlice ? " on the whole platform" : ""), to keep each within "
         + target + when + (study.fallback?.replacesPurchase == true ? ", or leave outages of sites to a vendor" : "")
     }
@@ -207,7 +209,7 @@ package struct HeadroomReport {
         $0.isFinite ? Self.number($0 / 1e9) : "unlimited"
       }
       let texts: [String] =
-        [need.link.name, need.link.kind.rawValue] + rates + [
+        [need.link.name, Self.kind(of: need.link)] + rates + [
           need.link.capacity.isFinite
             ? DisplayNumber.fixed(100 * need.worstPeak / need.link.capacity, decimals: 0) + " %" : "",
           (need.cause ?? "") + (need.isAtReturn ? " (return)" : ""),
@@ -220,6 +222,8 @@ package struct HeadroomReport {
     return table
   }
 
+  private static func kind(of link: PlatformLink) -> String { link.kind == .provider ? "vendor" : link.kind.rawValue }
+
   private var failureTable: MarkedTable {
     var table = MarkedTable([
       .init("failure", .text), .init("kind", .text), .init("displaced [Gbit/s]"),
@@ -228,7 +232,7 @@ package struct HeadroomReport {
     ])
     for effect in study.failures.prefix(Self.pageRows) {
       let texts =
-        [effect.failed?.name ?? "none", effect.failed?.kind.rawValue ?? ""]
+        [effect.failed?.name ?? "none", effect.failed.map(Self.kind) ?? ""]
         + [effect.displaced, effect.overflow, effect.unserved].map { Self.number($0 / 1e9) }
         + [effect.busiest?.name ?? "", effect.busiest.map { DisplayNumber.fixed(100 * $0.use, decimals: 0) } ?? ""]
       table.append(texts.map { .init($0) })

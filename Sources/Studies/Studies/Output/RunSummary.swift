@@ -13,7 +13,7 @@ struct RunSummary {
   /// The sessions and their peak; `nil` without viewers.
   var audience: String? {
     phrases([
-      ("{} sessions", Metrics.arrivals.sessions), ("at most {} at once", Metrics.viewers.concurrencyPeak),
+      ("{} session{s}", Metrics.arrivals.sessions), ("at most {} at once", Metrics.viewers.concurrencyPeak),
       ("{} on the whole platform", Metrics.viewers.wholeConcurrencyPeak),
     ])
   }
@@ -79,9 +79,9 @@ struct RunSummary {
     let usage = Metrics.usage
     let parts = [
       ("{} of traffic", usage.traffic), (" in {} viewing hours", usage.hours), ("; peak {}", usage.peakTraffic),
-      (" and {} viewers", usage.peakViewers),
+      (" and {} viewer{s}", usage.peakViewers),
     ].compactMap { words, metric in
-      figures.mean(metric).map { words.replacing("{}", with: DisplayNumber.amount($0, metric.unit)) }
+      figures.mean(metric).map { MetricSummary.phrase(words, value: DisplayNumber.amount($0, metric.unit)) }
     }
     return parts.isEmpty ? nil : parts.joined()
   }
@@ -147,14 +147,14 @@ struct RunSummary {
     guard isUsed("all") else { return [] }
     let lines = figures.parts(metrics.concurrencyPeak).map(\.entity).filter(isUsed).map { name in
       var phrases = [
-        ("at most {} viewers", metrics.concurrencyPeak), ("peak {}", metrics.peakTraffic),
+        ("at most {} viewer{s}", metrics.concurrencyPeak), ("peak {}", metrics.peakTraffic),
         ("{} of its capacity", metrics.peakUse), ("{} a month", Metrics.providerBills.monthlyBill),
       ]
       let unused = Metrics.providerBills.unusedCommitment
       if figures.mean(unused, entity: name) ?? 0 > 0 { phrases.append(("{} of it unused commitment", unused)) }
       return "\(name): "
         + phrases.compactMap { words, metric in
-          figures.text(metric, entity: name).map { words.replacing("{}", with: $0) }
+          figures.text(metric, entity: name).map { MetricSummary.phrase(words, value: $0) }
         }
         .joined(separator: ", ")
     }

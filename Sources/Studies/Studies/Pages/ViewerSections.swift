@@ -77,7 +77,7 @@ struct ViewerSections {
     case "affected": names == "all" ? "all sites" : "affected: \(listed)"
     case "receiving": "steered to: \(listed)"
     case "other": "the rest: \(listed)"
-    default: "third-party: \(names)"
+    default: "vendors: \(names)"
     }
   }
 

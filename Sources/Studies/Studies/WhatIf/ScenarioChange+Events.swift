@@ -26,7 +26,7 @@ extension ScenarioChange {
     let model = file.document.root["live"]?.value.listItems.first ?? ["segment": "4s", "latency": "20s"]
     var event: JSONValue = ["name": .text(name), "audience": ["viewers": .integer(viewers)]]
     for key in ["segment", "chunk", "delay", "window", "latency", "delivery", "parts"] { event[key] = model[key] }
-    let words = "a live event of \(DisplayNumber.count(Double(viewers))) viewers"
+    let words = "a live event of \(DisplayNumber.count(Double(viewers))) viewer\(viewers == 1 ? "" : "s")"
     try add(event, as: "live.\(taken.count)", timeKeys: ("start", "length"), time, words, today: today)
   }
 
