@@ -81,6 +81,18 @@ struct DocumentationTests {
     #expect(try pages().filter { $0.hasPrefix("docs/") && !linked.contains($0) } == [])
   }
 
+  @Test("the README quotes the stored summary of peak.json, which is as recent as the scenario and the example")
+  func peakExcerpt() throws {
+    let summary = try text(Tool.path("Tests/Fixtures/peak/summary.txt")).split(separator: "\n")
+    let blocks = try text(Tool.path("README.md")).components(separatedBy: "```")
+    let excerpt = try #require(blocks.first { $0.hasPrefix("text\npeak: ") })
+    let staleLines = excerpt.split(separator: "\n").dropFirst().filter { !summary.contains($0) }
+    #expect(staleLines == [])
+    // The whole run takes a minute. The example is a small part of it, which another test keeps current.
+    let check = try Tool.shell("sha256sum --check Tests/Fixtures/peak/made-with.sha256", in: Tool.root.path)
+    #expect(check.status == 0, "the scenario or the model has changed: run `make pictures`")
+  }
+
   @Test("the manual and the generated help use standard terms; only the page of legacy names lists the others")
   func termsInPages() throws {
     for page in try pages() {
