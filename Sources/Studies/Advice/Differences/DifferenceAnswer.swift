@@ -50,7 +50,8 @@ package struct DifferenceAnswer {
   private var viewerClause: String? {
     // Live viewers give up more often than others on any platform, so that needs a cause to be a finding.
     if let lost = played?.lostViewers, lost > 0, addsOutage || isAtLimit {
-      return "about \(DisplayNumber.count(lost.rounded(toDigits: 2))) viewers give up"
+      let count = DisplayNumber.count(lost.rounded(toDigits: 2))
+      return "about \(count) \(count == "1" ? "viewer gives" : "viewers give") up"
     }
     if case let row = month.unserved, row.changed > row.today + 1 {
       return "\(row.text(row.changed)) viewing hours are not served"
@@ -133,7 +134,8 @@ package struct DifferenceAnswer {
     let designs = zip(sides, [month.today, month.changed]).map {
       Assumptions.Design(name: $0.name, figures: $1, defaults: $0.defaults)
     }
-    var assumptions = Assumptions(designs: designs, topics: Set(topics.filter(\.1).map(\.0)))
+    let relevant = Set(topics.filter(\.1).map(\.0))
+    var assumptions = Assumptions(designs: designs, topics: relevant)
     assumptions.subject = { [sides] in $0 == [sides[0].name] ? "today's design" : "the new design" }
     return assumptions
   }
