@@ -76,7 +76,7 @@ package struct PreviousPlan {
     let absent: ComingNight.Action = night == self.night ? .add : .remove
     // A single site is named after its log, whose name may have a date.
     let names = sites.count == 1 && filesBySite.count == 1 ? filesBySite.keys.sorted() : sites
-    let otherNames = Set(filesBySite.keys).subtracting(names).sorted()
+    let otherNames = filesBySite.keys.sorted().filter { !names.contains($0) }
     var files = names.map { filesBySite[$0, default: []] }
     var unknown: [String] = []
     for name in otherNames {

@@ -79,7 +79,7 @@ extension JSONText {
     func share(_ group: JSONNode?) -> Double? {
       group?["share"].flatMap { try? Quantity.number($0.value.plainText, .fraction) }
     }
-    func sum(_ numbers: [Int]) -> Double { numbers.compactMap { share(vendors[$0]) }.reduce(0, +) }
+    func sum(_ positions: [Int]) -> Double { positions.compactMap { share(vendors[$0]) }.reduce(0, +) }
     let origins = overrides.filter { $0.path.hasSuffix(".share") }.map(\.origin)
     let stated = vendors.indices.filter { share(vendors[$0]) != nil }
     let fixed = stated.filter { origins.contains(vendors[$0]["share"]?.place.source ?? "") }

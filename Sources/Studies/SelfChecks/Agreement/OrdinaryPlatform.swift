@@ -34,7 +34,7 @@ struct OrdinaryPlatform {
   private static let excludePlacement = [
     "cdn.edge.admission=second-hit", "cdn.edge.admission=\(promote)", "cdn.edge.spread=segment",
   ]
-  private static let promote = "promote:hits=2,buckets=100000"
+  private static let promote = "promote:hits=2"
 
   init(seed: Int) {
     stream = RandomStream(StreamKey(seed: UInt64(seed), replication: 0, entity: "swarm", purpose: "agreement"))
@@ -324,7 +324,7 @@ struct OrdinaryPlatform {
 
   private mutating func drawCache(_ tier: String) {
     maybe("\(tier).policy", pick(Self.policies + ["nginx:inactive=30d,min-uses=2,keys-zone=64MiB"]), chance: 0.5)
-    maybe("\(tier).admission", "second-hit", "promote:hits=2", chance: 0.1)
+    maybe("\(tier).admission", "second-hit", Self.promote, chance: 0.1)
     maybe("\(tier).prefill", "empty")
     if maybe("\(tier).servers", "2", "4") {
       maybe("\(tier).spread", "segment", "title")
