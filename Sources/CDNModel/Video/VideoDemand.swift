@@ -162,8 +162,10 @@ final class VideoDemand: @unchecked Sendable {
 
   @inline(always)
   private func prefetch(countsOfTitle title: Int) {
-    guard title >= Self.indexedTitles else { return prefetch(indexedSlot(ofTitle: title)) }
-    prefetch(records.firstSlot(inChainOf: SegmentKey(rawValue: Self.key(ofTitle: title))))
+    let key = SegmentKey(rawValue: Self.key(ofTitle: title))
+    guard title < Self.indexedTitles else { return prefetch(records.firstSlot(inChainOf: key)) }
+    let slot = indexedSlot(ofTitle: title)
+    if slot >= 0 { prefetch(slot) } else { records.prefetch(bucketOf: key) }
   }
 
   private func slot(_ key: UInt64) -> (slot: Int32, isNew: Bool) {

@@ -23,7 +23,7 @@ public enum DeterministicMath {
   ///
   /// With s = f / (2 + f), ln(1 + f) = 2 artanh s = f - (f^2/2 - s (f^2/2 + R)), where R = 2 s^2/3 + 2 s^4/5 + ...;
   /// this arrangement (Tang; Sun's fdlibm documents it too) adds the small terms before the large exact one.
-  @inlinable
+  @inlinable @inline(__always)
   static func log(exponent: Int, f: Double) -> Double {
     let s = f / (2 + f)
     let z = s * s

@@ -12,7 +12,7 @@
 /// sequence number. The price is that nothing may be scheduled before the clock. An entry moves down at most 7 times;
 /// with exponential delays and a million entries it moves about twice, always from one short run of memory to another.
 /// After Ahuja, Mehlhorn, Orlin and Tarjan, "Faster algorithms for the shortest path problem", J. ACM 37 (1990), with
-/// wider digits: bases 4, 16 and 256 were measured (docs/models/engine.md).
+/// wider digits: bases 4, 16 and 256 were measured.
 ///
 /// Buckets are chains of small chunks from one pool, so memory stays near that of the live entries and a chunk that
 /// was just emptied is filled again while it is still in cache.

@@ -4,7 +4,7 @@
 
 extension RandomStream {
   /// An exponential variate with the given mean, by inversion; one draw.
-  @inlinable
+  @inlinable @inline(__always)
   public mutating func exponential(mean: Double) -> Double {
     // u and 1 - u are alike; the complement makes the variate grow with u.
     -mean * DeterministicMath.log(1 - uniformOpen())

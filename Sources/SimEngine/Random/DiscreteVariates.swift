@@ -21,6 +21,8 @@ extension RandomStream {
 
   private mutating func poissonByInversion(_ mean: Double) -> Int {
     let u = uniform()
+    // 1 - mean is a lower bound of the first term, which saves the exponential for most small means.
+    if u < 0.999_999 - mean { return 0 }
     var term = DeterministicMath.exp(-mean)
     var cumulative = term
     var count = 0

@@ -13,7 +13,7 @@ public struct RandomStream: BitwiseCopyable, Sendable, RandomNumberGenerator {
   @usableFromInline var drawn: UInt64
 
   /// The stream of a key; with `antithetic`, the one whose uniforms are one minus those of the plain stream.
-  @inlinable
+  @inlinable @inline(__always)
   public init(_ key: StreamKey, antithetic: Bool = false) {
     // The outputs of SplitMix64; four in a row are never all zero.
     s0 = StreamKey.mixed(key.bits &+ 0x9e37_79b9_7f4a_7c15)

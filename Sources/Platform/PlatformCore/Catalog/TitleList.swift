@@ -98,9 +98,14 @@ struct TitleList {
     for case (let title, let next?) in nextEpisodes.enumerated() {
       sessions[next] += sessions[title] * nextEpisodeShare
     }
-    let seconds = zip(sessions, titles).map { $0 * Double($1.segments) * $1.segmentDuration.seconds }
-    let total = max(seconds.reduce(0, +), .leastNormalMagnitude)
-    return seconds.map { $0 / total }
+    var total = 0.0
+    let seconds = [Double](count: min(sessions.count, titles.count)) { title in
+      let watched = sessions[title] * Double(titles[title].segments) * titles[title].segmentDuration.seconds
+      total += watched
+      return watched
+    }
+    let divisor = max(total, .leastNormalMagnitude)
+    return Array(count: seconds.count) { seconds[$0] / divisor }
   }
 
   private mutating func add(_ premiere: PremiereSettings) {

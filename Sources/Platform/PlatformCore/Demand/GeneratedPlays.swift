@@ -36,12 +36,12 @@ final class GeneratedPlays: PlayCounts, @unchecked Sendable {
   func plays(beforeNight number: Int, at time: SimTime, days: Int) -> (plays: [Double], days: Int)? {
     let weights = weights(in: time - .day..<time)
     let level = days == 1 ? weeklyFactor(ofDayFrom: time - .day) : 1
-    var means = weights.map { _ in 0.0 }
+    var means = [Double](repeating: 0, count: weights.count)
     for (audience, sites) in pool {
       for (title, sessions) in sessions(weights, of: audience).enumerated() { means[title] += sessions * sites * level }
     }
     let key = key.child(UInt64(number) + 1)
-    let plays = means.indices.map { title -> Double in
+    let plays = [Double](count: means.count) { title in
       guard means[title] > 0 else { return 0 }
       var stream = RandomStream(key.child(UInt64(title)))
       return Double(stream.poisson(mean: means[title] * Double(days))) / Double(days)
@@ -91,6 +91,6 @@ final class GeneratedPlays: PlayCounts, @unchecked Sendable {
     for (title, isForeign) in audience.isForeign.enumerated() where isForeign { first[title] = 0 }
     let all = EpisodeChains(audience.viewers, catalog)?.sessions(first: first) ?? first
     let scale = sessionsPerDay / max(all.reduce(0, +), .leastNormalMagnitude)
-    return all.map { $0 * scale }
+    return Array(count: all.count) { all[$0] * scale }
   }
 }

@@ -159,6 +159,7 @@ struct SessionPlanner {
       return firstDraws(arrival: arrivals[index].number)
     }
     draws.withUnsafeMutableBufferPointer { drawShares($0) }
+    for title in titles { catalog.preload(title: title) }
     let isLive = live != nil
     return Array(count: arrivals.count) { index in
       let arrival = arrivals[index]
