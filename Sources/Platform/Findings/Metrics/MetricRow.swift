@@ -33,3 +33,14 @@ public struct MetricRow: Sendable, Equatable {
       && (left.value == right.value || left.value.isNaN && right.value.isNaN)
   }
 }
+
+// A summary has thousands of rows, and the modules that search it are not optimised.
+extension [MetricRow] {
+  /// The value of a platform-wide metric.
+  package func value(of metric: Metric) -> Double? {
+    first { $0.metric == metric.name && $0.entity == "all" && $0.component == metric.component }?.value
+  }
+
+  /// The rows of a metric that have a value, of any entity.
+  package func finiteRows(named name: String) -> [MetricRow] { filter { $0.metric == name && $0.value.isFinite } }
+}

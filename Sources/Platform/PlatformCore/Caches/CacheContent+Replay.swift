@@ -38,11 +38,14 @@ extension CacheContent {
   private typealias Labels = UnsafeBufferPointer<NumberedLog.Label>
 
   private func count(_ outcomes: [EdgeOutcome], of requests: Requests, _ labels: Labels) {
-    // Requests and bytes by content, and then by outcome.
-    var sums = [SIMD2<Int64>](repeating: .zero, count: 8 * NumberedLog.Label.Content.allCases.count)
+    // Requests and bytes by content, and then by outcome. Four sets take turns, so that no sum waits for the last one.
+    let cells = 8 * NumberedLog.Label.Content.allCases.count
+    var sums = [SIMD2<Int64>](repeating: .zero, count: 4 * cells)
     for index in outcomes.indices {
-      sums[8 * Int(labels[index].content.rawValue) + Int(outcomes[index].rawValue)] &+= SIMD2(1, requests[index].bytes)
+      let cell = 8 * Int(labels[index].content.rawValue) + Int(outcomes[index].rawValue)
+      sums[(index & 3) * cells + cell] &+= SIMD2(1, requests[index].bytes)
     }
+    for index in cells..<sums.count { sums[index % cells] &+= sums[index] }
     for outcome in EdgeOutcome.allCases {
       let video = sums[Int(outcome.rawValue)]
       let audio = sums[8 + Int(outcome.rawValue)]

@@ -23,8 +23,8 @@ struct NumberedLog: Sendable {
   /// Whether all requests are of the kind `demand`.
   let hasOnlyDemands: Bool
 
-  /// The prefetch distance for the rows of titles, in requests.
-  private static var lead: Int { 12 }
+  /// The requests whose titles and sizes are loaded from memory together.
+  private static var batch: Int { 64 }
 
   /// - Parameter cache: one of the caches that will take the log; all have the same catalog, sample and ranks.
   init(_ log: [LoggedRequest], for cache: CacheContent) {
@@ -33,7 +33,7 @@ struct NumberedLog: Sendable {
     let sample = cache.sample
     let bands = cache.hitsByRank?.bandOfTitle ?? []
     var requests = [NumberedRequest](count: asked.count) { index in
-      catalog.prefetch(title: asked[min(asked.count - 1, index + Self.lead)].key.title)
+      if index.isMultiple(of: Self.batch) { Self.preloadSizes(of: asked[index...].prefix(Self.batch), in: catalog) }
       let key = asked[index].key
       return NumberedRequest(
         key, bytes: sample.bytes(of: key, in: catalog), now: asked[index].at.nanoseconds,
@@ -51,6 +51,12 @@ struct NumberedLog: Sendable {
     self.labels = labels[...]
     self.starts = starts[...]
     hasOnlyDemands = asked.allSatisfy { $0.kind == .demand }
+  }
+
+  @inline(never)
+  private static func preloadSizes(of entries: ArraySlice<LoggedRequest>, in catalog: Catalog) {
+    for entry in entries { catalog.preload(title: entry.key.title) }
+    for entry in entries { catalog.preloadSize(of: entry.key) }
   }
 
   private static func separateStarts(from log: [LoggedRequest]) -> ([LoggedRequest], [NumberedStart]) {

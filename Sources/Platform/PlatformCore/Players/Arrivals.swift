@@ -154,8 +154,19 @@ struct SeekModel {
 extension SeekSettings {
   /// Draws the target of a seek; it lies no further than `last`, unless the playhead does.
   func target(from playhead: SimDuration, last: SimDuration, _ stream: inout RandomStream) -> SimDuration {
-    let isForward = stream.uniform() < forwardShare
-    let distance = SimDuration(nearestToSeconds: stream.exponential(mean: distance.seconds))
-    return isForward ? max(playhead, min(last, playhead + distance)) : max(.zero, playhead - distance)
+    Self.target(from: playhead, last: last, jump: jump(&stream))
+  }
+
+  /// Draws the distance of a seek, which is negative for a seek backwards.
+  @inline(never)
+  func jump(_ stream: inout RandomStream) -> SimDuration {
+    let sign = 2 * (stream.uniform() < forwardShare).bit - 1
+    return SimDuration(nearestToSeconds: stream.exponential(mean: distance.seconds)) * Int64(sign)
+  }
+
+  /// A seek stays within the title, and one forwards never leads back.
+  @inline(always)
+  static func target(from playhead: SimDuration, last: SimDuration, jump: SimDuration) -> SimDuration {
+    max(.zero, min(max(last, playhead), playhead + jump))
   }
 }

@@ -202,6 +202,9 @@ final class VisitModel: Sendable {
       } else {
         wait = playback.remaining
       }
+      // The jump is drawn early, so that its logarithm overlaps with the requests; its draws count only if it is made.
+      var afterJump = stream
+      let jump = listed == nil && wait < playback.remaining ? seeks?.jump(&afterJump) ?? .zero : .zero
       let stop = max(playback.now, min(playback.now + min(wait, playback.remaining), stallsOut ?? .distantFuture))
       playback.play(until: stop, into: &runs)
       if playback.remaining <= .zero { return Outcome(leavesAt: stop, isWatched: true) }
@@ -212,9 +215,11 @@ final class VisitModel: Sendable {
         playback.pause(for: .seconds(seconds))
         continue
       case .seek(_, let seconds): target = min(playback.lastStart, .seconds(seconds))
-      case nil: target = seeks?.target(from: playback.playhead, last: playback.lastStart, &stream) ?? playback.playhead
+      case nil:
+        target = SeekSettings.target(from: playback.playhead, last: playback.lastStart, jump: jump)
+        stream = afterJump
       }
-      if playback.seek(to: target, &stream), template.pointee.afterSeek.firstFrame > plan.stallPatience.length {
+      if playback.seek(to: target, &stream), plan.stallPatience.isExceeded(by: template.pointee.afterSeek.firstFrame) {
         return Outcome(leavesAt: stop + plan.stallPatience.length)
       }
       wait = .zero

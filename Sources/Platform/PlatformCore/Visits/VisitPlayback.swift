@@ -117,7 +117,10 @@ struct VisitPlayback {
   /// Returns whether the target lies outside the buffer, so that the viewer waits.
   @inline(always)
   mutating func seek(to target: SimDuration, _ stream: inout RandomStream) -> Bool {
-    let (from, isBuffered) = (playhead, target >= playhead && target < segment * Int64(next))
+    let from = playhead
+    // One unsigned comparison, because a branch on the random direction would often be mispredicted.
+    let bufferedNs = max(0, (segment * Int64(next) - playhead).nanoseconds)
+    let isBuffered = UInt64(bitPattern: (target - playhead).nanoseconds) < UInt64(bufferedNs)
     if isBuffered {
       playhead = target
     } else {

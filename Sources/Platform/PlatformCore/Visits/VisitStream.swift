@@ -307,15 +307,18 @@ final class VisitStream: @unchecked Sendable {
   private func starts(of sessions: UnsafeBufferPointer<VisitArrival>, _ sink: inout some VisitSink) -> [Start] {
     let model = model
     for index in sessions.indices { model.preload(title: sessions[index].plan.title) }
-    let starts = [Start](count: sessions.count) { index in
-      var stream = RandomStream(sessions[index].plan.visit.key(.visit))
-      var admission = sink.admission(of: sessions[index].plan, at: sessions[index].at, &stream)
-      if let publications {
-        let plan = sessions[index].plan
-        admission.at = max(admission.at, publications.start(of: plan.title, for: plan.visit))
+    let starts = [Start](unsafeUninitializedCapacity: sessions.count) { starts, count in
+      for index in sessions.indices {
+        var stream = RandomStream(sessions[index].plan.visit.key(.visit))
+        var admission = sink.admission(of: sessions[index].plan, at: sessions[index].at, &stream)
+        if let publications {
+          let plan = sessions[index].plan
+          admission.at = max(admission.at, publications.start(of: plan.title, for: plan.visit))
+        }
+        let variants = model.drawVariants(for: sessions[index].plan, &stream)
+        starts.initializeElement(at: index, to: Start(stream: stream, admission: admission, variants: variants))
       }
-      let variants = model.drawVariants(for: sessions[index].plan, &stream)
-      return Start(stream: stream, admission: admission, variants: variants)
+      count = sessions.count
     }
     for start in starts { model.preload(start.variants) }
     for start in starts { model.prefetchChoices(of: start.variants) }

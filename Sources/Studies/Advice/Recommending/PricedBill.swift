@@ -32,7 +32,7 @@ package struct PricedBill {
     self.upgrade = upgrade
     self.runs = runs
     func byEntity(_ metric: Metric) -> [String: [Double]] {
-      let rows = runs.lazy.flatMap(\.summary).filter { $0.metric == metric.name && $0.value.isFinite }
+      let rows = runs.flatMap { $0.summary.finiteRows(named: metric.name) }
       return Dictionary(grouping: rows, by: \.entity).mapValues { $0.map(\.value) }
     }
     let assumed = byEntity(Metrics.prices.isAssumed)

@@ -42,7 +42,7 @@ package struct Replication: Sendable {
 
   /// The value of a platform-wide metric; `nil` where the run has none.
   package func value(_ metric: Metric) -> Double? {
-    summary.first { $0.entity == "all" && $0.metric == metric.name && $0.component == metric.component }?.value
+    summary.value(of: metric)
   }
 }
 
