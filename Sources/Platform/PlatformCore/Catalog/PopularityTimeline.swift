@@ -167,8 +167,8 @@ final class PopularityTimeline: Sendable {
   /// The title of a session that begins at a time.
   func title(at time: SimTime, ranks: AliasTable, _ stream: inout RandomStream) -> Int {
     let hour = knownHour(at: time)
-    let choice = drawsBoost(in: hour, &stream) ? chooseBoost(in: hour, &stream) : nil
-    return choice.map { release(of: $0) } ?? title(ofRank: ranks.sample(&stream), in: hour)
+    let release = drawsBoost(in: hour, &stream) ? boostedRelease(in: hour, &stream) : nil
+    return release ?? title(ofRank: ranks.sample(&stream), in: hour)
   }
 
   /// `title(at:ranks:_:)` for many sessions, in stages between which the tables arrive from memory.
@@ -190,12 +190,10 @@ final class PopularityTimeline: Sendable {
     }
     titles.withUnsafeMutableBufferPointer { titles in
       for index in draws.indices { titles[index] = title(ofRank: titles[index], in: draws[index].hour) }
-      let boosted = [Int](indicesBelow: draws.count) { draws[$0].isBoosted }
-      var streams = [RandomStream](count: boosted.count) { draws[boosted[$0]].stream }
-      let choices = [BoostChoice?](count: boosted.count) { chooseBoost(in: draws[boosted[$0]].hour, &streams[$0]) }
-      for (place, index) in boosted.enumerated() {
-        titles[index] =
-          choices[place].map { release(of: $0) } ?? title(ofRank: ranks.sample(&streams[place]), in: draws[index].hour)
+      for index in [Int](indicesBelow: draws.count, where: { draws[$0].isBoosted }) {
+        var stream = draws[index].stream
+        let hour = draws[index].hour
+        titles[index] = boostedRelease(in: hour, &stream) ?? title(ofRank: ranks.sample(&stream), in: hour)
       }
     }
     return titles
@@ -208,12 +206,9 @@ final class PopularityTimeline: Sendable {
     return total > 0 && stream.uniform() * (1 + total) < total
   }
 
-  /// The releases of one hour, and a point among the running sums of their factors.
-  private typealias BoostChoice = (candidates: Range<Int>, sum: Double)
-
-  /// Draws what such a session watches; `nil` if rounding leaves none.
+  /// The release that such a session watches; `nil` if rounding leaves none.
   @inline(always)
-  private func chooseBoost(in hour: Int, _ stream: inout RandomStream) -> BoostChoice? {
+  private func boostedRelease(in hour: Int, _ stream: inout RandomStream) -> Int? {
     let sums = boostSums[hour - hours.lowerBound]
     let draw = stream.uniform()
     let target = draw * boostTotals[hour - hours.lowerBound]
@@ -227,15 +222,10 @@ final class PopularityTimeline: Sendable {
     let age = sums.count - 1 - place
     let candidates = releases(in: hour - age)
     let sum = factorSums[candidates.lowerBound] + (target - (place > 0 ? sums[place - 1] : 0)) / boosts[age]
-    return (candidates, sum)
-  }
-
-  @inline(always)
-  private func release(of choice: BoostChoice) -> Int {
-    var (low, high) = (choice.candidates.lowerBound, choice.candidates.upperBound - 1)
+    var (low, high) = (candidates.lowerBound, candidates.upperBound - 1)
     while low < high {
       let middle = (low + high) / 2
-      let isBelow = (factorSums[middle + 1] > choice.sum).bit
+      let isBelow = (factorSums[middle + 1] > sum).bit
       high &-= (high &- middle) &* isBelow
       low &+= (middle &+ 1 &- low) &* (1 &- isBelow)
     }
