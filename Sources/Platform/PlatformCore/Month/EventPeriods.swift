@@ -141,7 +141,8 @@ extension Topology {
         links[$1].members.contains(place) ? max($0, row[$1].utilisation) : $0
       }
     }
-    let threshold = 0.9 * (uses.max() ?? 0)
+    // Sampling noise can lift one link above its capacity, which makes the other full ones no less full.
+    let threshold = 0.9 * min(1, uses.max() ?? 0)
     let full = places.filter { uses[$0] >= threshold }
     let sent = full.reduce(0) { $0 + row[$1].sent }
     for place in full { row[place].throttled = sent > 0 ? bytes * row[place].sent / sent : bytes / Double(full.count) }

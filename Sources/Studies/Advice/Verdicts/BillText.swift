@@ -48,7 +48,7 @@ package enum BillText {
     return figures.mean(peak).map { gbps in
       // Only the results of earlier releases have a lower peak in the line of the vendors.
       let isHigher = gbps > 1.001 * (figures.mean(Metrics.providers.peakTraffic) ?? 0)
-      let vendors = isHigher ? ", and vendors then peak at \(figures.text(peak) ?? "")" : " and for the peaks"
+      let vendors = isHigher ? ", and vendors then peak at \(figures.text(peak) ?? "")" : " for the peaks too"
       return "the live event had simulated players" + vendors + throttled
     }
   }
