@@ -38,7 +38,7 @@ extension CacheContent {
   private typealias Labels = UnsafeBufferPointer<NumberedLog.Label>
 
   private func count(_ outcomes: [EdgeOutcome], of requests: Requests, _ labels: Labels) {
-    // Requests and bytes by content, and then by outcome. Four sets take turns, so that no sum waits for the last one.
+    // Requests and bytes by content, and then by outcome. Four interleaved sets keep the additions independent.
     let cells = 8 * NumberedLog.Label.Content.allCases.count
     var sums = [SIMD2<Int64>](repeating: .zero, count: 4 * cells)
     for index in outcomes.indices {
