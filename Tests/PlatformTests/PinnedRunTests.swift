@@ -41,35 +41,35 @@ struct PinnedRunTests {
   func plain() throws {
     let results = try run()
     #expect(results.value("exact_minutes") == 0)
-    #expect(Self.fingerprint(results) == "5685618574b3f5ef 8882c3f9cfe2528")
+    #expect(Self.fingerprint(results) == "5685618574b3f5ef f7b302b70aa65b0d")
   }
 
   @Test("sampled viewers, after a history")
   func sampledViewers() throws {
     let results = try run("viewers.sample_rate=5", "cdn.history=20min", "viewers.seeks={}")
     #expect(results.value("viewer_sampled_sites") == 2)
-    #expect(Self.fingerprint(results) == "d137841aa10b7ee8 5be3a055bc49745e")
+    #expect(Self.fingerprint(results) == "d137841aa10b7ee8 6bcc2cfa2d747d5b")
   }
 
   @Test("a full edge link")
   func fullEdgeLink() throws {
     let results = try run("network.edge_link=1500Mbit/s")
     #expect(results.value("exact_minutes") > 0 && results.value("edge_full_s") > 0)
-    #expect(Self.fingerprint(results) == "9cb021f8ce5580c8 79d69b9dd2faef6e")
+    #expect(Self.fingerprint(results) == "9cb021f8ce5580c8 939269201131fb61")
   }
 
   @Test("a regional outage")
   func regionalOutage() throws {
     let results = try run(#"failures=[{"at": "20:03", "what": "regional-cache", "which": [0], "duration": "1min"}]"#)
     #expect(results.value("bypassed_fetches") > 0)
-    #expect(Self.fingerprint(results) == "c4711a2149249101 1028696ac7050e95")
+    #expect(Self.fingerprint(results) == "c4711a2149249101 95f0b5b8375c8966")
   }
 
   @Test("a live channel")
   func live() throws {
     let results = try run(#"live=[{"name": "news", "audience": {"viewers": 100}}]"#)
     #expect(results.observed.total.live.fetches > 0)
-    #expect(Self.fingerprint(results) == "68ffb94ca19e4b2d a958b9294a5a9f72")
+    #expect(Self.fingerprint(results) == "68ffb94ca19e4b2d bdb7c8e1a651cb49")
   }
 
   @Test("a cache run with placement and failed caches")

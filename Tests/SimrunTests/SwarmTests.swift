@@ -51,12 +51,6 @@ struct SwarmTests {
     #expect(swarm.status == 0 && swarm.output.hasPrefix("seed \(seed): ok, "), "\(swarm.output)")
   }
 
-  @Test("equal sites whose links are all full share the throttled traffic of an event")
-  func slowTierSharedThrottling() throws {
-    let swarm = try Tool.call("swarm", "--laws", "--seed", "36", "--law", "rest-of-event")
-    #expect(swarm.status == 0, "\(swarm.output)")
-  }
-
   @Test("the advice obeys its laws on many platforms")
   func releaseTierLaws() throws {
     let swarm = try Tool.call("swarm", "--laws", "--from", "5", "--seeds", "60", "--quiet")

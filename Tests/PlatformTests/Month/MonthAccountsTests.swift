@@ -95,6 +95,23 @@ struct MonthAccountsTests {
     #expect(other.value("cost_per_month_overflow") == slow.value("cost_per_month_overflow"))
   }
 
+  @Test(
+    "the overload of a throttled crowd is its demand, wherever the event and the run end",
+    arguments: [("15min", "6min"), ("17min", "6min"), ("15min", "594s")])
+  func slowTierOverloadOfCrowd(length: String, duration: String) throws {
+    let audience = #"{"curve": [{"at": "20:05", "viewers": 0}, {"at": "20:10", "viewers": 8000}]}"#
+    let run = try TestPlatform.runWithBill(
+      Self.crowd + [
+        "fidelity=fast", "viewers.sample_rate=20", "duration=\(duration)", "cdn.overflow=null", "cdn.edge.sites=4",
+        "live.0.length=\(length)", "live.0.audience=\(audience)", "network.cross_traffic.share=0.2",
+      ])
+    // Each site has 2,000 viewers at 4.24 Mbit/s, and cross traffic leaves it 5.6 to 7 Gbit/s.
+    #expect((8.48 / 7...1.05 * 8.48 / 5.6).contains(run.value("overload_utilisation")))
+    let played = run.month.played
+    #expect((0.9...1.01).contains(played.peakUtilisation(of: Array(played.topology.sites))))
+    #expect(played.periods.last?.seconds == 300)
+  }
+
   @Test("a crowd in a played warm-up is a limit", arguments: ["cdn.overflow=null", "cdn.steering.by=dns"])
   func slowTierWarmup(steering: String) throws {
     let run = try TestPlatform.runWithBill(

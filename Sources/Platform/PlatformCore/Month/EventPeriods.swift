@@ -85,6 +85,8 @@ struct EventPeriods {
   }
 
   /// Lets each place send what it did when played; the caches keep their miss ratios.
+  ///
+  /// Cross traffic differs between runs, so a site also gets the capacity that its players had.
   private mutating func deliver(as players: TrafficAccounts, in indices: [Int]) {
     let topology = topology
     for (index, row) in zip(indices, players.resampled(to: indices.map { billed.periods[$0] }).rows) {
@@ -94,6 +96,9 @@ struct EventPeriods {
       for place in topology.places {
         billed.rows[index][place].requests = row[place].requests
         billed.rows[index][place].watched = row[place].watched
+      }
+      for site in topology.sites {
+        (billed.rows[index][site].possible, billed.rows[index][site].cross) = (row[site].possible, row[site].cross)
       }
     }
     played += indices
@@ -113,7 +118,9 @@ struct EventPeriods {
     for (index, bytes) in zip(indices, missing) {
       topology.hold(back: isThrottled ? max(0, bytes) : 0, in: &billed.rows[index])
     }
-    if isThrottled, net > Self.toleratedThrottling * wanted.demand { overloaded += indices }
+    guard isThrottled, net > Self.toleratedThrottling * wanted.demand else { return }
+    // Players give five-minute means, which cannot be compared with the visits of a shorter period.
+    overloaded += indices.filter { billed.periods[$0].seconds >= TrafficAccounts.interval.seconds }
   }
 
   /// The largest share of the demand during an event that full links hold back; `nil` if the demand is unknown.

@@ -62,8 +62,9 @@ struct MonthPlan {
       }
     }
     guard !purpose.isCutShort else { return }
-    let rest = scenario.endOfEvents.sinceStart - duration
-    if rest > .zero {
+    if case let end = scenario.endOfEvents, end.sinceStart > duration {
+      // Peaks are five-minute means, so the last period is simulated whole.
+      let rest = (end - .nanoseconds(1)).next(TrafficAccounts.interval).sinceStart - duration
       eventRun = scenario.cacheRun(measuring: rest, after: duration, events: .unmoved(withFailures: true))
     } else if !scenario.runsCachesOnly, occurrences.contains(where: { $0.span.lowerBound < .zero + warmup }) {
       eventRun = scenario.asCacheRun
