@@ -34,6 +34,9 @@ struct KeyRoleTests {
       ("cdn.edge.sites.New York.disk", "1TB", "disk of site New York 1 TB"), ("cdn.shield", "null", "no origin shield"),
       ("catalog.codecs[1].titles", "0.1", "share of titles in codec 2 at 0.1"),
       ("cdn.prices.owned.port_per_gbps", "5", "price of port per gbps 5"), ("", "buy.json", "buy.json"),
+      ("cdn.origin.contract.per_mbps", "0.3", "price per Mbit/s of origin 0.3"),
+      ("cdn.providers.oak.contracts.0", "{}", "contract of vendor oak with defaults"),
+      ("cdn.providers.oak.contracts.1", "{}", "contract 2 of vendor oak with defaults"),
     ])
   func words(path: String, value: String, expected: String) { #expect(SettingWords.setting(path, value) == expected) }
 

@@ -34,7 +34,7 @@ package struct ScenarioKey: Sendable {
   /// The key for readers who do not know the scenario format: `edge cache policy`, `disk of site paris`.
   package var words: String {
     guard let last = steps.last else { return "" }
-    let parents = steps.dropLast().filter { $0["first"] == nil || $0.item != "0" }
+    let parents = steps.dropLast().filter { !Self.isImplied($0) }
     let owner = parents.map(Self.name).filter { !$0.isEmpty }
     if last.item == nil, let words = last["words"] { return words.replacing("{}", with: owner.last ?? "") }
     let own = last.item == nil ? last.key.replacing("_", with: " ") : Self.name(of: last)
@@ -42,9 +42,12 @@ package struct ScenarioKey: Sendable {
     return (owner + [own]).joined(separator: " ")
   }
 
+  private static func isImplied(_ step: SettingsStep) -> Bool { step["first"] != nil && step.item == "0" }
+
   /// A group or list item inside the words of a key; items are counted from 1.
   private static func name(of step: SettingsStep) -> String {
     let name = step["prefix"] ?? step.key.replacing("_", with: " ")
+    guard !isImplied(step) else { return name }
     return step.item.map { item in "\(name) \(Int(item).map { "\($0 &+ 1)" } ?? item)" } ?? name
   }
 }

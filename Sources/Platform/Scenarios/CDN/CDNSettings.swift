@@ -179,6 +179,6 @@ public struct OriginSettings: SettingsGroup, Equatable {
       .optionalGroup(
         "contract", \.contract, "Price of the traffic to those viewers; if omitted, 'cdn.prices.egress_per_gb'."
       )
-      .marked(.assumption)
+      .marked(.assumption, .prefix(""))
   }
 }

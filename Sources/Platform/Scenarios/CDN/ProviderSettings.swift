@@ -203,7 +203,7 @@ public struct OverflowSettings: SettingsGroup, Equatable {
 
   /// The table of `cdn.overflow`.
   public static var settings: SettingsTable<OverflowSettings> {
-    SettingsTable<OverflowSettings>("Overflow to a third-party CDN; 'cdn.steering' sets the reaction time.")
+    SettingsTable<OverflowSettings>("Overflow to a vendor; 'cdn.steering' sets the reaction time.")
       .text("to", \.to, "Name of the vendor; if omitted, the first of 'cdn.providers'.")
       .fraction("above", \.above, 0...10, "Edge link utilisation above which new viewers overflow.")
       .choice("of", \.of, "Which utilisation counts: that of the viewer's own site, or of all sites together.")

@@ -44,7 +44,7 @@ public struct SteeringSettings: SettingsGroup, Equatable {
     SettingsTable<SteeringSettings>("Steering of viewers from failed or overloaded edge sites to the nearest ones.")
       .duration(
         "detection", \.detection.nanoseconds, 0...600_000_000_000,
-        "Time until health checks notice that a site or third-party CDN has failed or recovered."
+        "Time until health checks notice that a site or vendor has failed or recovered."
       )
       .duration(
         "extra_round_trip", \.extraRoundTrip.nanoseconds, 0...10_000_000_000,

@@ -24,7 +24,7 @@ public struct SharedLinkSettings: SettingsGroup, Equatable {
       .texts("sites", \.sites, 0...10_000, "Names of the sites behind it.")
       .texts("regions", \.regions, 0...1_000, "Regions all of whose sites are behind it.")
       .optionalGroup("contract", \.contract, "Monthly contract, for example by the 95th percentile rate.")
-      .marked(.assumption)
+      .marked(.assumption, .prefix(""))
       .required("name", "capacity")
   }
 }

@@ -76,7 +76,7 @@ public struct PlayerSettings: SettingsGroup, Equatable {
       .value(
         "request_timeout", \.requestTimeout,
         .optional(.quantity(.duration, 100_000_000...600_000_000_000), initial: 10_000_000_000),
-        "Timeout of a request to a failed site or third-party CDN; if omitted, the preset's value, or 10 s."
+        "Timeout of a request to a failed site or vendor; if omitted, the preset's value, or 10 s."
       )
       .value(
         "request_retries", \.requestRetries, .optional(.integer(0...100), initial: 3),
