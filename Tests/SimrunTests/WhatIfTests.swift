@@ -106,6 +106,16 @@ struct WhatIfTests {
     #expect(try abs(ratio("month_traffic_bytes all") - expected) < 0.025)
   }
 
+  @Test("a codec at the same rate changes no traffic, also where lines vary", arguments: 1...3)
+  func slowTierEqualCodec(seed: Int) throws {
+    try ask(
+      #"--codec av1:devices=40%,rate=1 --set live=[] --set viewers.access=[{"share":1,"rate":"4Mbps","line":"mobile"}]"#
+        + " --set seed=\(seed)")
+    for metric in ["month_traffic_bytes all", "month_viewing_hours all"] {
+      #expect(try abs(ratio(metric) - 1) < 0.001)
+    }
+  }
+
   @Test("the stated share of recorded sessions plays a new codec")
   func slowTierRecordedCodec() throws {
     let savings = try ["40%", "100%"].map { share in
@@ -121,6 +131,15 @@ struct WhatIfTests {
     #expect(try abs(ratio("provider_bytes oak") - 0.5) < 0.08)
     #expect(try abs(ratio("edge_gbps all") - 0.5) < 0.08)
     #expect(try column("changed")["provider_bytes ash"] == 0)
+  }
+
+  @Test("routing by title rests on the popularity, also without own caches")
+  func hotTitles() throws {
+    let answer = try ask(
+      #"--change cdn.hot_titles={"share":0.1,"hot":"oak","rest":"origin"} --set live=[] --set cdn.edge.owned=false"#
+        + " --set catalog.popularity.exponent=0.9 --verbose"
+    ).unwrapped
+    #expect(answer.contains("an unmatched Zipf exponent of 0.9") && answer.contains("Origin peak to viewers"))
   }
 
   @Test("a region keeps its own shares")

@@ -21,6 +21,18 @@ struct DeviceClass: Sendable {
     preconditionFailure("a checked scenario has a codec that every title and every device has")
   }
 
+  /// Returns the family of each class, numbered from 0. The classes of a family differ only in their codecs.
+  static func families(of classes: [DeviceClass]) -> [Int] {
+    var known: [DeviceSettings] = []
+    return classes.map { device in
+      var hardware = device.settings
+      (hardware.name, hardware.share, hardware.codecs) = ("", 1, [])
+      if let family = known.firstIndex(of: hardware) { return family }
+      known.append(hardware)
+      return known.count - 1
+    }
+  }
+
   /// The classes of a scenario; without any, one that plays everything, in the codec with the lowest rate.
   static func classes(of viewers: ViewerSettings, catalog: Catalog) -> [DeviceClass] {
     var given = viewers.devices

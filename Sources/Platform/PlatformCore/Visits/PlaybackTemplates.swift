@@ -8,6 +8,7 @@ import ViewingData
 ///
 /// The lines, round-trip times and providers of a group are a Latin hypercube sample (McKay, Beckman and Conover, 1979): each
 /// comes from another of equally likely strata. The more viewers a group stands for, the more templates it has.
+/// Devices that differ only in their codecs get the same sample, so that adding a codec adds no noise (common random numbers).
 ///
 /// A template is played when a visit first needs it. It depends on its number alone, so it does not matter which site or
 /// thread that is.
@@ -43,6 +44,7 @@ final class PlaybackTemplates: @unchecked Sendable {
   private let key: StreamKey
   private let roundTrip: LognormalShape
   private let devices: Int
+  private let deviceFamilies: [Int]
   private let players: Int
   /// The values of `SessionPlan.qualities`, with 0 for none; 1 unless a table lists top rungs.
   private let limits: Int
@@ -63,6 +65,8 @@ final class PlaybackTemplates: @unchecked Sendable {
     self.identity = identity
     roundTrip = LognormalShape(mean: Double(viewers.roundTrip.mean.nanoseconds), cv: viewers.roundTrip.cv)
     devices = profile.devices.count
+    let families = DeviceClass.families(of: profile.devices)
+    deviceFamilies = families
     players = scenario.player.models.count
     limits = viewers.recording?.totals.topRungs.isEmpty == false ? catalog.renditionCount + 1 : 1
     var places = [Int32](repeating: 0, count: catalog.titleCount)
@@ -83,6 +87,9 @@ final class PlaybackTemplates: @unchecked Sendable {
     }
     let accessWeights = [viewers.accessClasses.map(\.share)] + scenario.regions.map(\.access)
     let deviceWeights = [viewers.devices.map(\.share)] + scenario.regions.map(\.devices)
+    let familyWeights = deviceWeights.map { weights in
+      zip(families, weights).reduce(into: weights.map { _ in 0.0 }) { $0[$1.0] += $1.1 }
+    }
     var groups: [Group] = []
     var slotCount = 0
     let kinds = viewers.accessClasses.count * limits * devices * players
@@ -91,13 +98,13 @@ final class PlaybackTemplates: @unchecked Sendable {
     for kind in 0..<kinds {
       let access = kind / players / devices / limits
       let varies = profile.lines.varies(access)
-      let share =
-        Self.largestShare(of: access, in: accessWeights)
-        * Self.largestShare(of: kind / players % devices, in: deviceWeights) / Double(players)
+      let (device, accessShare) = (kind / players % devices, Self.largestShare(of: access, in: accessWeights))
+      let share = accessShare * Self.largestShare(of: device, in: deviceWeights) / Double(players)
+      let familyShare = accessShare * Self.largestShare(of: families[device], in: familyWeights) / Double(players)
       for (titles, titleShare) in zip(classes, titleShares) {
         var count = hasManyGroups ? 1 : Self.parts
         while count < Self.parts, Double(count) < share * titleShare * templates { count *= 2 }
-        while varies, Double(count) < share * titleShare * Self.mostVariants { count *= 2 }
+        while varies, Double(count) < familyShare * titleShare * Self.mostVariants { count *= 2 }
         let isDrawn = varies || titles.count == 1 || catalog.isPremiere(titles[0])
         groups.append(Group(firstSlot: Int32(slotCount), count: Int16(count), isDrawn: isDrawn))
         slotCount += count
@@ -220,20 +227,28 @@ final class PlaybackTemplates: @unchecked Sendable {
     }
   }
 
+  /// Returns the number that a kind of viewer would have if each family of devices were one class.
+  private func streamNumber(ofKind kind: Int) -> Int {
+    let (line, device) = (kind / players).quotientAndRemainder(dividingBy: devices)
+    let familyCount = (deviceFamilies.max() ?? 0) + 1
+    return (line * familyCount + deviceFamilies[device]) * players + kind % players
+  }
+
   @inline(never)
   private func play(_ member: Int, ofGroup group: Int) -> Template {
     let (kind, titles) = group.quotientAndRemainder(dividingBy: classCount)
     let number = Int(groups[group].firstSlot) + member
     let count = Int(groups[group].count)
+    let streamNumber = streamNumber(ofKind: kind)
     let groupKey =
       titles < regularClassCount
-      ? key.child(UInt64(kind * regularClassCount + titles))
-      : key.child(.max - 1).child(UInt64(kind)).child(UInt64(titles - regularClassCount))
+      ? key.child(UInt64(streamNumber * regularClassCount + titles))
+      : key.child(.max - 1).child(UInt64(streamNumber)).child(UInt64(titles - regularClassCount))
     // Random shifts, and an odd stride, keep title, line and round-trip time independent of each other.
     var shifts = RandomStream(groupKey)
     // A small group shares its strata with the groups of the neighbouring classes of titles.
     let span = max(1, Self.parts / count)
-    var kindShifts = RandomStream(key.child(.max).child(UInt64(kind)))
+    var kindShifts = RandomStream(key.child(.max).child(UInt64(streamNumber)))
     let lineStratum = (member + shifts.below(count)) * span + (titles * 3 + kindShifts.below(span)) % span
     let part = member * span + (titles + titles / span + kindShifts.below(span)) % span
     let place = titles * Self.parts + part % Self.parts

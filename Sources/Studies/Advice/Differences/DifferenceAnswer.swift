@@ -129,7 +129,8 @@ package struct DifferenceAnswer {
     let topics: [(AnswerTopic, Bool)] = [
       (.ladderChoice, changesLadder), (.codecChoice, differs(\.catalog.codecs)), (.steering, played != nil),
       (.bitRate, changesLadder || differs(\.catalog.codecs) || differs(\.player)),
-      (.ownOrVendor, differs(\.cdn.edge.ownsSites)), (.cacheChoice, month.hitRatio.differs(by: 0, atLeast: 0.02)),
+      (.ownOrVendor, differs(\.cdn.edge.ownsSites)),
+      (.cacheChoice, month.hitRatio.differs(by: 0, atLeast: 0.02) || differs(\.titleRouting)),
     ]
     let designs = zip(sides, [month.today, month.changed]).map {
       Assumptions.Design(name: $0.name, figures: $1, defaults: $0.defaults)

@@ -2,6 +2,7 @@ import Findings
 import Reporting
 import Runs
 import ScenarioFiles
+import Scenarios
 import TextFormats
 
 // The rows of the table "today, with it".
@@ -45,7 +46,7 @@ extension RunDifference {
   private static func relativeChange(_ values: [Double]) -> String {
     let change = values[1] / values[0] - 1
     guard (0.000_5..<10).contains(abs(change)) else { return "" }
-    return (change > 0 ? "+" : "") + DisplayNumber.percent(change, digits: 2)
+    return (change > 0 ? "+" : "") + DisplayNumber.percent(change, digits: change < -0.99 ? 3 : 2)
   }
 
   var bill: Row { row("Bill a month", Metrics.monthlyCost.total, .essential) }
@@ -63,7 +64,10 @@ extension RunDifference {
     [today, changed].flatMap { $0.parts(Metrics.providers.concurrencyPeak) }.map(\.entity).withoutRepeats
   }
 
-  func peak(ofVendor name: String) -> Row { row("Peak at \(name)", Metrics.providers.peakTraffic, of: name, absent: 0) }
+  func peak(ofVendor name: String) -> Row {
+    let label = name == HotTitleSettings.origin ? "Origin peak to viewers" : "Peak at \(name)"
+    return row(label, Metrics.providers.peakTraffic, of: name, absent: 0)
+  }
 
   /// The rows of two cache runs that change or are at a limit, and the bill.
   var monthRows: [Row] {

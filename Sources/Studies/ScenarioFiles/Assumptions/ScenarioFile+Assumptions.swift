@@ -16,7 +16,8 @@ extension ScenarioFile {
       $0.key == AssumedDefault.playerKey && (scenario.viewers.recording != nil || !LadderUse(self).dependsOnPlayer)
     }
     if let inventedDevices { all.insert(inventedDevices, at: 0) }
-    guard scenario.kind == .platform, scenario.hasZipfPopularity, scenario.has(.caches) else { return all }
+    let dependsOnPopularity = scenario.has(.caches) || scenario.titleRouting != nil
+    guard scenario.kind == .platform, scenario.hasZipfPopularity, dependsOnPopularity else { return all }
     let hasShapes = PopularityShape.allCases.allSatisfy { $0.stored(in: scenario) != nil }
     if !all.contains(where: { $0.key == AssumedDefault.exponentKey }) {
       // Another disk or period changes the hit ratio of a matched file, and leaves its exponent right.
