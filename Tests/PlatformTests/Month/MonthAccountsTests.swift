@@ -107,9 +107,17 @@ struct MonthAccountsTests {
       ])
     // Each site has 2,000 viewers at 4.24 Mbit/s, and cross traffic leaves it 5.6 to 7 Gbit/s.
     #expect((8.48 / 7...1.05 * 8.48 / 5.6).contains(run.value("overload_utilisation")))
+    #expect(run.month.played.periods.last?.seconds == 300)
+  }
+
+  @Test("played viewers fill a link with cross traffic, but never exceed it")
+  func slowTierCrossTraffic() throws {
+    // The players start hours after the cache run, and so meet other cross traffic.
+    let run = try TestPlatform.runWithBill(
+      Self.crowd + ["start=12:00", "cdn.overflow=null", "network.cross_traffic.share=0.5"])
     let played = run.month.played
-    #expect((0.9...1.01).contains(played.peakUtilisation(of: Array(played.topology.sites))))
-    #expect(played.periods.last?.seconds == 300)
+    let peak = played.peakUtilisation(of: Array(played.topology.sites))
+    #expect(peak > 0.9 && peak < 1.01)
   }
 
   @Test("a crowd in a played warm-up is a limit", arguments: ["cdn.overflow=null", "cdn.steering.by=dns"])
