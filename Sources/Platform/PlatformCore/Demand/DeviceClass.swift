@@ -21,7 +21,7 @@ struct DeviceClass: Sendable {
     preconditionFailure("a checked scenario has a codec that every title and every device has")
   }
 
-  /// Returns the family of each class, numbered from 0. The classes of a family differ only in their codecs.
+  /// Returns the family of each class, numbered from 0; the classes of a family differ only in their codecs.
   static func families(of classes: [DeviceClass]) -> [Int] {
     var known: [DeviceSettings] = []
     return classes.map { device in
