@@ -142,6 +142,12 @@ struct WhatIfTests {
     #expect(answer.contains("an unmatched Zipf exponent of 0.9") && answer.contains("Origin peak to viewers"))
   }
 
+  @Test("the headline names a loss of video quality that is not tolerated", arguments: [1, 50])
+  func qualityLoss(tolerated: Int) throws {
+    let answer = try ask("--top-rung 1.5Mbps --set live=[] --set viewers.tolerated_quality_loss=\(tolerated)").unwrapped
+    #expect(answer.contains("video quality falls from") == (tolerated == 1), "\(answer)")
+  }
+
   @Test("a region keeps its own shares")
   func regionShares() throws {
     let answer = try ask(

@@ -58,10 +58,18 @@ package struct DifferenceAnswer {
     }
     guard let played else {
       let held = month.throttled
-      return held.changed > held.today + 0.01 ? "full links lower the bit rate by \(held.text(held.changed))" : nil
+      guard held.changed > held.today + 0.01 else { return qualityClause }
+      return "full links lower the bit rate by \(held.text(held.changed))"
     }
-    guard let row = played.viewerRows.first else { return "viewers see no difference" }
+    guard let row = played.viewerRows.first else { return qualityClause ?? "viewers see no difference" }
     return "the viewers' \(row.label) \(row.changed > row.today ? "rises" : "falls") to \(row.text(row.changed))"
+  }
+
+  /// A loss of video quality that would rule the design out in a comparison.
+  private var qualityClause: String? {
+    let row = month.quality
+    guard row.today - row.changed > scenarios[0].viewers.toleratedQualityLoss else { return nil }
+    return "video quality falls from \(row.text(row.today)) to \(row.text(row.changed))"
   }
 
   /// The first of these that is new: an overloaded link, a vendor in use, another overload, or another hit ratio.

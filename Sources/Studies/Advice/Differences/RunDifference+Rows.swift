@@ -51,6 +51,7 @@ extension RunDifference {
 
   var bill: Row { row("Bill a month", Metrics.monthlyCost.total, .essential) }
   var hitRatio: Row { row("Byte hit ratio", Metrics.monthCaches.byteHitRatio) }
+  var quality: Row { row("Video quality (VMAF)", Metrics.playback.pictureQuality) }
   var throttled: Row { row("Held back by full links", Metrics.unserved.throttledShare, absent: 0) }
 
   var unserved: Row {
@@ -83,7 +84,7 @@ extension RunDifference {
     let costs = vendors.map { row("Paid to \($0)", Metrics.providerBills.monthlyBill, of: $0, .detail, absent: 0) }
     let unused = row("Unused commitments", Metrics.providerBills.unusedCommitment, absent: 0)
     var rows = (demand + vendors.map(peak)).filter { $0.differs() }
-    rows += [row("Video quality (VMAF)", Metrics.playback.pictureQuality)].filter { $0.differs(by: 0, atLeast: 0.5) }
+    rows += [quality].filter { $0.differs(by: 0, atLeast: 0.5) }
     rows += [hitRatio].filter { $0.differs(by: 0, atLeast: 0.005) }
     rows += [row("Origin peak", Metrics.origin.peakTraffic, .detail)].filter { $0.differs(by: 0.1) }
     rows += limits + [unserved].filter { $0.differs(atLeast: 1) }
