@@ -18,9 +18,10 @@
 # make api-check   fail if a public declaration of a release was removed or changed, or a client of a release fails
 #
 # PARALLEL=0  build without the deprecated flag; the default on toolchains that were not tested with it
-# WERROR=1    treat warnings as errors, as CI does
+# WERROR=1    treat warnings as errors
+# TYPE_CHECK_MS=N   warn of expressions that take over N milliseconds to type-check
 # JOBS=N      compiler jobs at once; by default two more than processors, as far as the available memory allows
-# A change of PARALLEL or WERROR compiles everything again, so set them in the environment.
+# A change of PARALLEL, WERROR or TYPE_CHECK_MS compiles everything again, so set them in the environment.
 
 SWIFT ?= swift
 # The toolchains on which the parallel build below was tested, newest first.
@@ -52,24 +53,24 @@ PARALLEL ?= $(if $(filter $(TOOLCHAIN),$(TESTED_TOOLCHAINS)),1,0)
 
 # A newer compiler may warn where ours does not, so warnings are errors only on request.
 WERROR ?= 0
-WARNING_FLAGS = $(if $(filter 1,$(WERROR)),-Xswiftc -warnings-as-errors)
+WARNING_FLAGS = $(if $(filter 1,$(WERROR)),-Xswiftc -warnings-as-errors) \
+  $(if $(TYPE_CHECK_MS),-Xswiftc -Xfrontend -Xswiftc -warn-long-expression-type-checking=$(TYPE_CHECK_MS))
 $(foreach name,PARALLEL WERROR,$(if $(filter 0 1,$($(name))),,$(error $(name) is 0 or 1, not '$($(name))')))
 
 # Debug information takes a quarter of the compiler's time. For a debugger or a profiler: make build DEBUG_INFO=dwarf
 DEBUG_INFO ?= none
 JOBS ?= $(shell scripts/build/build-jobs)
 # One build serves the executable, the tests and the packages: -enable-testing changes neither results nor speed.
-BUILD_FLAGS = $(strip -c release -debug-info-format $(DEBUG_INFO) -Xswiftc -enable-testing \
+BUILD_FLAGS = $(strip -c release -debug-info-format $(DEBUG_INFO) --disable-index-store -Xswiftc -enable-testing \
   $(if $(filter 1,$(PARALLEL)),$(PARALLEL_FLAGS)) $(WARNING_FLAGS))
 # The compiler needs about a tenth less time with mimalloc. Without that library the build is the same, only slower.
 ALLOCATOR = $(filter /%,$(shell { cc -print-file-name=libmimalloc.so || clang -print-file-name=libmimalloc.so; } 2> /dev/null))
 BUILD = $(if $(ALLOCATOR),LD_PRELOAD=$(abspath $(ALLOCATOR)) MIMALLOC_LARGE_OS_PAGES=1) \
   $(SWIFT) build $(BUILD_FLAGS) --jobs $(JOBS)
-SLOW_TESTS = slowTier
-RELEASE_TESTS = releaseTier
+TEST = scripts/check/run-tests $(SWIFT) test $(BUILD_FLAGS) --skip-build
+# $(call TEST_MATCHING,REGEX) selects from all tiers.
+TEST_MATCHING = SIMRUN_LONG_TESTS=1 $(TEST) --filter '$(1)'
 export SWIFT_BACKTRACE = enable=no
-# Package.swift then compiles the modules without hot loops unoptimised.
-export SIMRUN_MAKE = 1
 # The source that is shipped with a package has no tests, and SwiftPM refuses targets without files.
 ifeq ($(wildcard Tests),)
 export SIMRUN_ONLY = simrun
@@ -98,19 +99,20 @@ test-build: dependencies
 	$(if $(findstring SimrunTests,$(or $(ONLY),SimrunTests)),$(BUILD) --target simrun)
 	$(BUILD) --product simrunPackageTests
 
-# A filter selects from all tiers.
 test: test-build
-	@scripts/check/run-tests $(SWIFT) test $(BUILD_FLAGS) --skip-build $(if $(FILTER),--filter '$(FILTER)',--skip '$(SLOW_TESTS)|$(RELEASE_TESTS)')
+	@$(if $(FILTER),$(call TEST_MATCHING,$(FILTER)),$(TEST))
 
 # A debug build compiles only the files that an edit affects. Its own folder keeps it apart from the optimised build.
-test-debug: BUILD_FLAGS = $(strip -c debug --scratch-path .build/test-debug -debug-info-format $(DEBUG_INFO) $(WARNING_FLAGS))
+test-debug: BUILD_FLAGS = $(strip -c debug --scratch-path .build/test-debug -debug-info-format $(DEBUG_INFO) --disable-index-store \
+  $(WARNING_FLAGS))
+test-debug: export SIMRUN_UNOPTIMISED = 1
 test-debug: test
 
 test-slow: test-build
-	@scripts/check/run-tests $(SWIFT) test $(BUILD_FLAGS) --skip-build --filter '$(SLOW_TESTS)'
+	@$(call TEST_MATCHING,slowTier)
 
 test-release: test-build
-	@scripts/check/run-tests $(SWIFT) test $(BUILD_FLAGS) --skip-build --filter '$(RELEASE_TESTS)'
+	@$(call TEST_MATCHING,releaseTier)
 
 api-check: build
 	scripts/check/api-check

@@ -1,35 +1,40 @@
 // swift-tools-version: 6.2
 import PackageDescription
 
-/// Set by the Makefile, whose one build serves the executable, the tests and the packages.
-///
-/// SwiftPM refuses unsafe flags in a dependency, so libraries get them only then. Hot generic types are `@inlinable`
-/// instead.
-let isBuiltByMake = Context.environment["SIMRUN_MAKE"] != nil
+/// Set by `make test-debug`: nothing is optimised, so an edit recompiles only the files that it affects.
+let isUnoptimised = Context.environment["SIMRUN_UNOPTIMISED"] == "1"
 
 /// Settings of every Swift target.
-let settings: [SwiftSetting] = [
+let features: [SwiftSetting] = [
   .enableUpcomingFeature("ExistentialAny"),
   .enableUpcomingFeature("MemberImportVisibility"),
   .enableUpcomingFeature("InternalImportsByDefault"),
 ]
 
-/// For hot loops: no run-time checks of exclusive access.
+/// For hot loops: optimised in both configurations, and without run-time checks of exclusive access.
 ///
-/// A debug build keeps them.
-let unchecked: [SwiftSetting] = [.unsafeFlags(["-enforce-exclusivity=unchecked"], .when(configuration: .release))]
+/// SwiftPM expects an object file for each source file, which whole-module optimisation writes only with threads.
+let hot: [SwiftSetting] = [
+  .unsafeFlags(["-enforce-exclusivity=unchecked"]),
+  .unsafeFlags(
+    ["-O", "-whole-module-optimization", "-disable-batch-mode", "-num-threads", "2"], .when(configuration: .debug)),
+]
 
 /// For code that computes little: no optimisation, which compiles in a quarter of the time.
-let unoptimised: [SwiftSetting] = [.unsafeFlags(["-Onone"], .when(configuration: .release))]
+let cold: [SwiftSetting] = [.unsafeFlags(["-Onone"], .when(configuration: .release))]
+
+func settings(isCold: Bool) -> [SwiftSetting] {
+  features + (isUnoptimised ? [.define("UNOPTIMISED")] : isCold ? cold : hot)
+}
 
 /// A module in Sources, or in one of its groups.
 ///
-/// A cold module has no hot loops, and the Makefile compiles it unoptimised. Code that runs once for every request, log
-/// line or table row does not belong in one. In other modules, long functions that run rarely have `@_optimize(none)`.
+/// A cold module has no hot loops, and is never optimised. Code that runs once for every request, log line or table row
+/// does not belong in one. In other modules, long functions that run rarely have `@_optimize(none)`.
 func module(_ path: String, _ dependencies: [Target.Dependency], isCold: Bool = false) -> Target {
   .target(
     name: String(path.split(separator: "/").last ?? ""), dependencies: dependencies, path: "Sources/\(path)",
-    swiftSettings: settings + (!isBuiltByMake ? [] : isCold ? unoptimised : unchecked))
+    swiftSettings: settings(isCold: isCold))
 }
 
 /// The module map of a C library, and the Debian package that has it.
@@ -38,8 +43,7 @@ func systemLibrary(_ name: String, pkgConfig: String? = nil, apt: String) -> Tar
 }
 
 func tests(_ name: String, _ dependencies: [Target.Dependency], computesMuch: Bool = false) -> Target {
-  .testTarget(
-    name: name, dependencies: dependencies, swiftSettings: settings + (computesMuch ? [] : unoptimised))
+  .testTarget(name: name, dependencies: dependencies + ["TestTiers"], swiftSettings: settings(isCold: !computesMuch))
 }
 
 let package = Package(
@@ -111,13 +115,13 @@ let package = Package(
       [
         "PlatformCore", "Scenarios", "SimEngine", "TextFormats", "CDNModel", "ClusterModel", "PlayerModel",
         "BackendModel", "IngestModel",
-      ]),
+      ], isCold: true),
 
     // What library users import.
     module("Platform/Platform", ["PlatformCore", "Scenarios", "Findings", "PlayerModel", "SimEngine"], isCold: true),
 
     // Studies load, run, decide and report. Each of these modules may also import what the ones before it depend on.
-    module("Studies/Reporting", ["SimEngine", "TextFormats", "CSQLite"]),
+    module("Studies/Reporting", ["SimEngine", "TextFormats", "CSQLite"], isCold: true),
     module(
       "Studies/ScenarioFiles",
       [
@@ -150,7 +154,7 @@ let package = Package(
         "CBLASStartup",
       ],
       resources: [.embedInCode("policy_host.py")],
-      swiftSettings: settings + unchecked + (isBuiltByMake ? unoptimised : [])),
+      swiftSettings: settings(isCold: true)),
     .executableTarget(
       name: "simbench",
       dependencies: [
@@ -158,13 +162,14 @@ let package = Package(
         "Reporting", "ReferenceData", "Studies", "TextFormats", "CBLASStartup",
       ],
       path: "Benchmarks/simbench",
-      swiftSettings: settings + unchecked),
+      swiftSettings: settings(isCold: false)),
 
     // Ground truth: its files, and the one place that knows where they lie.
     .target(
       name: "ReferenceData", dependencies: ["TextFormats"], path: "Tests/Reference",
       exclude: ["README.md", "cache", "logs", "media", "net", "player", "quant", "real", "redis"],
-      swiftSettings: settings),
+      swiftSettings: settings(isCold: false)),
+    .target(name: "TestTiers", path: "Tests/TestTiers", swiftSettings: settings(isCold: true)),
 
     tests("SimEngineTests", ["SimEngine", "ReferenceData", "CGSL"], computesMuch: true),
     tests("TextFormatsTests", ["TextFormats"]),

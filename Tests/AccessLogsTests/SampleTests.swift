@@ -1,4 +1,5 @@
 import AccessLogs
+import TestTiers
 import Testing
 
 @Suite("The same requests in seventeen ways of writing")
@@ -11,7 +12,7 @@ struct SampleTests {
     "nginx-custom.path-cmcd.log", "nginx-custom.path.log", "varnishncsa.dash-number.log",
   ]
 
-  @Test("lines, sizes, hits, titles, renditions and segments are those that were written", arguments: samples)
+  @Test("lines, sizes, hits, titles, renditions and segments are those that were written", .long, arguments: samples)
   func slowTierSample(name: String) throws {
     var reader = AccessLogReader()
     var learner = AddressLearner()

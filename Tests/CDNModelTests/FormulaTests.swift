@@ -1,3 +1,4 @@
+import TestTiers
 import Testing
 
 @testable import CDNModel
@@ -67,7 +68,7 @@ struct FormulaTests {
     }
   }
 
-  @Test("random texts are refused, or compile to what their one-line form compiles to")
+  @Test("random texts are refused, or compile to what their one-line form compiles to", .long)
   func slowTierFuzz() throws {
     let words = [
       "uses", "age", "forecast", "min", "if", "log", "(", "(", ")", ")", ",", "+", "-", "*", "**", "/", "^", "<", "=",

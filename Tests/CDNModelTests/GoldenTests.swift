@@ -1,5 +1,6 @@
 import CDNModel
 import ReferenceData
+import TestTiers
 import TextFormats
 import Testing
 
@@ -46,7 +47,7 @@ struct GoldenTests {
   }
 
   @Test(
-    "n_miss and miss_bytes agree exactly in both versions",
+    "n_miss and miss_bytes agree exactly in both versions", .long,
     arguments: Build.isOptimised ? ["web12", "edge_a", "videoseg_a", "zipf09_a"] : ["edge_a"])
   func slowTierExactRows(name: String) throws { try GoldenTests.compareRows(of: name) }
 
@@ -96,7 +97,7 @@ struct GoldenTests {
     #expect(compared >= 44)
   }
 
-  @Test("policies that draw buckets have the misses of five seeds of the reference", .enabled(if: Build.isOptimised))
+  @Test("policies that draw buckets have the misses of five seeds of the reference", .long, .enabled(if: Build.isOptimised))
   func releaseTierRandomisedRows() throws {
     let names = ["beladySize": "belady-size", "hyperbolic": "hyperbolic", "random": "random"]
     // The reference gives least and greatest of five seeds that it does not name: one of ours lies as near as they do.

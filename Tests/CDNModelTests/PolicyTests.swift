@@ -1,4 +1,5 @@
 import CDNModel
+import TestTiers
 import Testing
 
 /// The policy of the documentation: evicts the object with the largest number.
@@ -58,7 +59,7 @@ struct PolicyTests {
     return trace
   }
 
-  @Test("every invariant holds after every request, for every policy at every size", arguments: [1, 2, 3])
+  @Test("every invariant holds after every request, for every policy at every size", .long, arguments: [1, 2, 3])
   func slowTierInvariants(seed: Int) throws {
     let long = PolicyTests.trace(
       seed: UInt64(seed), requests: Build.isOptimised ? 3000 : 400, objects: Build.isOptimised ? 150 : 60)
@@ -148,7 +149,7 @@ struct PolicyTests {
     }
   }
 
-  @Test("every policy and admission of the registry runs at an edge site under its own key space")
+  @Test("every policy and admission of the registry runs at an edge site under its own key space", .long)
   func slowTierPoliciesAtTheEdge() throws {
     for name in PolicyRegistry.standard.names {
       if ["belady", "belady-size", "static-top"].contains(name) {

@@ -27,7 +27,7 @@ struct TestRandom {
 
 /// Unoptimised builds run the long comparisons in part only: they are some fifty times slower there.
 enum Build {
-  #if DEBUG
+  #if UNOPTIMISED
     static let isOptimised = false
   #else
     static let isOptimised = true

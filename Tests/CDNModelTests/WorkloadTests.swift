@@ -1,6 +1,7 @@
 import CDNModel
 import Foundation
 import SimEngine
+import TestTiers
 import TextFormats
 import Testing
 
@@ -148,7 +149,7 @@ struct WorkloadTests {
   }
 
   @Test(
-    "photo traffic sized for the published FIFO ratios has the published gains of better policies",
+    "photo traffic sized for the published FIFO ratios has the published gains of better policies", .long,
     .enabled(if: Build.isOptimised))
   func slowTierPhotoTiers() throws {
     // docs/reference/cache-policies.md, "Photo traffic", has the command line of this workload.

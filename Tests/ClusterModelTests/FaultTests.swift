@@ -1,5 +1,6 @@
 import ClusterModel
 import SimEngine
+import TestTiers
 import Testing
 
 @Suite("Faults")
@@ -276,7 +277,7 @@ struct FaultTests {
     }
   }
 
-  @Test("under random faults no slot has two masters in an epoch; once they stop, all converge", arguments: 0..<60)
+  @Test("under random faults no slot has two masters in an epoch; once they stop, all converge", .long, arguments: 0..<60)
   func slowTierRandomFaults(seed: Int) throws {
     var random = RandomStream(StreamKey(seed: UInt64(seed), replication: 0, entity: "test", purpose: "faults"))
     let masters = 3 + random.below(3)
@@ -349,7 +350,7 @@ struct RestTests {
     #expect(leaping.brokenCount() == nil)
   }
 
-  @Test("a failover after a leap is as one after waiting")
+  @Test("a failover after a leap is as one after waiting", .long)
   func slowTierFailover() throws {
     var medians: [Double] = []
     for leaps in [true, false] {

@@ -1,5 +1,6 @@
 import ClusterModel
 import SimEngine
+import TestTiers
 import Testing
 
 @Suite("Session store")
@@ -117,7 +118,7 @@ struct StoreTests {
     #expect(store.cluster.isConverged == true)
   }
 
-  @Test("a reshard that a death interrupts goes on once the cluster agrees again", arguments: 0..<6)
+  @Test("a reshard that a death interrupts goes on once the cluster agrees again", .long, arguments: 0..<6)
   func slowTierInterruptedGrowth(seed: Int) throws {
     var store = try store(
       [
@@ -415,7 +416,7 @@ struct StoreTests {
     #expect(abs(store.totals().unavailable.seconds - 30) < 0.5)
   }
 
-  @Test("where kills, freezes and partitions fail over 5 % of the commands, slots are reported as unavailable")
+  @Test("where kills, freezes and partitions fail over 5 % of the commands, slots are reported as unavailable", .long)
   func slowTierFailuresAreUnavailability() throws {
     var severe = 0
     for seed in 0..<200 as Range<UInt64> {

@@ -1,11 +1,12 @@
 import SimEngine
+import TestTiers
 import Testing
 
 @testable import IngestModel
 
 @Suite("The scheduler")
 struct SchedulerTests {
-  @Test("it publishes every title at the nanosecond at which a scheduler that sorts one long list does")
+  @Test("it publishes every title at the nanosecond at which a scheduler that sorts one long list does", .long)
   func slowTierOracle() {
     var published = 0
     for seed in 0..<24 { published += compareWithOracle(seed: seed) }

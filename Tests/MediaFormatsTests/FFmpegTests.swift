@@ -1,5 +1,6 @@
 import Foundation
 import MediaFormats
+import TestTiers
 import Testing
 
 @Suite(
@@ -19,7 +20,7 @@ struct FFmpegTests {
     ["-hls_segment_type", "fmp4", "-hls_flags", "single_file"] + variants,
   ]
 
-  @Test("two video and two audio tracks give one ladder, with and without the media", arguments: layouts)
+  @Test("two video and two audio tracks give one ladder, with and without the media", .long, arguments: layouts)
   func slowTierLayouts(_ layout: [String]) throws {
     let folder = try ScratchFolder()
     let ffmpeg = Process()

@@ -1,5 +1,6 @@
 import Foundation
 import MediaFormats
+import TestTiers
 import Testing
 
 /// Changes inputs the way broken writers, cut transfers and attackers do.
@@ -62,13 +63,13 @@ struct MutationTests {
       .filter { $0.count < 20_000 }
   }
 
-  #if DEBUG
+  #if UNOPTIMISED
     private static let inputs = 3000
   #else
     private static let inputs = 40_000
   #endif
 
-  @Test("no mutated input crashes a parser, breaks a promise, or takes a second")
+  @Test("no mutated input crashes a parser, breaks a promise, or takes a second", .long)
   func releaseTierMutants() throws {
     let corpus = Self.corpus
     #expect(corpus.count >= 15)

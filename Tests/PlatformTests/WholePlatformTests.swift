@@ -1,4 +1,5 @@
 import SimEngine
+import TestTiers
 import Testing
 import TextFormats
 
@@ -65,7 +66,7 @@ struct WholePlatformTests {
   }
 
   @Test(
-    "a failure changes nothing before it begins, never who comes and what they want, and something after it",
+    "a failure changes nothing before it begins, never who comes and what they want, and something after it", .long,
     arguments: FailureSettings.kinds.map { $0.name })
   func slowTierCommonRandomNumbers(kind: String) throws {
     let remaining = kind == "gateway" ? ", \"remaining\": 0.01" : ""

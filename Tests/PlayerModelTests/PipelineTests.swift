@@ -3,6 +3,7 @@
 import PlayerModel
 import ReferenceData
 import SimEngine
+import TestTiers
 import Testing
 import TextFormats
 
@@ -101,7 +102,7 @@ struct PipelineTests {
     #expect(report.failure?.isEmpty == false, "\(name)")
   }
 
-  @Test("no damaged file crashes, hangs or loses a frame")
+  @Test("no damaged file crashes, hangs or loses a frame", .long)
   func slowTierMutants() throws {
     let text = try JSONText(readingFile: Self.media + "malformed/expect.json")
     guard case .array(let items) = text.root.content else {

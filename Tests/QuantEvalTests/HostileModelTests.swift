@@ -1,4 +1,5 @@
 import SimEngine
+import TestTiers
 import Testing
 import TextFormats
 
@@ -33,7 +34,7 @@ struct HostileModelTests {
     }
   }
 
-  @Test("models with changed bytes either still read and run or say what is wrong, and where", arguments: 0..<12)
+  @Test("models with changed bytes either still read and run or say what is wrong, and where", .long, arguments: 0..<12)
   func slowTierMutated(seed: Int) throws {
     let names = ["mlp.onnx", "cnn.onnx", "cnn_bn.onnx", "cnn_imbalanced.onnx"]
     let whole = try bytes(names[seed % 4])

@@ -1,3 +1,4 @@
+import TestTiers
 import Testing
 
 @testable import QuantEval
@@ -23,7 +24,7 @@ struct RecoveryTests {
     return try EvaluationStudy(network, rows: unseen, calibrationRows: calibration).outcome(configuration).score
   }
 
-  @Test("at 4 bits, default QAT and guarded EasyQuant beat min-max on unseen rows")
+  @Test("at 4 bits, default QAT and guarded EasyQuant beat min-max on unseen rows", .long)
   func slowTierBeatsMinMax() throws {
     let minMax = try score("minmax", calibration: heldBack.inputs)
     let guarded = try score("easyquant:guarded", calibration: heldBack.inputs)

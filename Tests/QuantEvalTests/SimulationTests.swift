@@ -1,3 +1,4 @@
+import TestTiers
 import Testing
 import TextFormats
 
@@ -108,7 +109,7 @@ struct SimulationTests {
     }
   }
 
-  @Test("every configuration of the grid gives the reference's accuracy and noise", arguments: ThresholdTests.models)
+  @Test("every configuration of the grid gives the reference's accuracy and noise", .long, arguments: ThresholdTests.models)
   func releaseTierGrid(model: String) throws {
     let bench = try Bench(model)
     let expected = try ReferenceFiles.expected("\(model)_quant.json")
@@ -226,7 +227,7 @@ struct SimulationTests {
     #expect(tried.contains { $0.fix == "biases corrected" && abs($0.score.correct - 218) <= 1 })
   }
 
-  @Test("EasyQuant's search ends at the reference's scales", arguments: ThresholdTests.models)
+  @Test("EasyQuant's search ends at the reference's scales", .long, arguments: ThresholdTests.models)
   func releaseTierEasyQuant(model: String) throws {
     let bench = try Bench(model)
     let expected = try ReferenceFiles.expected("\(model)_quant.json")

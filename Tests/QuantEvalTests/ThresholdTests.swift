@@ -1,4 +1,5 @@
 import SimEngine
+import TestTiers
 import Testing
 import TextFormats
 
@@ -76,7 +77,7 @@ struct ThresholdTests {
     }
   }
 
-  @Test("ONNX Runtime's calibrators give the same ranges for one batch and for 200", arguments: models)
+  @Test("ONNX Runtime's calibrators give the same ranges for one batch and for 200", .long, arguments: models)
   func slowTierRuntime(model: String) throws {
     let network = try ReferenceFiles.model(model)
     let report = try CalibrationReport.json(
@@ -100,7 +101,7 @@ struct ThresholdTests {
     #expect(expected?.members.count == 3)
   }
 
-  @Test("PyTorch's observers give the same scales, zero points and ranges", arguments: models)
+  @Test("PyTorch's observers give the same scales, zero points and ranges", .long, arguments: models)
   func slowTierObservers(model: String) throws {
     let network = try ReferenceFiles.model(model)
     let report = try CalibrationReport.json(

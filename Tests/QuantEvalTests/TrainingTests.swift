@@ -1,3 +1,4 @@
+import TestTiers
 import Testing
 import TextFormats
 
@@ -103,7 +104,7 @@ struct TrainingTests {
   }
 
   @Test(
-    "training with quantization wins back what quantization lost, and repeats bit for bit",
+    "training with quantization wins back what quantization lost, and repeats bit for bit", .long,
     arguments: [("mlp", 3, Granularity.perTensor, 10, 434), ("cnn", 3, .perChannel, 5, 419)])
   func slowTierQuantizationAware(model: String, bits: Int, granularity: Granularity, epochs: Int, least: Int) throws {
     let network = try ReferenceFiles.model(model)

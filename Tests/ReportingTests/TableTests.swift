@@ -1,4 +1,5 @@
 import Glibc
+import TestTiers
 import TextFormats
 import Testing
 
@@ -93,7 +94,7 @@ import Testing
     func write(_ bytes: [UInt8]) { pieces.append(bytes) }
   }
 
-  @Test("rows that are written as they come make the text of the whole table", arguments: TableFormat.allCases)
+  @Test("rows that are written as they come make the text of the whole table", .long, arguments: TableFormat.allCases)
   func slowTierStreamed(format: TableFormat) throws {
     let output = Pieces()
     var whole = Table(["a", "b", "c"], text: ["c"])

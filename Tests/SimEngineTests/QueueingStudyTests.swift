@@ -1,10 +1,11 @@
 import Foundation
 import ReferenceData
 import SimEngine
+import TestTiers
 import Testing
 
 @Suite struct QueueingStudyTests {
-  #if DEBUG
+  #if UNOPTIMISED
     /// Unoptimized code is 15 times slower: only small systems, and shorter runs of them.
     static let largestSystem = 8
     static let largestLoad = 0.71
@@ -13,7 +14,7 @@ import Testing
     static let largestLoad = 0.951
   #endif
 
-  @Test("every row of the table of closed forms lies where the intervals say")
+  @Test("every row of the table of closed forms lies where the intervals say", .long)
   func releaseTierAgreesWithClosedForms() throws {
     var compared = 0
     var covered = 0
@@ -53,9 +54,9 @@ import Testing
     #expect(compared > 40)
   }
 
-  @Test("95 % intervals of M/M/1, M/D/1 and M/M/4 cover the truth about 95 times in 100")
+  @Test("95 % intervals of M/M/1, M/D/1 and M/M/4 cover the truth about 95 times in 100", .long)
   func slowTierCoverage() throws {
-    #if DEBUG
+    #if UNOPTIMISED
       let seeds = 40
     #else
       let seeds = 200

@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("A recommendation, and when it would be wrong")
@@ -28,7 +29,7 @@ struct AdviceTests {
     number(try scratch.rows("\(folder)/summary.csv").first { $0["metric"] == name && $0["entity"] == entity }?["value"])
   }
 
-  @Test("the default interval is that of four redrawn catalogs, whose runs stay out of the other tables")
+  @Test("the default interval is that of four redrawn catalogs, whose runs stay out of the other tables", .long)
   func slowTierRepetitions() throws {
     let repeated = try advice(disks)
     #expect(try advice(disks + ["--replications", "4", "--set", "catalog.redrawn=true"], into: "b") == repeated)
@@ -38,7 +39,7 @@ struct AdviceTests {
     #expect(try scratch.files("c")["recommendation_runs.csv"] == nil)
   }
 
-  @Test("the unchanged scenario is run as the reference, and is kept if it is the cheapest")
+  @Test("the unchanged scenario is run as the reference, and is kept if it is the cheapest", .long)
   func slowTierReference() throws {
     let unlisted = try advice(["--vary", "cdn.edge.disk=50GB,200GB"])
     #expect(try unlisted == advice(disks, into: "b"))
@@ -47,7 +48,7 @@ struct AdviceTests {
     #expect(kept["configuration"] == "cdn.edge.disk=100GB" && number(kept["saving_per_year"]) == 0)
   }
 
-  @Test("5 % on either side of a break-even price, the predicted configurations win, each in a row of its own")
+  @Test("5 % on either side of a break-even price, the predicted configurations win, each in a row of its own", .long)
   func slowTierBreakEven() throws {
     try call("compare", disks)
     let ranges = try scratch.rows("a/break_even.csv")
@@ -63,7 +64,7 @@ struct AdviceTests {
     }
   }
 
-  @Test("fewer customers, an oracle and lower quality are not recommended, but a better codec is")
+  @Test("fewer customers, an oracle and lower quality are not recommended, but a better codec is", .long)
   func slowTierRealChoices() throws {
     #expect(try call("compare", ["--vary", "viewers.memberships=1000,4000"]).contains("No recommendation"))
     let ladders = #"catalog.rungs=["1Mbit/s","3Mbit/s"],["1Mbit/s","3Mbit/s","6Mbit/s"]"#
@@ -80,7 +81,7 @@ struct AdviceTests {
     #expect(codec["configuration"] == "catalog.codecs[1].titles=1" && number(codec["investment"]) == 200)
   }
 
-  @Test("a stress test equals a comparison under that assumption; its files are reproducible, and go when outdated")
+  @Test("a stress test equals a comparison under that assumption; its files are reproducible, and go when outdated", .long)
   func slowTierStress() throws {
     let options = ["--vary", "cdn.edge.disk=50GB,200GB", "--stress"]
     #expect(try call("compare", options + ["--jobs", "1"]).contains("wins in 7 of 7"))
@@ -113,7 +114,7 @@ struct AdviceTests {
     #expect(try abs(metric("cost_per_gb") * gigabytes / metric("cost_per_month") - 1) < 1e-9)
   }
 
-  @Test("two scenarios give the investment and its payback time, and a warning if their audiences differ")
+  @Test("two scenarios give the investment and its payback time, and a warning if their audiences differ", .long)
   func slowTierBuildOrBuy() throws {
     let text = try String(contentsOfFile: own, encoding: .utf8).replacing(#/"sites": \[.*\]/#, with: #""sites": 0"#)
     let row = try advice([try scratch.write(text, to: "buy.json"), "--baseline", "buy.json"])
@@ -152,7 +153,7 @@ struct AdviceTests {
     #expect(try Tool.call(["compare", own] + disks + condition, in: scratch.path).status == 3)
   }
 
-  @Test("a run with the audience that --growth names finds each resource at its limit")
+  @Test("a run with the audience that --growth names finds each resource at its limit", .long)
   func slowTierGrowth() throws {
     let limits = ["--set", "cdn.edge.server_throughput=800Mbit/s", "--set", "cdn.edge.drive_writes_per_day=25"]
     try call("headroom", limits + ["--growth", "70%"])

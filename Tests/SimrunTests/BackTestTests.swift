@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("How well a record predicts itself")
@@ -21,7 +22,7 @@ struct BackTestTests {
     return try #require(row?[column].flatMap(Double.init))
   }
 
-  @Test("a hit that the first week does not have shows as an error, with a warning, in runs and comparisons")
+  @Test("a hit that the first week does not have shows as an error, with a warning, in runs and comparisons", .long)
   func slowTierUnsteady() throws {
     let scratch = try fitted(days: 14, hit: 600)
     let run = try scratch.shell("simrun run f/s.json --days 21 -o run && simrun run f/s.json -q -o second-week")
@@ -42,7 +43,7 @@ struct BackTestTests {
     }
   }
 
-  @Test("a steady record gives its error without a warning, and a short one gives none", arguments: [14, 13])
+  @Test("a steady record gives its error without a warning, and a short one gives none", .long, arguments: [14, 13])
   func slowTierSteady(days: Int) throws {
     let scratch = try fitted(days: days, hit: 0)
     let output = try scratch.shell("simrun run f/s.json --days 21 -o run").output

@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("simrun run --baseline-dir, --fail-if")
@@ -9,7 +10,7 @@ struct BaselineTests {
     try Tool.call([smoke, "--until", "7min", "--replications", "3", "--no-html", "--out", out] + extra)
   }
 
-  @Test("a run is compared with an earlier one, paired where the viewers are the same")
+  @Test("a run is compared with an earlier one, paired where the viewers are the same", .long)
   func slowTierBaseline() throws {
     let scratch = try Scratch()
     let old = "\(scratch.path)/old"
@@ -27,7 +28,7 @@ struct BaselineTests {
     #expect(try run("\(scratch.path)/none", "--baseline-dir", "\(scratch.path)/nosuch").status == 66)
   }
 
-  @Test("a threshold that is met gives status 3, one that asks for nothing there is a mistake of the command line")
+  @Test("a threshold that is met gives status 3, one that asks for nothing there is a mistake of the command line", .long)
   func slowTierThresholds() throws {
     let scratch = try Scratch()
     let old = "\(scratch.path)/old"

@@ -8,7 +8,7 @@ struct BuildScriptTests {
 
   init() throws {
     scratch = try Scratch()
-    let tools = "bash sh env make sed grep cat mktemp rm"
+    let tools = "bash sh env make sed grep cat mktemp rm tee sort"
     let setup = try Tool.shell(
       "mkdir bin && for tool in \(tools); do ln -s \"$(command -v $tool)\" bin/; done "
         + "&& cp -r '\(Tool.path("Makefile"))' '\(Tool.path("scripts"))' .", in: scratch.path)
@@ -93,6 +93,42 @@ struct BuildScriptTests {
     let flags = Set(commands.map { $0.components(separatedBy: " --jobs 3 ")[0] })
     #expect(commands.count >= 2 && flags.count == 1)
     #expect(flags.first?.contains("-warnings-as-errors") == (variable == "WERROR=1"))
+  }
+
+  @Test(
+    "only a tier or a filter enables the long tests, and a run without tests fails",
+    arguments: [("test", ""), ("test FILTER=Live", "1"), ("test-slow", "1"), ("test-release", "1")])
+  func tiers(target: String, variable: String) throws {
+    let total = "echo '✔ Test run with 1 test in 1 suite passed after 0.1 seconds.'"
+    try install("swift", "echo \"✔ Test long=$SIMRUN_LONG_TESTS passed after 0.1 seconds.\"; \(total)")
+    let ran = try call("make -s -o test-build \(target)")
+    #expect(ran.status == 0 && ran.output.contains("long=\(variable) passed"))
+    try install("swift", "echo '➜ Test one() skipped.'; \(total)")
+    let skipped = try call("make -s \(target)")
+    #expect(skipped.status != 0 && skipped.errors.contains("no test ran"))
+  }
+
+  @Test("a test has the condition of the long tiers exactly if its name has a tier")
+  func tierNames() throws {
+    let declaration = #"(?s)(?<=\n) *@Test\b.*?\bfunc \w+"#
+    let tests = try Tool.shell("grep -rhzoP --include='*.swift' '\(declaration)' Tests", in: Tool.root.path)
+      .output.split(separator: "\0")
+    #expect(tests.count > 1_000)
+    for test in tests {
+      let hasTier = ["slow", "release"].contains { test.contains("func \($0)Tier") }
+      #expect(test.contains(".long") == hasTier, "\(test)")
+    }
+  }
+
+  @Test(
+    "CI lists slow expressions, and fails on other warnings",
+    arguments: [("expression took 1500ms to type-check (limit: 1000ms)", 0), ("variable x was never used", 1)])
+  func warnings(text: String, status: Int) throws {
+    let line = "/a/B.swift:3:7: warning: \(text)"
+    try install("swift", "echo '\(line)'")
+    let result = try call("scripts/check/check-warnings swift")
+    #expect(Int(result.status) == status)
+    #expect(result.output.hasSuffix("explicit types\n\(status == 0 ? line : "none")\n"))
   }
 
   @Test("a switch with another value than 0 or 1 is refused")

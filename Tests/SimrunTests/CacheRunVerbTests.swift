@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("--days, placement and cold caches on the command line")
@@ -7,7 +8,7 @@ struct CacheRunVerbTests {
     Tool.path("scenarios/smoke.json"), "--set", "viewers.memberships=300", "--set", "cdn.edge.disk=30GB",
   ]
 
-  @Test("a full disk that a failure empties in the warm-up is not cold", arguments: ["exact", "fast", "caches"])
+  @Test("a full disk that a failure empties in the warm-up is not cold", .long, arguments: ["exact", "fast", "caches"])
   func slowTierEmptiedDisk(fidelity: String) throws {
     let scratch = try Scratch()
     let settings = [
@@ -19,7 +20,7 @@ struct CacheRunVerbTests {
     #expect(try scratch.files("out")["summary.csv"]?.contains(",all,cold_caches,,0\n") == true)
   }
 
-  @Test("--days simulates the caches only, measures the last half, and says what it leaves out")
+  @Test("--days simulates the caches only, measures the last half, and says what it leaves out", .long)
   func slowTierDays() throws {
     let scratch = try Scratch()
     let result = try Tool.call(["run"] + Self.platform + ["--days", "4", "-o", "out"], in: scratch.path)
@@ -39,7 +40,7 @@ struct CacheRunVerbTests {
     #expect(result.status == 2 && result.errors.contains("cannot be combined with \(other[0])"))
   }
 
-  @Test("a comparison makes one replication, and calls placement an oracle only where it is one")
+  @Test("a comparison makes one replication, and calls placement an oracle only where it is one", .long)
   func slowTierComparison() throws {
     let scratch = try Scratch()
     func compare(_ forecaster: String) throws -> (output: String, page: String) {
@@ -57,7 +58,7 @@ struct CacheRunVerbTests {
         && !nightly.output.contains("oracle"))
   }
 
-  @Test("a comparison warns of the configurations whose disks had not filled")
+  @Test("a comparison warns of the configurations whose disks had not filled", .long)
   func slowTierColdComparison() throws {
     let result = try Tool.call(
       ["compare"] + Self.platform.prefix(3) + [

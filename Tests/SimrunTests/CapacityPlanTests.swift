@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("One capacity plan")
@@ -59,7 +60,7 @@ struct CapacityPlanTests {
     #expect(try abs(hardware("after") - hardware("before") - price) < 1e-6)
   }
 
-  @Test("--growth buys in steps what headroom advises for each audience, and bills each month like a run")
+  @Test("--growth buys in steps what headroom advises for each audience, and bills each month like a run", .long)
   func slowTierGrowth() throws {
     let platform = [own, "--set", "cdn.steering={}", "--set", "cdn.edge.server_throughput=1Gbit/s"]
     try call(["headroom"] + platform + ["--growth", "30%", "--target", "0.5"], into: "g")
@@ -94,7 +95,7 @@ struct CapacityPlanTests {
     #expect(try call(equal + ["--set", "scale.fraction=0.5"], into: "c").contains("Costs $40 a month"))
   }
 
-  @Test("a stress test judges the winner with the price of its cure")
+  @Test("a stress test judges the winner with the price of its cure", .long)
   func slowTierStress() throws {
     let vary = ["--vary", "cdn.edge.owned=false,true", "--replications", "1"]
     let platform = [own, "--set", "network.edge_link=500Mbit/s"]

@@ -1,5 +1,6 @@
 import CSQLite
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("Results in SQLite")
@@ -27,7 +28,7 @@ struct DatabaseTests {
     return rows
   }
 
-  @Test("every query of docs/reference/output-files.md finds something in a database of two runs")
+  @Test("every query of docs/reference/output-files.md finds something in a database of two runs", .long)
   func slowTierQueries() throws {
     let scratch = try Scratch()
     let folder = "\(scratch.path)/a"

@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("From a result to a decision")
@@ -38,7 +39,7 @@ struct DecisionTests {
     #expect(output.contains("Best so far: ") && output.contains("one replication is too few"), "\(output)")
   }
 
-  @Test("an overload in the scenario's failure rules a design out only if another design avoids it")
+  @Test("an overload in the scenario's failure rules a design out only if another design avoids it", .long)
   func slowTierOverloadInFailure() throws {
     let scratch = try Scratch()
     let failure = #"failures=[{"at": "20:06", "what": "edge-link", "remaining": 0.1, "duration": "10min"}]"#
@@ -97,7 +98,7 @@ struct DecisionTests {
     #expect(try values("cdn.edge.servers").contains("tried of 3 in"))
   }
 
-  @Test("fit takes a time zone, and the check of a fit begins with a verdict")
+  @Test("fit takes a time zone, and the check of a fit begins with a verdict", .long)
   func slowTierFit() throws {
     let scratch = try Scratch()
     func minutes(_ zone: String) throws -> Int {

@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("Advice for real servers")
@@ -41,7 +42,7 @@ struct DeploymentTests {
       """#)
   }
 
-  @Test("compare without options ranks five policies, as its printed options do, and writes safe directives")
+  @Test("compare without options ranks five policies, as its printed options do, and writes safe directives", .long)
   func slowTierBareComparison() throws {
     let common = #"s.json --replications 1 --set 'cdn.edge.sites=[{"name": "a; include x; }"}]'"#
     let output = try shell("simrun compare \(common) -o a").unwrapped
@@ -86,7 +87,7 @@ struct DeploymentTests {
     for server in 0..<servers { #expect(bytes("keep", "add", on: server) <= (2 << 30) / servers) }
   }
 
-  @Test("the plan of a record has the log's names as text, however long the run is")
+  @Test("the plan of a record has the log's names as text, however long the run is", .long)
   func slowTierRecordedPlan() throws {
     try writeLog("small-nginx-mib32-min_uses3")
     let run = "simrun m/s.json -q --no-html --set cdn.edge.policy=hot-title-placement"

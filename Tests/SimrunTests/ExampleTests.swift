@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 /// The example under reports/, made again: what the repository shows is what its source does.
@@ -15,7 +16,7 @@ struct ExampleTests {
     manifest.split(separator: "\n").first { $0.hasPrefix("  \"\(name)\": ") }
   }
 
-  @Test("a rerun has its digest and every byte of its tables; `make example` remakes it after a change of the model")
+  @Test("a rerun has its digest and every byte of its tables; `make example` remakes it after a change of the model", .long)
   func slowTierRerun() throws {
     let scratch = try Scratch()
     let made = try Tool.shell(

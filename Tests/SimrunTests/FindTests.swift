@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("Searching a value of a scenario")
@@ -11,7 +12,7 @@ struct FindTests {
     }
   }
 
-  @Test("the answer is the one that a full comparison gives")
+  @Test("the answer is the one that a full comparison gives", .long)
   func slowTierExhaustive() throws {
     let scratch = try Scratch()
     let study = [smoke, "--until", "6min", "--replications", "2", "--set", "viewers.memberships=1500"]

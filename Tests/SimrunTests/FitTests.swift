@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("From access logs to a scenario")
@@ -18,7 +19,7 @@ struct FitTests {
     }
   }
 
-  @Test("six hours of an edge, replayed and drawn anew, have its hits, its traffic and its viewers")
+  @Test("six hours of an edge, replayed and drawn anew, have its hits, its traffic and its viewers", .long)
   func slowTierEdge() throws {
     let scratch = try Scratch()
     let log = Tool.path("Tests/Reference/logs/ber2.access.log.gz")
@@ -77,7 +78,7 @@ struct FitTests {
     return lines.map { $0.joined(separator: " ") }.joined(separator: "\n") + "\n"
   }
 
-  @Test("a cache that began empty begins empty, with the disk that its hits tell", arguments: [8, 2000])
+  @Test("a cache that began empty begins empty, with the disk that its hits tell", .long, arguments: [8, 2000])
   func slowTierNewCache(diskGB: Int) throws {
     let scratch = try Scratch()
     let log = try scratch.write(try logOfNewCache(diskGB * 1_000_000_000), to: "ber2.log")
@@ -99,7 +100,7 @@ struct FitTests {
     #expect(replayed.relative["origin_gbps all", default: 1] < 0.1)
   }
 
-  @Test("requests for what does not exist make no title longer")
+  @Test("requests for what does not exist make no title longer", .long)
   func slowTierMissing() throws {
     let scratch = try Scratch()
     let text = try Tool.shell("gzip -dc '\(Tool.path("Tests/Reference/logs/ber2.access.log.gz"))'", in: "/").output

@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("Headroom for failures")
@@ -26,7 +27,7 @@ struct HeadroomTests {
     row?[column].flatMap(Double.init) ?? .nan
   }
 
-  @Test("a neighbour needs room for the failed site, and the advice can be applied")
+  @Test("a neighbour needs room for the failed site, and the advice can be applied", .long)
   func slowTierAdvice() throws {
     let scratch = try Scratch()
     let platform = try platform(in: scratch)
@@ -44,7 +45,7 @@ struct HeadroomTests {
     #expect(after.values.allSatisfy { number($0, "worst_utilisation") <= 0.8 && number($0, "add_gbps") == 0 })
   }
 
-  @Test("the scenario's own failure of two sites gets the capacity that it would need")
+  @Test("the scenario's own failure of two sites gets the capacity that it would need", .long)
   func slowTierIncident() throws {
     let scratch = try Scratch()
     let failure = #"failures=[{"at": "20:05", "what": "edge-site", "which": [0, 2], "duration": "5min"}]"#
@@ -60,7 +61,7 @@ struct HeadroomTests {
     #expect(abs((Double(line.2) ?? 0) * 0.8 / load - 1) < 0.01)
   }
 
-  @Test("larger links do not help if all sites fail together")
+  @Test("larger links do not help if all sites fail together", .long)
   func slowTierIncidentOfAllSites() throws {
     let scratch = try Scratch()
     let failure = #"failures=[{"at": "20:05", "what": "edge-site", "which": [0, 1, 2], "duration": "5min"}]"#
@@ -68,7 +69,7 @@ struct HeadroomTests {
     #expect(result.output.unwrapped.contains("failure of 3 sites at 20:05 raises the peak of no other site"))
   }
 
-  @Test("a site that returns empty loads its regional cache, and additions are rounded to ports")
+  @Test("a site that returns empty loads its regional cache, and additions are rounded to ports", .long)
   func slowTierColdReturn() throws {
     let scratch = try Scratch()
     let needs = try links(platform(in: scratch) + ["--set", "cdn.edge.disk=400GB", "--port-sizes", "25"], in: scratch)
@@ -84,7 +85,7 @@ struct HeadroomTests {
     #expect(number(needs["b"], "worst_peak_gbps") == 0 && number(needs["origin"], "normal_peak_gbps") > 4)
   }
 
-  @Test("--set names one site of a table, and a wrong name is told")
+  @Test("--set names one site of a table, and a wrong name is told", .long)
   func slowTierOneSite() throws {
     let scratch = try Scratch()
     let platform = try platform(in: scratch)
@@ -97,7 +98,7 @@ struct HeadroomTests {
     #expect(equal.status == 65 && equal.errors.contains("the sites are all equal"), "\(equal.errors)")
   }
 
-  @Test("the predicted load is that of a simulated failure with ample links", arguments: ["a", "west"])
+  @Test("the predicted load is that of a simulated failure with ample links", .long, arguments: ["a", "west"])
   func slowTierSimulated(failed: String) throws {
     let scratch = try Scratch()
     // The prediction is for the peak of the day, so the failure is played then.

@@ -1,5 +1,6 @@
 import Foundation
 import ScenarioFiles
+import TestTiers
 import Testing
 import TextFormats
 
@@ -124,7 +125,7 @@ struct HostileScenarioTests {
     #expect(try Tool.call("validate", windows).status == 0)
   }
 
-  @Test("a value of the wrong type or size is refused in every place", arguments: wrongValues)
+  @Test("a value of the wrong type or size is refused in every place", .long, arguments: wrongValues)
   func slowTierWrongValue(value: String) throws {
     try expectRefused(good.variants { _ in .raw(value) }, atLeast: 45)
   }
@@ -154,7 +155,7 @@ struct HostileScenarioTests {
     return found
   }
 
-  @Test("every key that the schema knows refuses what is wrong everywhere, wherever it stands")
+  @Test("every key that the schema knows refuses what is wrong everywhere, wherever it stands", .long)
   func releaseTierEveryKey() throws {
     let schema = try #require(
       try JSONSerialization.jsonObject(with: Data(try Tool.call("schema").output.utf8)) as? [String: Any])

@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 extension Scratch {
@@ -22,7 +23,7 @@ struct InputRecordTests {
   private static let retrain = #"printf '\062\001x' >>"#
 
   @Test(
-    "no result is reused after an input has changed",
+    "no result is reused after an input has changed", .long,
     arguments: [
       ("seed=1", "sed -i s/400MB/500MB/ base.json"), ("seed=1", "echo >> title.json"), (tables, "echo >> sites.csv"),
       (tables, "echo >> titles.csv"), (tables, "echo >> sessions.csv"), (tables, "echo >> content.csv"),
@@ -105,7 +106,7 @@ struct InputRecordTests {
   }
 
   @Test(
-    "a sweep does not mix runs from before and after an edit, and keeps its complete tables",
+    "a sweep does not mix runs from before and after an edit, and keeps its complete tables", .long,
     arguments: ["echo idle > mine.score", "sed -i s/600/300/ base.json"])
   func slowTierSweep(edit: String) throws {
     let scratch = try Scratch.withInputs()

@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("Interruptions lose no finished work")
@@ -87,10 +88,10 @@ struct InterruptionTests {
     #expect(try scratch.shell(listing).output == reference.shell(listing).output)
   }
 
-  @Test("after signals at random moments, repeating the command gives the same bytes", arguments: studies)
+  @Test("after signals at random moments, repeating the command gives the same bytes", .long, arguments: studies)
   func slowTierRandomMoments(study: Study) throws { try check(study, seed: 1) }
 
-  @Test("the same holds for further seeds", arguments: studies, 2..<12 as Range<UInt64>)
+  @Test("the same holds for further seeds", .long, arguments: studies, 2..<12 as Range<UInt64>)
   func releaseTierRandomMoments(study: Study, seed: UInt64) throws { try check(study, seed: seed) }
 
   @Test("the baseline of a comparison is on disk while the other configuration runs, and is used again")

@@ -1,6 +1,7 @@
 import Foundation
 import ScenarioFiles
 import Studies
+import TestTiers
 import Testing
 
 @Suite("a fitted log comes back as it was")
@@ -34,12 +35,12 @@ struct LogRoundTripTests {
     return isRight
   }
 
-  @Test("logs of warm caches keep their hit ratio and their bytes, or warn")
+  @Test("logs of warm caches keep their hit ratio and their bytes, or warn", .long)
   func slowTierWarmCaches() throws {
     #expect(try (1...3).count { try comesBack(seed: $0) } >= 2)
   }
 
-  @Test("27 of 30 logs of warm caches keep their hit ratio and their bytes, and the others warn")
+  @Test("27 of 30 logs of warm caches keep their hit ratio and their bytes, and the others warn", .long)
   func releaseTierWarmCaches() throws {
     #expect(try (101...130).count { try comesBack(seed: $0) } >= 27)
   }

@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("A result fits one screen")
@@ -17,7 +18,7 @@ struct OneScreenTests {
     return Array(lines)
   }
 
-  @Test("a comparison of twelve designs with warnings, in a pipe and on terminals")
+  @Test("a comparison of twelve designs with warnings, in a pipe and on terminals", .long)
   func slowTierComparison() throws {
     let scratch = try Scratch()
     let command = "simrun compare \(Self.own) \(Self.small) \(Self.grid) -o o"
@@ -35,7 +36,7 @@ struct OneScreenTests {
     #expect(verbose.contains("Each design ran once") && verbose.split(separator: "\n").allSatisfy { $0.count <= 80 })
   }
 
-  @Test("a run with every part of the platform, and headroom")
+  @Test("a run with every part of the platform, and headroom", .long)
   func slowTierRunAndHeadroom() throws {
     // The second width reuses the results of the first.
     let scratch = try Scratch()
@@ -53,7 +54,7 @@ struct OneScreenTests {
     Self.check(try scratch.shell("COLUMNS=\(width) \(headroom) 2>&1").output, width: width)
   }
 
-  @Test("the help leads with six verbs, names all others, and its examples work in an empty folder")
+  @Test("the help leads with six verbs, names all others, and its examples work in an empty folder", .long)
   func slowTierHelp() throws {
     let lines = Self.check(try Tool.call("--help").output)
     let first = try #require(lines.firstIndex(of: "Verbs:")) + 1

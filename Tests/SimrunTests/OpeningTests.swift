@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("Pages open with the answer")
@@ -9,7 +10,7 @@ struct OpeningTests {
 
   private func number(_ text: Substring) -> Double { Double(text.replacing(",", with: "")) ?? .nan }
 
-  @Test("the headline of an incident has its size, and the first chart sets its sites against the rest")
+  @Test("the headline of an incident has its size, and the first chart sets its sites against the rest", .long)
   func slowTierIncident() throws {
     let scratch = try Scratch()
     let failures =
@@ -88,7 +89,7 @@ struct OpeningTests {
     #expect(try scratch.files("f")["fit.html"] == nil)
   }
 
-  @Test("the page of --against opens with the verdict, also when it is made again")
+  @Test("the page of --against opens with the verdict, also when it is made again", .long)
   func slowTierAgainst() throws {
     let scratch = try Scratch()
     let result = try scratch.shell(

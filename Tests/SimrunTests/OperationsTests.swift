@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("Settings on the command line")
@@ -16,7 +17,7 @@ struct OperationsTests {
     return try #require(events.firstMatch(of: /slots moved in ([0-9.]+) s/).flatMap { Double($0.1) })
   }
 
-  @Test("a reshard moves all keys, even if there are fewer than slots, and waits for each MIGRATE's round trip")
+  @Test("a reshard moves all keys, even if there are fewer than slots, and waits for each MIGRATE's round trip", .long)
   func slowTierReshardTimes() throws {
     let small = try reshard(#""keys": 8192, "key_bytes": "100B""#)
     // A quarter of the keys moves, at 100 MB/s.

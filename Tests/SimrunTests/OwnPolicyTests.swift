@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("Formulas, plug-ins and bounds on the command line")
@@ -57,7 +58,7 @@ struct OwnPolicyTests {
   }
 
   @Test(
-    "and in a run of the caches, with any equipment",
+    "and in a run of the caches, with any equipment", .long,
     arguments: [
       ["cdn.edge.servers=1"], ["cdn.edge.prefill=popular", "cdn.edge.prefix_segments=2", "cdn.edge.servers=3"],
       ["cdn.edge.admission=second-hit", "cdn.edge.ttl=1h"],
@@ -73,7 +74,7 @@ struct OwnPolicyTests {
     #expect(counts.count == 2 && counts["cdn.edge.policy=lru"] == counts["cdn.edge.policy=plugin:mine"])
   }
 
-  @Test("and in a shadow, also upstream", arguments: ["edge", "regional"])
+  @Test("and in a shadow, also upstream", .long, arguments: ["edge", "regional"])
   func slowTierShadow(tier: String) throws {
     let result = try compare(
       Self.evening, "--set", #"cdn.regional={"count":1,"disk":"3GB","ttl":"2min","link":"100Gbit/s"}"#, "--plugin",
@@ -85,7 +86,7 @@ struct OwnPolicyTests {
   }
 
   @Test(
-    "a broken plug-in gets an error, and the other configurations finish",
+    "a broken plug-in gets an error, and the other configurations finish", .long,
     arguments: [
       ("return 1 / 0", "bad.py:5: in evict: ZeroDivisionError"), ("return 12345", "evict returned 12345"),
       ("__import__('time').sleep(600)", "did not answer within 5 s"), ("__import__('os').abort()", "by signal 6"),
@@ -124,7 +125,7 @@ struct OwnPolicyTests {
     }
   }
 
-  @Test("a class that asks for sessions is told of each, and its requests carry the video")
+  @Test("a class that asks for sessions is told of each, and its requests carry the video", .long)
   func slowTierSessions() throws {
     let code = """
       from mine import LRU
@@ -172,7 +173,7 @@ struct OwnPolicyTests {
     #expect(misses[0] == misses[1])
   }
 
-  @Test("the memory estimate counts the title tables of video-aware")
+  @Test("the memory estimate counts the title tables of video-aware", .long)
   func releaseTierMemory() throws {
     let gigabytes = try ["fifo", "video-aware"].map { policy in
       let output = try call("explain", Tool.path("scenarios/ugc.json"), "--set", "cdn.edge.policy=\(policy)").output
@@ -182,7 +183,7 @@ struct OwnPolicyTests {
     #expect((0.15...0.4).contains(gigabytes[1] - gigabytes[0]))
   }
 
-  @Test("a changed plug-in is run again")
+  @Test("a changed plug-in is run again", .long)
   func slowTierChanged() throws {
     let arguments = Self.fewViewers + ["--plugin", "mine.py", "--vary", "cdn.edge.policy=fifo,plugin:mine"]
     _ = try compare(arguments)
@@ -205,7 +206,7 @@ struct OwnPolicyTests {
     }
   }
 
-  @Test("a formula in a file is the same as on the command line, and an error in it has its line")
+  @Test("a formula in a file is the same as on the command line, and an error in it has its line", .long)
   func slowTierFormulaFile() throws {
     _ = try scratch.write("\u{FEFF}# Plays\r\nsqrt(title_rate)\r\n  * rendition_share\r\n", to: "my.score")
     let policies = "cdn.edge.policy=score:my.score,score:sqrt(title_rate)*rendition_share"
@@ -217,7 +218,7 @@ struct OwnPolicyTests {
     #expect(result.errors.contains("my.score:2:4") && result.errors.contains("'size'"), "\(result.errors)")
   }
 
-  @Test("the bounds follow the ranking, and a huge disk reaches the infinite cache", arguments: [weeks, evening])
+  @Test("the bounds follow the ranking, and a huge disk reaches the infinite cache", .long, arguments: [weeks, evening])
   func slowTierBounds(platform: [String]) throws {
     let platform = platform.map { $0.hasPrefix("cdn.edge.disk") ? "seed=2" : $0 }
     let result = try compare(
@@ -243,7 +244,7 @@ struct OwnPolicyTests {
     #expect(abs(share - (own - lru) / (bound - lru)) < 1e-3)
   }
 
-  @Test("video-aware has the same results alone and beside others, for any number of threads, and leaves theirs alone")
+  @Test("video-aware has the same results alone and beside others, for any number of threads, and leaves theirs alone", .long)
   func slowTierIndependence() throws {
     let platform = Self.weeks + ["--set", "cdn.history=6h"]
     _ = try compare(platform, "--vary", "cdn.edge.policy=s3fifo,video-aware", "-j", "1")
@@ -256,7 +257,7 @@ struct OwnPolicyTests {
     }
   }
 
-  @Test("on the library video-aware misses 5 % fewer bytes than the best classic policy, and writes half as much")
+  @Test("on the library video-aware misses 5 % fewer bytes than the best classic policy, and writes half as much", .long)
   func releaseTierLibrary() throws {
     let policies = ["video-aware", "lru", "s3fifo", "arc", "wtinylfu"]
     _ = try compare(

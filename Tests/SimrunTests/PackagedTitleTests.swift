@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("Catalogs of packaged titles, and audio in logs")
@@ -64,7 +65,7 @@ struct PackagedTitleTests {
   }
 
   @Test(
-    "the origin sends exactly the files that were requested, and a cache run agrees",
+    "the origin sends exactly the files that were requested, and a cache run agrees", .long,
     .enabled(if: FileManager.default.isExecutableFile(atPath: "/usr/bin/ffmpeg"), "needs ffmpeg"),
     arguments: [false, true])
   func slowTierFfmpeg(asHLS: Bool) throws {

@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("Media, QuantEval, ingest and the back end open with their answers")
@@ -62,7 +63,7 @@ struct PartVerdictTests {
     #expect(try shown("media check media/manifest.mpd", in: scratch).contains("playback would break, with 30 errors"))
   }
 
-  @Test("a failure of the encoding workers reports the titles that a run without it publishes")
+  @Test("a failure of the encoding workers reports the titles that a run without it publishes", .long)
   func slowTierLateTitles() throws {
     let scratch = try example("ingest-backlog")
     let run = "simrun run ingest-backlog.json --no-html --set viewers.memberships=10"
@@ -73,7 +74,7 @@ struct PartVerdictTests {
   }
 
   @Test(
-    "the settings of ingest and the services are ranked by their own results",
+    "the settings of ingest and the services are ranked by their own results", .long,
     arguments: [
       ("ingest-backlog", "ingest.workers.count=300,900 --until 3h", "p95 time to publish", "900"),
       ("ingest-backlog", "ingest.upload=synchronous,asynchronous", "p95 time to publish", "asynchronous"),

@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("simrun play, and manifests and traces in scenarios")
@@ -92,7 +93,7 @@ struct PlayTests {
     #expect(try run(manifest(rungs)).summary == run(manifest(rungs.reversed())).summary)
   }
 
-  @Test("a catalog has the same traffic however its audio and its video are cut")
+  @Test("a catalog has the same traffic however its audio and its video are cut", .long)
   func slowTierCatalogCuts() throws {
     let (six, two) = (#"<S d="6000" r="3"/>"#, #"<S d="2000" r="11"/>"#)
     let even = try run(manifest(timeline: six, audio: six))
@@ -109,7 +110,7 @@ struct PlayTests {
     #expect(try run(manifest(timeline: six)).summary != even.summary)
   }
 
-  @Test("an edge trace begins with its first row, in the units that the scenario sets")
+  @Test("an edge trace begins with its first row, in the units that the scenario sets", .long)
   func slowTierEdgeTrace() throws {
     let link = "network.edge_link=300Mbit/s"
     let early = try run(manifest(), trace: "0 6\n5 0.5\n10 8\n", "--set", link)

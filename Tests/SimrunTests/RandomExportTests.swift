@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("simrun fit on one demand in the layouts of seven vendors and two unknown ones")
@@ -35,7 +36,7 @@ struct RandomExportTests {
   func clean(vendor: RandomExport.Vendor) throws { try check(vendor, seed: nil) }
 
   @Test(
-    "with defects, plays and hours are within 3 %, or the refusal names the defect",
+    "with defects, plays and hours are within 3 %, or the refusal names the defect", .long,
     arguments: RandomExport.Vendor.allCases)
   func releaseTierDefects(vendor: RandomExport.Vendor) throws {
     for seed in 1...UInt64(8) { try check(vendor, seed: seed) }

@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("One log in random layouts")
@@ -32,10 +33,10 @@ struct RandomLayoutTests {
   @Test("fit is right without a warning for nine layouts in ten, and never silently wrong")
   func layouts() throws { try check(seeds: 0..<40) }
 
-  @Test("the same holds for 200 further layouts")
+  @Test("the same holds for 200 further layouts", .long)
   func releaseTierLayouts() throws { try check(seeds: 40..<240) }
 
-  @Test("the reference logs get no warning, and logs shows the evidence")
+  @Test("the reference logs get no warning, and logs shows the evidence", .long)
   func slowTierReferenceLogs() throws {
     let samples = Tool.path("Tests/Reference/logs/samples")
     let logs = try FileManager.default.contentsOfDirectory(atPath: samples).sorted().filter {

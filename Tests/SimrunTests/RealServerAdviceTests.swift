@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("From a log with expiry and tokens to directives and plans")
@@ -78,7 +79,7 @@ struct RealServerAdviceTests {
     #expect(!output.contains("--columns"))
   }
 
-  @Test("the cure is a row of its own, and no active line drops a token")
+  @Test("the cure is a row of its own, and no active line drops a token", .long)
   func slowTierDirectives() throws {
     try writeLog(query: Self.mixedQuery)
     let output = try shell("\(Self.fit); \(Self.compare)").unwrapped
@@ -92,7 +93,7 @@ struct RealServerAdviceTests {
     #expect(location.contains("\n# proxy_cache_key $scheme$proxy_host/$host$uri?v=$arg_v;"))
   }
 
-  @Test("Traffic Server is offered cache_promote, and Varnish gets a file")
+  @Test("Traffic Server is offered cache_promote, and Varnish gets a file", .long)
   func slowTierOtherServers() throws {
     try writeLog()
     try shell(
@@ -101,7 +102,7 @@ struct RealServerAdviceTests {
     #expect(options.contains("\n-s file,YOUR_PATH,"))
   }
 
-  @Test("a plan continues the night before, and replaces one for the same night", arguments: [1, 3])
+  @Test("a plan continues the night before, and replaces one for the same night", .long, arguments: [1, 3])
   func slowTierNights(servers: Int) throws {
     let plan = "\(Self.plan) --set cdn.edge.servers=\(servers)"
     try writeLog()

@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("the saving on recorded demand")
@@ -36,7 +37,7 @@ struct RecordedSavingTests {
     return 12 * (costs[0] - costs[1])
   }
 
-  @Test("it covers a whole repetition whatever the last week is, and its range has both weeks")
+  @Test("it covers a whole repetition whatever the last week is, and its range has both weeks", .long)
   func slowTierWholeRepetition() throws {
     let scratch = try fitted()
     let weeks = try [21, 28].map { try measuredSaving(scratch, "--days \($0)") }
@@ -52,14 +53,14 @@ struct RecordedSavingTests {
     }
   }
 
-  @Test("with a failure the range is assumed, although two weeks are recorded")
+  @Test("with a failure the range is assumed, although two weeks are recorded", .long)
   func slowTierAssumedRange() throws {
     let failure = #"--set 'failures=[{"at": "21:00", "what": "edge-link", "remaining": 0.9, "duration": "1h"}]'"#
     let text = try recommendation(fitted(), failure).text.unwrapped
     #expect(text.contains("assumed, because this run cannot compare two weeks of the record"), "\(text)")
   }
 
-  @Test("at the audience that it names, nothing is saved")
+  @Test("at the audience that it names, nothing is saved", .long)
   func slowTierBreakEvenAudience() throws {
     let scratch = try fitted()
     let price = "--set cdn.prices.storage_per_gb_month=0.5"

@@ -1,5 +1,6 @@
 import CSQLite
 import Foundation
+import TestTiers
 import Testing
 import TextFormats
 
@@ -71,7 +72,7 @@ struct ReleaseTests {
     #expect(try digest(#", "which": [0]"#) != all)
   }
 
-  @Test("short metric names, varied seeds and names with a slash work; an empty name is refused")
+  @Test("short metric names, varied seeds and names with a slash work; an empty name is refused", .long)
   func slowTierCommandLines() throws {
     let scratch = try Scratch.withReleases()
     #expect(try scratch.shell("\(Self.run) --fail-if 'first_byte_p95_s.mean > 0'").status == 3)
@@ -98,7 +99,7 @@ struct ReleaseTests {
   }
 
   @Test(
-    "a newer format is refused with a message that says so",
+    "a newer format is refused with a message that says so", .long,
     arguments: [
       #"echo '{"format_version": 2, "future": 1}' > new.json; simrun validate new.json"#,
       "simrun report o", "simrun explain tiny.json --against o", "\(run) -o p --baseline-dir o", "\(run) -o o",

@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("Results are replaced completely or not at all")
@@ -13,7 +14,7 @@ struct ReplacementTests {
   }
 
   @Test(
-    "a full disk leaves the earlier results",
+    "a full disk leaves the earlier results", .long,
     arguments: [
       (compare, "\(compare) --seed 5", 80), (sweep, "simrun sweep collect o", 60), (fit("muc1"), fit("ber2"), 20),
     ])

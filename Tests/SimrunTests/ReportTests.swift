@@ -1,6 +1,7 @@
 import Foundation
 import FoundationXML
 import Reporting
+import TestTiers
 import Testing
 
 @Suite("Report pages of runs")
@@ -96,7 +97,7 @@ struct ReportPageTests {
     #expect(chart.contains(">small</text>") && chart.contains(">large</text>"))
   }
 
-  @Test("a link that was full for minutes is named, though the mean over the sites was far from full")
+  @Test("a link that was full for minutes is named, though the mean over the sites was far from full", .long)
   func slowTierFullLink() throws {
     let scratch = try Scratch()
     func failure(_ remaining: String) -> String {

@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("Other prices in the same folder")
@@ -57,7 +58,7 @@ struct RepricingTests {
     return ["\(key)=" + (otherValues[key] ?? number.map { $0 + text.dropFirst(digits.count) } ?? text + "-new")]
   }
 
-  @Test("each key of the starter gives the results of a new folder, and only prices reuse the run")
+  @Test("each key of the starter gives the results of a new folder, and only prices reuse the run", .long)
   func slowTierEachKey() throws {
     let json = try JSONSerialization.jsonObject(with: Data(contentsOf: URL(filePath: scratch.path + "/small.json")))
     // Changes add up, so the one that makes the runs slower comes last.

@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("simrun run")
@@ -37,7 +38,7 @@ struct RunTests {
   }
 
   @Test(
-    "a run that runs ahead into a full link above the sites takes turns while it is full, or throughout if that is most of it",
+    "a run that runs ahead into a full link above the sites takes turns while it is full, or throughout if that is most of it", .long,
     arguments: [
       (minutes: 1, says: "ran in exact mode while an upstream link was full, first "),
       (minutes: 8, says: "exact, because an upstream link was full "),
@@ -99,7 +100,7 @@ struct RunTests {
     #expect(Set(sessions.compactMap { $0.split(separator: ",").last }).count > 1)
   }
 
-  @Test("more replications later take the finished ones over and leave the same bytes as all at once")
+  @Test("more replications later take the finished ones over and leave the same bytes as all at once", .long)
   func slowTierAddedReplications() throws {
     let scratch = try Scratch()
     func run(_ replications: String, _ folder: String, _ more: String...) throws -> String {
@@ -134,7 +135,7 @@ struct RunTests {
     #expect(try scratch.tables("a") == whole)
   }
 
-  @Test("replications are added until the intervals are narrow enough, the same number on any number of threads")
+  @Test("replications are added until the intervals are narrow enough, the same number on any number of threads", .long)
   func slowTierPrecision() throws {
     let scratch = try Scratch()
     func run(jobs: String, _ more: String...) throws -> Tool.Result {
@@ -152,7 +153,7 @@ struct RunTests {
     #expect(unknown.errors.contains("mean_bitrate_kbps"))
   }
 
-  @Test("an interrupted run exits with 130, marks its results and leaves no half-written file")
+  @Test("an interrupted run exits with 130, marks its results and leaves no half-written file", .long)
   func slowTierInterrupted() throws {
     let scratch = try Scratch()
     let result = try Tool.call(

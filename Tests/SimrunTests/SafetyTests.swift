@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("Results are whole or not there")
@@ -24,7 +25,7 @@ struct SafetyTests {
     }
   }
 
-  @Test("kill -9 at any moment leaves whole files only, and a rerun completes to the same bytes")
+  @Test("kill -9 at any moment leaves whole files only, and a rerun completes to the same bytes", .long)
   func slowTierKilled() throws {
     let scratch = try Scratch()
     let arguments = [smoke, "--until", "8min", "--replications", "2", "--jobs", "1", "--quiet"]
@@ -115,7 +116,7 @@ struct SafetyTests {
     #expect(try scratch.files("a")["run.json"]?.contains("\"status\": \"incomplete\"") == true)
   }
 
-  @Test("two runs into one folder do not mix: the second is told who writes there")
+  @Test("two runs into one folder do not mix: the second is told who writes there", .long)
   func slowTierLocked() throws {
     let scratch = try Scratch()
     let folder = "\(scratch.path)/shared"

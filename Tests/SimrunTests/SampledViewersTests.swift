@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("viewers.sample_rate on the command line")
@@ -88,7 +89,7 @@ struct SampledViewersTests {
   }
 
   @Test(
-    "a full upstream link in one configuration has everyone played in all, and a full edge link does not",
+    "a full upstream link in one configuration has everyone played in all, and a full edge link does not", .long,
     arguments: [
       (wideOrigin, "network.edge_link=300Gbit/s,200Mbit/s", 2.0),
       (wideEdge, "network.origin_link=100Gbit/s,100Mbit/s", 0.0),
@@ -115,7 +116,7 @@ struct SampledViewersTests {
     #expect((3...4).contains(times[1] / times[0]))
   }
 
-  @Test("a retry storm develops as with everyone played")
+  @Test("a retry storm develops as with everyone played", .long)
   func slowTierRetryStorm() throws {
     let scratch = try Scratch()
     let tables = try [1, 20].map { rate in
@@ -137,7 +138,7 @@ struct SampledViewersTests {
     }
   }
 
-  @Test("explain expects less time and memory when fewer viewers are played")
+  @Test("explain expects less time and memory when fewer viewers are played", .long)
   func slowTierExpectedCost() throws {
     func estimate(_ name: String, rate: String) throws -> Double {
       let result = try Tool.call(["explain", Tool.path("scenarios/peak.json"), "--set", "viewers.sample_rate=\(rate)"])

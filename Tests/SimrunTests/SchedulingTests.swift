@@ -1,11 +1,12 @@
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("What all commands get from the scheduler")
 struct SchedulingTests {
   private static let own = Tool.path("Tests/Fixtures/advice/own.json")
 
-  @Test("an interrupted headroom --growth resumes, and gives the tables of an undisturbed one")
+  @Test("an interrupted headroom --growth resumes, and gives the tables of an undisturbed one", .long)
   func slowTierResumedGrowth() throws {
     let scratch = try Scratch()
     let command = ["headroom", Self.own, "--growth", "70%", "--jobs", "1", "--no-html", "--out"]

@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("The starter scenario")
@@ -75,7 +76,7 @@ struct StarterTests {
     }
   }
 
-  @Test("without any one key, the answer stays, or the command is refused, or Assumed names the key")
+  @Test("without any one key, the answer stays, or the command is refused, or Assumed names the key", .long)
   func slowTierLeavingOutEachKey() throws {
     let text = try scratch.shell("simrun init service > /dev/null; simrun validate --plain service.json").output
     let starter = try JSONSerialization.jsonObject(with: Data(text.utf8))

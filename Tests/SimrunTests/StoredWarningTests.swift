@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("Stored warnings and counts of zero")
@@ -8,7 +9,7 @@ struct StoredWarningTests {
   private static let varied = "--vary cdn.edge.policy=lru,fifo --replications 1"
 
   @Test(
-    "run.json, the terminal and the page have the same warnings",
+    "run.json, the terminal and the page have the same warnings", .long,
     arguments: [
       "simrun run \(cold)", "simrun run \(cold) -q", "simrun compare \(cold) \(varied)",
       "simrun headroom \(cold) --set warmup=1min",

@@ -1,11 +1,12 @@
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("simrun compare, verify, schema")
 struct StudyVerbTests {
   private let smoke = Tool.path("scenarios/smoke.json")
 
-  @Test("a comparison pairs replications, writes compare.csv, and fails where a threshold is met")
+  @Test("a comparison pairs replications, writes compare.csv, and fails where a threshold is met", .long)
   func slowTierCompare() throws {
     let scratch = try Scratch()
     func compare(_ condition: String, jobs: String, out: String) throws -> Tool.Result {
@@ -65,7 +66,7 @@ struct StudyVerbTests {
     #expect(!result.output.contains("+-"))
   }
 
-  @Test("nine configurations are answered with a recommendation and a short table, ranked by what is asked for")
+  @Test("nine configurations are answered with a recommendation and a short table, ranked by what is asked for", .long)
   func slowTierRanking() throws {
     func compare(_ options: String...) throws -> Tool.Result {
       try Tool.call(

@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("simrun swarm")
@@ -14,7 +15,7 @@ struct SwarmTests {
     return try Tool.call(["swarm", scratch.write(text, to: "smoke.json")] + arguments)
   }
 
-  @Test("the platforms that it draws are valid, and keep their invariants", arguments: ["exact", "fast"])
+  @Test("the platforms that it draws are valid, and keep their invariants", .long, arguments: ["exact", "fast"])
   func slowTierPlatforms(fidelity: String) throws {
     let swarm = try Tool.call("swarm", Self.scenario, "--fidelity", fidelity, "--seeds", "7", "--quiet")
     #expect(swarm.output == "7 scenarios, 0 failed\n")
@@ -23,7 +24,7 @@ struct SwarmTests {
   }
 
   @Test(
-    "relations hold with catch-up, resyncs, moved and earlier viewers, and a reshard that outlasts the run",
+    "relations hold with catch-up, resyncs, moved and earlier viewers, and a reshard that outlasts the run", .long,
     arguments: [1060, 1084, 1117, 1127, 1162, 2239, 2242, 3014])
   func slowTierRelations(seed: Int) throws {
     let swarm = try swarmOnOneLadder("--seed", "\(seed)")
@@ -31,33 +32,33 @@ struct SwarmTests {
   }
 
   @Test(
-    "relations hold in fast mode with varying lines, replaced segments, tiny links, few sampled segments and endless seeks",
+    "relations hold in fast mode with varying lines, replaced segments, tiny links, few sampled segments and endless seeks", .long,
     arguments: [5062, 5187, 5208, 6123, 6130, 6295, 6327, 7421, 7438, 8453, 9001, 9238, 9284, 11436])
   func slowTierFastRelations(seed: Int) throws {
     let swarm = try swarmOnOneLadder("--fidelity", "fast", "--seed", "\(seed)")
     #expect(swarm.status == 0, "\(swarm.output)")
   }
 
-  @Test("each shortcut agrees with its reference", arguments: [1, 2, 4, 5, 6, 7, 8, 9, 10, 13])
+  @Test("each shortcut agrees with its reference", .long, arguments: [1, 2, 4, 5, 6, 7, 8, 9, 10, 13])
   func slowTierAgreement(seed: Int) throws {
     let swarm = try Tool.call("swarm", Self.scenario, "--agree", "--from", "\(seed)", "--seeds", "1")
     #expect(swarm.output.hasSuffix("0 failed, 0 excused by a warning (0 of them slices)\n"), "\(swarm.output)")
     #expect(swarm.output.contains("% (bound ") && swarm.output.contains("--agree --seed \(seed)\n"))
   }
 
-  @Test("the advice obeys its laws", arguments: 1...4)
+  @Test("the advice obeys its laws", .long, arguments: 1...4)
   func slowTierLaws(seed: Int) throws {
     let swarm = try Tool.call("swarm", "--laws", "--seed", "\(seed)")
     #expect(swarm.status == 0 && swarm.output.hasPrefix("seed \(seed): ok, "), "\(swarm.output)")
   }
 
-  @Test("the advice obeys its laws on many platforms")
+  @Test("the advice obeys its laws on many platforms", .long)
   func releaseTierLaws() throws {
     let swarm = try Tool.call("swarm", "--laws", "--from", "5", "--seeds", "60", "--quiet")
     #expect(swarm.output == "60 scenarios, 0 failed\n")
   }
 
-  @Test("findings come in the order of their seeds, and one seed alone tells the same")
+  @Test("findings come in the order of their seeds, and one seed alone tells the same", .long)
   func slowTierOrder() throws {
     let arguments = ["swarm", Self.scenario, "--kind", "cluster", "--from", "3", "--seeds", "3"]
     let both = try Tool.call(arguments + ["--jobs", "2"])

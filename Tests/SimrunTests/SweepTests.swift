@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("Sweeps")
@@ -113,7 +114,7 @@ struct SweepTests {
     #expect(result.output.hasSuffix("waited 2 times\n"))
   }
 
-  @Test("the Job's memory limit is half as much again as its scenario needs, also with s3fifo")
+  @Test("the Job's memory limit is half as much again as its scenario needs, also with s3fifo", .long)
   func slowTierJobMemory() throws {
     let job = try String(contentsOfFile: Tool.path("scripts/kubernetes/sweep.yaml"), encoding: .utf8)
     let limit = try #require(job.firstMatch(of: /limits: \{ memory: (\d+)Gi/).flatMap { Double($0.1) }) * 1.073

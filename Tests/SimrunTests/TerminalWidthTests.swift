@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 @testable import simrun
@@ -74,7 +75,7 @@ struct TerminalWidthTests {
     }
   }
 
-  @Test("help texts and usage errors", arguments: [80, 100])
+  @Test("help texts and usage errors", .long, arguments: [80, 100])
   func slowTierHelp(width: Int) throws {
     let paths = [""] + Simrun.table.allVerbs.map { $0.path.joined(separator: " ") }
     let commands = paths.flatMap { ["\($0) --help", "\($0) --an-option-with-a-long-name-that-no-command-has"] }
@@ -94,7 +95,7 @@ struct TerminalWidthTests {
     #expect(lines.count { $0.hasPrefix("status ") } == commands.count && excess(lines, width: width) == [])
   }
 
-  @Test("the results of every command", arguments: [80, 100])
+  @Test("the results of every command", .long, arguments: [80, 100])
   func slowTierResults(width: Int) throws {
     for (path, _) in Simrun.table.callableVerbs {
       #expect(Self.uses.contains { $0.split(separator: " ").starts(with: path.map { $0[...] }) }, "\(path)")

@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("Matching today's figures")
@@ -68,7 +69,7 @@ struct TodayTests {
     #expect(isNear(found["month_peak_viewers"], 4_167, 0.05))
   }
 
-  @Test("the matched file keeps comments and paths, stays as it is, and gives a saving its range")
+  @Test("the matched file keeps comments and paths, stays as it is, and gives a saving its range", .long)
   func slowTierMatchedFile() throws {
     try write(today: figures)
     #expect(try call("simrun s.json --no-html").unwrapped.contains("Today the scenario differs: viewing hours -"))
@@ -204,9 +205,9 @@ struct TodayTests {
     if hasSites { #expect(abs((found["month_byte_hit_ratio"] ?? 0) - (real["month_byte_hit_ratio"] ?? 1)) <= 0.01) }
   }
 
-  @Test("a random service is recovered from its figures", arguments: [1, 11])
+  @Test("a random service is recovered from its figures", .long, arguments: [1, 11])
   func slowTierRandomServices(seed: Int) throws { try recover(seed: seed) }
 
-  @Test("so are more of them", arguments: (2...20).filter { $0 != 11 })
+  @Test("so are more of them", .long, arguments: (2...20).filter { $0 != 11 })
   func releaseTierRandomServices(seed: Int) throws { try recover(seed: seed) }
 }

@@ -1,5 +1,6 @@
 import Foundation
 import SimEngine
+import TestTiers
 import Testing
 
 @Suite("the channels of a table of viewers")
@@ -64,7 +65,7 @@ struct ViewerTableTests {
     return (Set(names), result.output, result.errors.split(whereSeparator: \.isWhitespace).joined(separator: " "))
   }
 
-  @Test("nine in ten drawn tables are read right, and a warning names each misread column")
+  @Test("nine in ten drawn tables are read right, and a warning names each misread column", .long)
   func slowTierDrawnTables() throws {
     let right = try (1...60).count { seed in
       let table = DrawnTable(seed: UInt64(seed))
@@ -137,7 +138,7 @@ struct ViewerTableTests {
     #expect(try fit(table(["time,viewers", "@,+"], date: "13/04/2026")).errors == "")
   }
 
-  @Test("a weekly match counts 30/7 times a month, however many days the table has", arguments: [9, 37])
+  @Test("a weekly match counts 30/7 times a month, however many days the table has", .long, arguments: [9, 37])
   func slowTierWholeWeeks(days: Int) throws {
     let scratch = try Scratch()
     let rows = (0..<days * 96).map { "\(1_772_841_600 + 900 * $0),\(60..<68 ~= $0 % 672 ? 2_000 + $0 / 672 : 0)\n" }

@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("simrun fit on session exports and daily plays")
@@ -117,7 +118,7 @@ struct ViewingDataTests {
     #expect(result.output.unwrapped.contains("does not show how popularity changes"))
   }
 
-  @Test("headroom keeps the sessions of a run that outlasts them")
+  @Test("headroom keeps the sessions of a run that outlasts them", .long)
   func slowTierHeadroom() throws {
     let scratch = try Scratch()
     let result = try scratch.shell(

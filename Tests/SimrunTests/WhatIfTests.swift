@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("simrun what-if")
@@ -86,27 +87,27 @@ struct WhatIfTests {
     #expect(try column("today") != column("changed"))
   }
 
-  @Test("each option gives the figures of two plain runs", arguments: Platform.allCases, options)
+  @Test("each option gives the figures of two plain runs", .long, arguments: Platform.allCases, options)
   func releaseTierEachOption(platform: Platform, option: String) throws {
     try ask(option, about: platform)
     try expectFiguresOfPlainRuns()
   }
 
-  @Test("all options together give the figures of two plain runs", arguments: Platform.allCases)
+  @Test("all options together give the figures of two plain runs", .long, arguments: Platform.allCases)
   func slowTierAllOptions(platform: Platform) throws {
     try ask(Self.options.joined(separator: " "), about: platform)
     try expectFiguresOfPlainRuns()
   }
 
   @Test(
-    "the traffic on demand and live follows the ladder and the codec",
+    "the traffic on demand and live follows the ladder and the codec", .long,
     arguments: [("--bitrates 75%", 0.75), ("--top-rung 2Mbps", 0.5), ("--codec av1:devices=40%,rate=0.5", 0.8)])
   func slowTierTraffic(option: String, expected: Double) throws {
     try ask(option)
     #expect(try abs(ratio("month_traffic_bytes all") - expected) < 0.025)
   }
 
-  @Test("a codec at the same rate changes no traffic, also where lines vary", arguments: 1...3)
+  @Test("a codec at the same rate changes no traffic, also where lines vary", .long, arguments: 1...3)
   func slowTierEqualCodec(seed: Int) throws {
     try ask(
       #"--codec av1:devices=40%,rate=1 --set live=[] --set viewers.access=[{"share":1,"rate":"4Mbps","line":"mobile"}]"#
@@ -116,7 +117,7 @@ struct WhatIfTests {
     }
   }
 
-  @Test("the stated share of recorded sessions plays a new codec")
+  @Test("the stated share of recorded sessions plays a new codec", .long)
   func slowTierRecordedCodec() throws {
     let savings = try ["40%", "100%"].map { share in
       try ask("--codec av1:devices=\(share),rate=0.5", about: .fitted)
@@ -156,7 +157,7 @@ struct WhatIfTests {
     #expect(try abs(ratio("provider_bytes oak") - 0.8 / 1.1) < 0.08)
   }
 
-  @Test("an outage defaults to the busiest hour and day, and the answer says what viewers see")
+  @Test("an outage defaults to the busiest hour and day, and the answer says what viewers see", .long)
   func slowTierOutage() throws {
     let answer = try ask(
       "--outage south --play --set live=[] --set viewers.memberships=40000 --set viewers.weekly=[1,1,1,2,1,1,1] --set cdn.overflow=null"
@@ -177,7 +178,7 @@ struct WhatIfTests {
     #expect(!page.contains("Mon 18:00"))
   }
 
-  @Test("the starters match their own figures, and answer on one screen", arguments: ["broadcaster", "buyer"])
+  @Test("the starters match their own figures, and answer on one screen", .long, arguments: ["broadcaster", "buyer"])
   func releaseTierStarters(name: String) throws {
     let questions = try run("init \(name)").matches(of: /simrun (what-if .*)/).map { String($0.1) }
     #expect(questions.count == 5)
@@ -220,7 +221,7 @@ struct WhatIfTests {
     #expect(!summary.contains("busiest resource"))
   }
 
-  @Test("a comparison names a varied codec, and the fitted devices beside a varied ladder")
+  @Test("a comparison names a varied codec, and the fitted devices beside a varied ladder", .long)
   func slowTierNames() throws {
     let line = [
       "compare tv.json --replications 1 --no-html -j 1 --set live=[] --set today.bill=1 --set catalog.heights=[360,540,720]",

@@ -1,5 +1,6 @@
 import Foundation
 import SimEngine
+import TestTiers
 import Testing
 
 @Suite("Verdicts that count everything")
@@ -108,7 +109,7 @@ struct WholeVerdictTests {
     #expect(abs(unused.reduce(carried, +) - 1e6) < 1e-3)
   }
 
-  @Test("the peaks of a played event add up, in the summary and in the time series")
+  @Test("the peaks of a played event add up, in the summary and in the time series", .long)
   func slowTierOneBasis() throws {
     let event =
       #"live=[{"name":"final","start":"20:00","length":"15min","segment":"4s","latency":"20s","audience":{"viewers":1500}}]"#
@@ -119,7 +120,7 @@ struct WholeVerdictTests {
     #expect(abs((series.max() ?? 0) / vendor - 1) < 0.001)
   }
 
-  @Test("headroom prices an outage as a run of that outage does, and weighs the purchase against it")
+  @Test("headroom prices an outage as a run of that outage does, and weighs the purchase against it", .long)
   func slowTierOutage() throws {
     let output = try call("headroom platform.json", set: ["cdn.capacity.target=1"])
     #expect(output.contains("such outages a year"), "\(output)")
@@ -152,7 +153,7 @@ struct WholeVerdictTests {
   }
 
   @Test(
-    "in comparisons of the cluster and the back end, the winner has no more harm than the reference", arguments: 0..<9)
+    "in comparisons of the cluster and the back end, the winner has no more harm than the reference", .long, arguments: 0..<9)
   func slowTierHarm(seed: Int) throws {
     var stream = RandomStream(StreamKey(seed: UInt64(seed), replication: 0, entity: "test", purpose: "harm"))
     let stall = #"cluster.events=[{"at":"00:00:10","action":"freeze","for":"\#(3 + stream.below(6))s"}]"#
@@ -177,7 +178,7 @@ struct WholeVerdictTests {
     #expect(totals[0] <= totals[1])
   }
 
-  @Test("the timeout example recommends 5 s", arguments: [2, 5, 10])
+  @Test("the timeout example recommends 5 s", .long, arguments: [2, 5, 10])
   func releaseTierTimeout(replications: Int) throws {
     _ = try scratch.shell("simrun init cluster-node-timeout")
     let output = try call("run cluster-node-timeout.json --replications \(replications)")

@@ -1,4 +1,5 @@
 import Foundation
+import TestTiers
 import Testing
 
 @Suite("Bills, purchases and winners where two features meet")
@@ -74,7 +75,7 @@ struct WrongAdviceTests {
     #expect(try abs(meanWorstPeak(in: "a") / meanWorstPeak(in: "whole") - 1) < 0.12)
   }
 
-  @Test("--growth starts from today's bill, with its overflow")
+  @Test("--growth starts from today's bill, with its overflow", .long)
   func slowTierToday() throws {
     let full = ["network.edge_link=300Mbit/s", "cdn.overflow={}"]
     let output = try call(["headroom", own, "--growth", "10%"], set: full, into: "g")

@@ -2,6 +2,7 @@ import Foundation
 import Platform
 import Scenarios
 import SimEngine
+import TestTiers
 import Testing
 import TextFormats
 @testable import Findings
@@ -11,7 +12,7 @@ import TextFormats
 
 @Suite("Cluster swarm")
 struct ClusterSwarmTests {
-  @Test("whatever happens to a cluster, its invariants hold", arguments: 1...60)
+  @Test("whatever happens to a cluster, its invariants hold", .long, arguments: 1...60)
   func slowTierInvariants(seed: Int) throws {
     var swarm = ClusterSwarm(seed: seed)
     let text = """
@@ -33,7 +34,7 @@ struct ClusterSwarmTests {
     #expect(explained.allSatisfy { $0[5] != .text("") })
   }
 
-  @Test("seeds that once broke something stay whole", arguments: [85, 162])
+  @Test("seeds that once broke something stay whole", .long, arguments: [85, 162])
   func slowTierMended(seed: Int) throws {
     let smoke = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
       .deletingLastPathComponent().appendingPathComponent("scenarios/smoke.json")

@@ -3,6 +3,7 @@ import Platform
 import Reporting
 import Scenarios
 import SimEngine
+import TestTiers
 import Testing
 
 @testable import Runs
@@ -39,7 +40,7 @@ struct FailureEffectTests {
     return ([worst].compactMap(\.self) + effects.others()).joined(separator: "\n")
   }
 
-  @Test("a link that is cut but stays large enough has an effect in at most 2 of 20 seeds", arguments: modes)
+  @Test("a link that is cut but stays large enough has an effect in at most 2 of 20 seeds", .long, arguments: modes)
   func releaseTierNoEffect(mode: [String]) throws {
     // Every other seed has no unaffected site to compare with.
     let reports = try (1...20).map {
@@ -48,7 +49,7 @@ struct FailureEffectTests {
     #expect(reports.count { $0.hasPrefix("No effect beyond noise") } >= 18, "\(reports)")
   }
 
-  @Test("a link that is cut to half of its peak traffic has an effect in all 20 seeds")
+  @Test("a link that is cut to half of its peak traffic has an effect in all 20 seeds", .long)
   func slowTierFullLink() throws {
     let peak = try #require(try run(Self.modes[0], seed: 1).value(Metrics.edgeLinks.peakUse))
     for seed in 1...20 {

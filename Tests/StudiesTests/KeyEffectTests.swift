@@ -4,6 +4,7 @@ import Platform
 import PlayerModel
 import Scenarios
 import SimEngine
+import TestTiers
 import Testing
 import TextFormats
 
@@ -60,7 +61,7 @@ struct KeyEffectTests {
     }
   }
 
-  @Test("changing a key changes the result that the table names, in its direction", arguments: entries)
+  @Test("changing a key changes the result that the table names, in its direction", .long, arguments: entries)
   func slowTierEffect(entry: Entry) throws {
     _ = Self.models
     // The first tier of a price list begins at zero.
@@ -127,7 +128,7 @@ struct KeyEffectTests {
     #expect(try warnings("cdn.edge.disk=1GB") == [])
   }
 
-  @Test("random scenarios break no relation", arguments: [Fidelity.exact, .fast])
+  @Test("random scenarios break no relation", .long, arguments: [Fidelity.exact, .fast])
   func slowTierRelations(fidelity: Fidelity) throws {
     let swarm = SwarmStudy(
       around: try ScenarioFile(path: "\(Self.folder)/../../../scenarios/smoke.json"), fidelity: fidelity)

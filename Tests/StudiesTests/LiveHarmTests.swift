@@ -3,6 +3,7 @@ import Platform
 import Reporting
 import Scenarios
 import SimEngine
+import TestTiers
 import Testing
 import TextFormats
 
@@ -58,7 +59,7 @@ struct LiveHarmTests {
   }
 
   @Test(
-    "played viewers return too, and the loss of the only vendor is reported",
+    "played viewers return too, and the loss of the only vendor is reported", .long,
     arguments: [["fidelity=exact"], ["fidelity=fast", "viewers.sample_rate=2"]], [curve, wave])
   func slowTierPlayedOutage(mode: [String], audience: String) throws {
     let normal = try run(Self.onlyVendor + mode, viewers: 200, audience: audience)

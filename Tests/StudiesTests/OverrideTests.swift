@@ -2,6 +2,7 @@ import Foundation
 import Platform
 import Scenarios
 import SimEngine
+import TestTiers
 import Testing
 import TextFormats
 
@@ -76,7 +77,7 @@ struct OverrideTests {
     return checked
   }
 
-  @Test("--set, --vary and an edit agree for every key, on a short scenario and on its full copy")
+  @Test("--set, --vary and an edit agree for every key, on a short scenario and on its full copy", .long)
   func releaseTierEveryKey() throws {
     let base = try Self.file(Self.short())
     #expect(try walk(base.scenario, below: "", base: base) > 250)
@@ -138,7 +139,7 @@ struct OverrideTests {
     #expect(sites.map(\.servers) == [3, 2])
   }
 
-  @Test("without any one group of keys, a scenario runs or is refused", arguments: ["exact", "fast", "caches"])
+  @Test("without any one group of keys, a scenario runs or is refused", .long, arguments: ["exact", "fast", "caches"])
   func releaseTierOmittedGroups(fidelity: String) throws {
     let small = [
       ("fidelity", fidelity), ("duration", "20s"), ("viewers.memberships", "600"), ("cdn.edge.prefill", "empty"),

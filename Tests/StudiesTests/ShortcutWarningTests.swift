@@ -2,6 +2,7 @@ import Foundation
 import Platform
 import Scenarios
 import SimEngine
+import TestTiers
 import Testing
 import TextFormats
 
@@ -95,7 +96,7 @@ struct ShortcutWarningTests {
     #expect(try !warns(run("fidelity=caches", "cdn.edge.disk=1MB")))
   }
 
-  @Test("the platforms of swarm --agree are valid")
+  @Test("the platforms of swarm --agree are valid", .long)
   func releaseTierOrdinaryPlatforms() throws {
     for seed in 1..<500 {
       let platform = OrdinaryPlatform(seed: seed)

@@ -1,10 +1,11 @@
 import Foundation
+import TestTiers
 import Testing
 import TextFormats
 
 @Suite("Any text survives being written")
 struct EscapingTests {
-  @Test("every Unicode scalar comes back from JSON as it is printed, by two parsers")
+  @Test("every Unicode scalar comes back from JSON as it is printed, by two parsers", .long)
   func slowTierJson() throws {
     var random = TestRandom(state: 1)
     let controls = (UInt8.min...UInt8.max).map { Unicode.Scalar($0) }

@@ -1,5 +1,6 @@
 import Scenarios
 import SimEngine
+import TestTiers
 import Testing
 
 @testable import Findings
@@ -73,7 +74,7 @@ struct CacheFaultTests {
     #expect(try bytes(timeout: "60s") < 0.1 * bytes(timeout: "1s"))
   }
 
-  @Test("fills go on after an outage", arguments: modes, ["20:01", "20:02:10"])
+  @Test("fills go on after an outage", .long, arguments: modes, ["20:01", "20:02:10"])
   func slowTierInterrupted(mode: String, start: String) throws {
     let planned = try night(mode, servers: 2).value("fill_bytes")
     #expect(planned > 1e9)

@@ -1,49 +1,40 @@
 import Scenarios
+import SimEngine
 import Testing
+import TextFormats
 
 @testable import Findings
 @testable import PlatformCore
 
-@Suite("Misses that no policy causes")
+@Suite("Misses by cause")
 struct MissCauseTests {
-  private static let modes = ["exact", "fast", "caches"]
-
-  private static func run(_ mode: String, _ overrides: String...) throws -> PlatformResults {
-    try TestPlatform.run(
-      [
-        "duration=10min", "warmup=0s", "viewers.premiere=null", "viewers.memberships=1000", "cdn.edge.disk=2TB",
-        #"viewers.access=[{"share": 1, "rate": "20Mbit/s"}]"#, "network.origin_link=50Gbit/s",
-        "network.edge_link=10Gbit/s", "cdn.sample_rate=1", "fidelity=\(mode)",
-      ] + overrides)
+  private func misses(_ overrides: [String]) throws -> [String: Int64] {
+    let results = try TestPlatform.run(["warmup=0s"] + overrides)
+    let edge = try #require(results.cdn.first { $0.tier == "edge" && $0.entity == "all" })
+    #expect(edge.missesByCause.reduce(0, +) == edge.requests - edge.hits)
+    return Dictionary(uniqueKeysWithValues: zip(CDNRow.missCauses, edge.missesByCause))
   }
 
-  @Test("without revalidation, each expired segment is fetched instead", arguments: modes)
-  func refetch(mode: String) throws {
-    let revalidated = try Self.run(mode, "cdn.edge.ttl=20s")
-    let fetched = try Self.run(mode, "cdn.edge.ttl=20s", "cdn.edge.revalidate=false")
-    #expect(fetched.value("confirmations") == 0)
-    #expect(abs(fetched.value("origin_requests") / revalidated.value("confirmations") - 1) < 0.05)
+  @Test("a cold disk with room for everything misses each segment once, a small one again and again")
+  func capacity() throws {
+    let roomy = try misses(["cdn.edge.prefill=empty", "cdn.edge.disk=1TB"])
+    #expect(roomy["compulsory", default: 0] > 1_000 && roomy["capacity"] == 0)
+    let small = try misses(["cdn.edge.prefill=empty", "cdn.edge.disk=200MB"])
+    #expect(small["capacity", default: 0] > 1_000)
   }
 
-  @Test("a cache that holds everything misses the share with keys of their own", arguments: modes, [1, 3])
-  func sessionKeys(mode: String, servers: Int) throws {
-    let results = try Self.run(
-      mode, #"cdn.edge.session_keys={"cmcd": 0.1, "token": 0.2}"#, "cdn.edge.servers=\(servers)",
-      "cdn.edge.load_factor=100")
-    #expect(abs(results.value("byte_hit_ratio") - 0.7) < 0.02)
+  @Test("what a site had before the run and evicted is no compulsory miss")
+  func warm() throws {
+    let cold = try misses(["cdn.edge.prefill=empty"])
+    let warm = try misses([])
+    #expect(warm["compulsory", default: 0] < cold["compulsory", default: 0])
+    #expect(warm["capacity", default: 0] > 0)
   }
 
-  @Test("their copies push others out, unless the cache waits for a second request", arguments: modes)
-  func pollution(mode: String) throws {
-    func keptShare(_ policy: String) throws -> Double {
-      let ratios = try ["0", "0.5"].map {
-        try Self.run(mode, "cdn.edge.disk=2GB", "cdn.edge.policy=\(policy)", "cdn.edge.session_keys.token=\($0)")
-          .value("byte_hit_ratio")
-      }
-      return ratios[1] / ratios[0]
-    }
-    let ofLRU = try keptShare("lru")
-    #expect(ofLRU < 0.45)
-    #expect(try keptShare("nginx:inactive=30d,min-uses=2") > ofLRU)
+  @Test("what admission turned away misses by admission")
+  func admission() throws {
+    let refused = try misses(["cdn.edge.prefill=empty", "cdn.edge.admission=second-hit", "cdn.edge.policy=sieve"])
+    #expect(
+      refused["admission", default: 0] > 100 && refused["compulsory", default: 0] > refused["admission", default: 0])
   }
 }

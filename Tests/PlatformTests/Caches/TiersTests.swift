@@ -1,5 +1,6 @@
 import Scenarios
 import SimEngine
+import TestTiers
 import Testing
 import TextFormats
 
@@ -153,7 +154,7 @@ struct TiersTests {
     #expect(shielded.cdn.filter { $0.tier == "shield" }.count == 1)
   }
 
-  @Test("what a cache can have, a cache of every tier can have")
+  @Test("what a cache can have, a cache of every tier can have", .long)
   func slowTierEveryTier() throws {
     let cache = #""memory": "500MB", "disk_latency": "5ms", "link": "1Gbit/s", "servers": 2"#
     let regional = "cdn.regional={ \(cache), \"disk\": \"1GB\", \"count\": 1 }"

@@ -1,4 +1,5 @@
 import Scenarios
+import TestTiers
 import Testing
 
 @testable import Findings
@@ -15,7 +16,7 @@ struct AudioTests {
   }
 
   @Test(
-    "every fidelity has the audio hits and the origin traffic of exact mode",
+    "every fidelity has the audio hits and the origin traffic of exact mode", .long,
     arguments: [
       ["fidelity=fast"], ["fidelity=fast", "cdn.sample_rate=5"], ["fidelity=fast", "viewers.sample_rate=4"],
       ["fidelity=caches", "cdn.sample_rate=5"],

@@ -1,6 +1,7 @@
 import CDNModel
 import Scenarios
 import SimEngine
+import TestTiers
 import Testing
 
 @testable import Findings
@@ -64,7 +65,7 @@ struct UnequalLadderTests {
   }
 
   @Test(
-    "every fidelity has the traffic and the video quality of exact mode",
+    "every fidelity has the traffic and the video quality of exact mode", .long,
     arguments: ["fidelity=fast", "fidelity=caches"], ["lru", "hot-title-placement"])
   func slowTierFidelities(fidelity: String, policy: String) throws {
     let exact = try run("cdn.edge.policy=\(policy)")

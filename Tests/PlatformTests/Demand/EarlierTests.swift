@@ -1,6 +1,7 @@
 import CDNModel
 import Scenarios
 import SimEngine
+import TestTiers
 import Testing
 
 @testable import Findings
@@ -83,7 +84,7 @@ struct EarlierTests {
   }
 
   @Test(
-    "a history leaves the qualities of starts and swings too, on lines that carry the best, nearly do, or are far from it",
+    "a history leaves the qualities of starts and swings too, on lines that carry the best, nearly do, or are far from it", .long,
     arguments: ["20Mbit/s", "6500kbit/s", "2500kbit/s"])
   func slowTierQualities(rate: String) throws {
     let line = [#"viewers.access=[{ "share": 1, "rate": "\#(rate)" }]"#, "viewers.memberships=1000"]
@@ -93,7 +94,7 @@ struct EarlierTests {
     #expect(results.value("hit_ratio") > 0.999, "\(results.value("hit_ratio"))")
   }
 
-  @Test("tiers above the edge get their share of the history, and threads change nothing")
+  @Test("tiers above the edge get their share of the history, and threads change nothing", .long)
   func slowTierTiers() throws {
     let regional = #"cdn.regional={ "count": 1, "disk": "40GB", "link": "10Gbit/s", "prefill": "empty" }"#
     let base = [regional, "cdn.edge.disk=1GB", "cdn.edge.prefill=empty", "viewers.earlier=1h", "duration=2min"]

@@ -1,5 +1,6 @@
 import CDNModel
 import SimEngine
+import TestTiers
 import Testing
 import ViewingData
 
@@ -85,7 +86,7 @@ struct RecordedDemandTests {
     #expect(results.value("before_first_placement_s") == 2 * 3_600)
   }
 
-  @Test("a week predicts the third week of a changing demand", arguments: ["lru", "hot-title-placement"])
+  @Test("a week predicts the third week of a changing demand", .long, arguments: ["lru", "hot-title-placement"])
   func slowTierSuccession(policy: String) throws {
     let settings = ["duration=21d", "warmup=14d", "cdn.edge.disk=2GB", "cdn.edge.policy=\(policy)"]
     let real = try run(TestRecord.changing(days: 21, releaseHour: 12), settings)

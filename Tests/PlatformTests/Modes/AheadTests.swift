@@ -2,6 +2,7 @@ import CDNModel
 import NetModel
 import Scenarios
 import SimEngine
+import TestTiers
 import Testing
 
 @testable import Findings
@@ -59,7 +60,7 @@ struct AheadTests {
   }
 
   @Test(
-    "they see, fetch and leave what they do event by event, whatever is on: full links, jumps, placement, tiers, services",
+    "they see, fetch and leave what they do event by event, whatever is on: full links, jumps, placement, tiers, services", .long,
     arguments: [
       ["viewers.memberships=6000"], ["viewers.memberships=6000", "network.edge_link=400Mbit/s"],
       ["viewers.memberships=6000", "network.edge_link=250Mbit/s"],
@@ -257,7 +258,7 @@ struct AheadTests {
   }
 
   @Test(
-    "begun again, all sites take turns with the tiers above them while a link there is full, as event by event",
+    "begun again, all sites take turns with the tiers above them while a link there is full, as event by event", .long,
     arguments: [
       [],
       [

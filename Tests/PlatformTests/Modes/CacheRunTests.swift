@@ -1,6 +1,7 @@
 import CDNModel
 import Scenarios
 import SimEngine
+import TestTiers
 import Testing
 
 @testable import Findings
@@ -95,7 +96,7 @@ struct CacheRunTests {
   }
 
   @Test(
-    "what a tier fetches and fills is what the tier above sends",
+    "what a tier fetches and fills is what the tier above sends", .long,
     arguments: [
       [], [TestWeek.placement], [TestWeek.placement, "cdn.shield={}"], [TestWeek.placement, "cdn.regional=null"],
     ])
@@ -112,7 +113,7 @@ struct CacheRunTests {
   }
 
   @Test(
-    "an evening agrees with fast mode, in which everyone is played",
+    "an evening agrees with fast mode, in which everyone is played", .long,
     arguments: ["lru", "s3fifo", "hot-title-placement"])
   func slowTierAgreesWithFastMode(policy: String) throws {
     let evening = [

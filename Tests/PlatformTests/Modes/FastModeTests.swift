@@ -1,6 +1,7 @@
 import CDNModel
 import Scenarios
 import SimEngine
+import TestTiers
 import Testing
 
 @testable import Findings
@@ -49,7 +50,7 @@ struct FastModeTests {
   }
 
   @Test(
-    "every cache setting runs in fast mode, and agrees with exact mode with and without sampling", arguments: settings)
+    "every cache setting runs in fast mode, and agrees with exact mode with and without sampling", .long, arguments: settings)
   func slowTierAgrees(overrides: [String]) throws {
     // A shield leaves the origin so few sampled segments that one run has too much noise.
     let seeds: [UInt64] = overrides.contains { $0.hasPrefix("cdn.shield") } ? [1, 2, 3] : [1]
@@ -75,7 +76,7 @@ struct FastModeTests {
     for (metric, _) in Self.bounds { #expect(runs.contains { $0.value(metric) > 0 }, "\(metric)") }
   }
 
-  @Test("the bounded-load limit costs as many hits as in exact mode")
+  @Test("the bounded-load limit costs as many hits as in exact mode", .long)
   func slowTierBoundedLoads() throws {
     func lostHits(_ mode: [String]) throws -> Double {
       let servers = ["cdn.edge.servers=4", "cdn.edge.spread=title", "cdn.edge.disk=200GB"] + mode
@@ -104,7 +105,7 @@ struct FastModeTests {
   }
 
   @Test(
-    "rolling every window back, and the number of threads, change no result",
+    "rolling every window back, and the number of threads, change no result", .long,
     arguments: settings + [
       [
         "network.edge_link=1500Mbit/s", "player.cmcd_sample=0.05", "player.frame_sample=0.01",

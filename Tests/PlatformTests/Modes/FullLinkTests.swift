@@ -1,6 +1,7 @@
 import CDNModel
 import Scenarios
 import SimEngine
+import TestTiers
 import Testing
 
 @testable import Findings
@@ -28,7 +29,7 @@ struct FullLinkTests {
   }
 
   @Test(
-    "one viewer in five gives the traffic and the bit rate of everyone played",
+    "one viewer in five gives the traffic and the bit rate of everyone played", .long,
     arguments: [
       fullLink, [#"network.shared_links=[{"name": "ix", "capacity": "4Gbit/s", "sites": ["edge-0", "edge-1"]}]"#],
       [#"failures=[{"at": "20:04", "what": "edge-link", "which": [0], "remaining": 0.005, "duration": "4min"}]"#],
@@ -76,7 +77,7 @@ struct FullLinkTests {
     #expect(alike > 0.93 && spread < alike - 0.08)
   }
 
-  @Test("players switch down when the origin serves them over a full link, whether everyone is played or a sample")
+  @Test("players switch down when the origin serves them over a full link, whether everyone is played or a sample", .long)
   func slowTierFullOrigin() throws {
     let overrides = [
       #"cdn.hot_titles={"share": 0.05}"#, "cdn.edge.disk=2TB", "cdn.edge.prefill=popular",

@@ -2,6 +2,7 @@ import CDNModel
 import Scenarios
 import SimEngine
 import Synchronization
+import TestTiers
 import Testing
 
 @testable import Findings
@@ -163,10 +164,10 @@ struct SampledCacheTests {
   private static let onlinePolicies = PolicyRegistry.standard.entries.filter { !$0.seesFuture && !$0.needsCensus }
     .map(\.description.name)
 
-  @Test("a policy has the hit ratio of its exact cache, or the run warns", arguments: ["lru", "s3fifo", "video-aware"])
+  @Test("a policy has the hit ratio of its exact cache, or the run warns", .long, arguments: ["lru", "s3fifo", "video-aware"])
   func slowTierScales(policy: String) throws { try checkScaling(of: policy) }
 
-  @Test("the same holds for every registered policy", arguments: onlinePolicies)
+  @Test("the same holds for every registered policy", .long, arguments: onlinePolicies)
   func releaseTierScales(policy: String) throws { try checkScaling(of: policy) }
 
   private func checkScaling(of policy: String) throws {

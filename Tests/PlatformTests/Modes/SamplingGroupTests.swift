@@ -1,5 +1,6 @@
 import Scenarios
 import SimEngine
+import TestTiers
 import Testing
 
 @testable import Findings
@@ -43,7 +44,7 @@ struct SamplingGroupTests {
     #expect(evening.count { $0 < evening.max() ?? 0 } == 8)
   }
 
-  @Test("with two unlike groups and rates, the intervals contain the value with everyone played")
+  @Test("with two unlike groups and rates, the intervals contain the value with everyone played", .long)
   func slowTierCoverage() throws {
     let sites = ["slow", "slow", "fast", "fast"].map { #"{"region": "\#($0)"}"# }
     let platform =

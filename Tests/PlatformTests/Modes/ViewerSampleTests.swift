@@ -1,6 +1,7 @@
 import CDNModel
 import Scenarios
 import SimEngine
+import TestTiers
 import Testing
 
 @testable import Findings
@@ -152,7 +153,7 @@ struct ViewerSampleTests {
     expectAgreement(sampled, with: whole, noise: 2)
   }
 
-  @Test("one viewer in 31 agrees with all of them, on sampled caches", arguments: ["lru", "s3fifo", "arc"])
+  @Test("one viewer in 31 agrees with all of them, on sampled caches", .long, arguments: ["lru", "s3fifo", "arc"])
   func slowTierAgrees(policy: String) throws {
     let larger = [
       "cdn.edge.policy=\(policy)", "cdn.sample_rate=13", "viewers.memberships=40000", "catalog.titles=3000",
@@ -179,7 +180,7 @@ struct ViewerSampleTests {
         == (together.summary + together.timeseries).map(\.value.bitPattern))
   }
 
-  @Test("a full origin link is found, and the run repeats with everyone played")
+  @Test("a full origin link is found, and the run repeats with everyone played", .long)
   func slowTierFullOriginLink() throws {
     let narrow = ["network.origin_link=400Mbit/s", "cdn.edge.sites=10", "duration=5min", "viewers.memberships=4000"]
     let (whole, sampled) = (try run(rate: 1, narrow), try run(rate: 31, narrow))
@@ -197,7 +198,7 @@ struct ViewerSampleTests {
     #expect(abs(ratio - 1) < 0.25)
   }
 
-  @Test("the standard errors are the spread of the metrics over seeds")
+  @Test("the standard errors are the spread of the metrics over seeds", .long)
   func slowTierErrors() throws {
     let scenario = try TestPlatform.scenario(Self.platform + ["viewers.sample_rate=3", "cdn.history=0s"])
     let runs = try (0..<24).map { try TestPlatform.run(scenario, identity: RunIdentity(seed: 1, replication: $0)) }
@@ -219,7 +220,7 @@ struct ViewerSampleTests {
   }
 
   // Exact mode is the reference, because the writes of played viewers reach the services a window late in fast mode.
-  @Test("sessions that are not played write their positions as in exact mode", arguments: [false, true])
+  @Test("sessions that are not played write their positions as in exact mode", .long, arguments: [false, true])
   func slowTierPositions(inCluster: Bool) throws {
     let services =
       [
@@ -234,7 +235,7 @@ struct ViewerSampleTests {
     #expect(abs(values[1] / values[0] - 1) < 0.05, "\(values)")
   }
 
-  @Test("the back end and the object store keep their load, and visits wait for services that fail")
+  @Test("the back end and the object store keep their load, and visits wait for services that fail", .long)
   func slowTierBackEnd() throws {
     let services = [
       "cdn.edge.sites=24", "viewers.memberships=24000", "duration=6min", #"services={"object_store": {}}"#,

@@ -1,5 +1,6 @@
 import Scenarios
 import SimEngine
+import TestTiers
 import Testing
 
 @testable import Findings
@@ -85,7 +86,7 @@ struct MonthAccountsTests {
     #"live=[{"name": "final", "start": "20:05", "length": "15min", "segment": "6s", "latency": "24s", "audience": {"viewers": 10000, "rise": "1min", "fall": "1min"}}]"#,
   ]
 
-  @Test("slow steering throttles a crowd, which is then a limit; the policy does not matter")
+  @Test("slow steering throttles a crowd, which is then a limit; the policy does not matter", .long)
   func slowTierThrottling() throws {
     func run(_ overrides: String...) throws -> PlatformResults { try TestPlatform.runWithBill(Self.crowd + overrides) }
     let (slow, quick) = (try run("cdn.steering.by=dns"), try run("cdn.steering.by=manifest"))
@@ -96,7 +97,7 @@ struct MonthAccountsTests {
   }
 
   @Test(
-    "the overload of a throttled crowd is its demand, wherever the event and the run end",
+    "the overload of a throttled crowd is its demand, wherever the event and the run end", .long,
     arguments: [("15min", "6min"), ("17min", "6min"), ("15min", "594s")])
   func slowTierOverloadOfCrowd(length: String, duration: String) throws {
     let audience = #"{"curve": [{"at": "20:05", "viewers": 0}, {"at": "20:10", "viewers": 8000}]}"#
@@ -110,7 +111,7 @@ struct MonthAccountsTests {
     #expect(run.month.played.periods.last?.seconds == 300)
   }
 
-  @Test("played viewers fill a link with cross traffic, but never exceed it")
+  @Test("played viewers fill a link with cross traffic, but never exceed it", .long)
   func slowTierCrossTraffic() throws {
     // The players start hours after the cache run, and so meet other cross traffic.
     let run = try TestPlatform.runWithBill(
@@ -120,7 +121,7 @@ struct MonthAccountsTests {
     #expect(peak > 0.9 && peak < 1.01)
   }
 
-  @Test("a crowd in a played warm-up is a limit", arguments: ["cdn.overflow=null", "cdn.steering.by=dns"])
+  @Test("a crowd in a played warm-up is a limit", .long, arguments: ["cdn.overflow=null", "cdn.steering.by=dns"])
   func slowTierWarmup(steering: String) throws {
     let run = try TestPlatform.runWithBill(
       Self.crowd + ["fidelity=fast", "viewers.sample_rate=40", "warmup=25min", "duration=27min", steering])

@@ -1,6 +1,7 @@
 import PlatformCore
 import Scenarios
 import SimEngine
+import TestTiers
 import Testing
 
 @testable import Findings
@@ -79,7 +80,7 @@ struct MonthlyBillTests {
     expect(run, "cost_overflow", run.value("provider_month"))
   }
 
-  @Test("a short outage, and the time of day, leave the month as it is")
+  @Test("a short outage, and the time of day, leave the month as it is", .long)
   func slowTierWholeDays() throws {
     let evening =
       Self.steady + [
@@ -117,7 +118,7 @@ struct MonthlyBillTests {
     #expect(results.reached == .seconds(720) && !results.isComplete)
   }
 
-  @Test("an evening, half of the sites and a week of the caches give the same bill")
+  @Test("an evening, half of the sites and a week of the caches give the same bill", .long)
   func slowTierEstimates() throws {
     let platform = [
       "viewers.premiere=null", "viewers.earlier=3h", "cdn.edge.sites=4", "viewers.memberships=12000",

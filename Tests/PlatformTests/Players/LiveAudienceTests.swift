@@ -1,5 +1,6 @@
 import Scenarios
 import SimEngine
+import TestTiers
 import Testing
 import TextFormats
 
@@ -42,7 +43,7 @@ struct LiveAudienceTests {
   @Test("viewers follow two waves and a mass exit", arguments: ["fast", "caches"], ["fixed", "mobile"])
   func followsCurve(fidelity: String, line: String) throws { try expectTwoWaves(fidelity: fidelity, line: line) }
 
-  @Test("they do so in exact mode too", arguments: ["fixed", "mobile"])
+  @Test("they do so in exact mode too", .long, arguments: ["fixed", "mobile"])
   func slowTierFollowsCurveExactly(line: String) throws { try expectTwoWaves(fidelity: "exact", line: line) }
 
   @Test("the curve of a channel repeats daily, is scaled to its viewers, and has the turnover of 'stay'")
@@ -137,7 +138,7 @@ struct LiveAudienceTests {
     #expect(bills[0] == 0 && abs(bills[1] / 8_400 - 1) < 0.1, "\(bills)")
   }
 
-  @Test("the bill of an event that overflows is that of the whole event played", arguments: ["dns", "manifest"])
+  @Test("the bill of an event that overflows is that of the whole event played", .long, arguments: ["dns", "manifest"])
   func slowTierPlaysOverflow(steering: String) throws {
     let settings =
       Self.platform + [

@@ -2,6 +2,7 @@ import CDNModel
 import PlayerModel
 import Scenarios
 import SimEngine
+import TestTiers
 import Testing
 import TextFormats
 
@@ -211,7 +212,7 @@ struct LiveTests {
   }
 
   @Test(
-    "while the encoder of a channel is down its viewers stall, some leave, and the others go on behind the gap",
+    "while the encoder of a channel is down its viewers stall, some leave, and the others go on behind the gap", .long,
     arguments: [("dash.js@5.1", "3s"), ("dash.js@5.1", "6s"), ("hls.js@1.6", "8s")])
   func slowTierEncoder(player: String, latency: String) throws {
     func run(_ fidelity: Fidelity, _ failure: String, seed: UInt64 = 1) throws -> PlatformResults {
@@ -334,7 +335,7 @@ struct LiveTests {
   }
 
   @Test(
-    "who goes back to see a scene again is as late for as long, and returns to the live edge",
+    "who goes back to see a scene again is as late for as long, and returns to the live edge", .long,
     arguments: Fidelity.allCases)
   func slowTierRewinds(fidelity: Fidelity) throws {
     let rewinds = #", "rewinds": { "per_hour": 30, "distance": "40s", "to_beginning": 0, "come_back": 1 }"#
@@ -373,7 +374,7 @@ struct LiveTests {
 
   /// What viewers see has to be the same whether they take turns or run ahead: channel, settings, and the link of a site.
   @Test(
-    "viewers who run ahead of the clock get the same from the same edge",
+    "viewers who run ahead of the clock get the same from the same edge", .long,
     arguments: [
       (#""latency": "6s""#, "player.abr=dash.js@5.1", "100Gbit/s", false),
       (#""latency": "6s""#, "player.abr=dash.js@5.1", "750Mbit/s", true),

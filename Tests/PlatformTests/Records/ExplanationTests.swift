@@ -1,5 +1,6 @@
 import Scenarios
 import SimEngine
+import TestTiers
 import Testing
 import TextFormats
 
@@ -16,7 +17,7 @@ import TextFormats
     #"viewers.services={"payment_share": 0}"#,
   ]
 
-  @Test("in a steady platform without failures the envelope and the simulation agree within 10 %")
+  @Test("in a steady platform without failures the envelope and the simulation agree within 10 %", .long)
   func slowTierSteady() throws {
     let scenario = try TestPlatform.scenario(Self.steady)
     let results = try TestPlatform.run(scenario, jobs: 2)
@@ -36,7 +37,7 @@ import TextFormats
     #expect(compared >= 14)
   }
 
-  @Test("behind the edge, too: the regional cache of a slice, and what is left for the origin")
+  @Test("behind the edge, too: the regional cache of a slice, and what is left for the origin", .long)
   func slowTierTiers() throws {
     let scenario = try TestPlatform.scenario([
       "duration=70min", "warmup=40min", "output.interval=10min", "viewers.premiere=null", "catalog.complexity_cv=0",

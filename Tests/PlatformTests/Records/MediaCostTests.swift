@@ -1,4 +1,5 @@
 import Scenarios
+import TestTiers
 import Testing
 
 @testable import Findings
@@ -15,7 +16,7 @@ struct MediaCostTests {
       ] + overrides)
   }
 
-  @Test("both add to the bill", arguments: ["fidelity=exact", "fidelity=caches", "scale.fraction=0.5", "ingest={}"])
+  @Test("both add to the bill", .long, arguments: ["fidelity=exact", "fidelity=caches", "scale.fraction=0.5", "ingest={}"])
   func slowTierParts(setting: String) throws {
     let free = try run([setting])
     let priced = try run([

@@ -1,4 +1,5 @@
 import SimEngine
+import TestTiers
 import Testing
 import ViewingData
 
@@ -35,7 +36,7 @@ struct HotTitleTests {
     try #require(TestRecord.world(scenario).titleRouting).hotSets[0]
   }
 
-  @Test("all titles on the edge change nothing, and with none the edge carries nothing", arguments: fidelities)
+  @Test("all titles on the edge change nothing, and with none the edge carries nothing", .long, arguments: fidelities)
   func slowTierExtremes(fidelity: String) throws {
     let plain = try run(fidelity)
     #expect(try "\(run(fidelity, "cdn.hot_titles.share=1").summary)" == "\(plain.summary)")

@@ -1,5 +1,6 @@
 import Scenarios
 import SimEngine
+import TestTiers
 import Testing
 import TextFormats
 
@@ -73,7 +74,7 @@ struct OutageTests {
     #expect(coldBytes > 1.1 * warmBytes, "\(cold) \(warm)")
   }
 
-  @Test("edge sites ask past a lost regional cache, and all viewers get what they came for")
+  @Test("edge sites ask past a lost regional cache, and all viewers get what they came for", .long)
   func slowTierLostRegional() throws {
     let base = ["cdn.edge.disk=300MB", Self.regional, "network.origin_link=5Gbit/s"]
     let sound = try run(base)
@@ -92,7 +93,7 @@ struct OutageTests {
     #expect(try run(base + [failure], jobs: 4).digest == lost.digest)
   }
 
-  @Test("what the origin fails to give is asked for again", arguments: [true, false])
+  @Test("what the origin fails to give is asked for again", .long, arguments: [true, false])
   func slowTierFailingOrigin(isTiered: Bool) throws {
     let failure = #"failures=[{ "at": "20:03", "what": "origin", "remaining": 0.5, "duration": "3min" }]"#
     // A link with room for all: nothing else makes anybody wait.

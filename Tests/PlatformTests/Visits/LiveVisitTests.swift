@@ -1,6 +1,7 @@
 import CDNModel
 import Scenarios
 import SimEngine
+import TestTiers
 import Testing
 
 @testable import Findings
@@ -35,7 +36,7 @@ struct LiveVisitTests {
     }
   }
 
-  @Test("on a busy link they follow the players, with any number of threads")
+  @Test("on a busy link they follow the players, with any number of threads", .long)
   func slowTierBusyLink() throws {
     let busy = ["network.edge_link=900Mbit/s"]
     let (whole, sampled) = (try run(busy), try run(busy + ["viewers.sample_rate=4"]))

@@ -44,9 +44,10 @@ public struct ViewingSession: Sendable {
 
   /// Whether its buffer had stopped growing: its last requests, or the later half, came at the pace of playback.
   package func hasSettled(segmentS: Double) -> Bool {
-    [2, max(2, intervals.count / 2)].contains { count in
-      intervals.count >= count
-        && intervals.suffix(count).reduce(0) { $0 + Double($1) } >= 850 * segmentS * Double(count)
+    [2, max(2, intervals.count / 2)].contains { (count: Int) -> Bool in
+      let sumMs: Double = intervals.suffix(count).reduce(0) { $0 + Double($1) }
+      let leastMs: Double = 850 * segmentS * Double(count)
+      return intervals.count >= count && sumMs >= leastMs
     }
   }
 }

@@ -58,10 +58,10 @@ extension LiveChannelSettings {
   {
     let daily = zip(audience.curve.offsets, audience.curve).map { AudiencePoint(at: $0, viewers: $1.viewers) }
     let scale = audience.size.scale
-    return range.flatMap { day in
-      (audience.days?.points(ofDay: day, repeatsWeeks: repeatsWeeks) ?? daily).map {
-        (startS + Double(day) * 86_400 + $0.at.seconds, $0.viewers * scale)
-      }
+    return range.flatMap { (day: Int) -> [AudienceCurve.Knot] in
+      let dayS: Double = startS + Double(day) * 86_400
+      let points: [AudiencePoint] = audience.days?.points(ofDay: day, repeatsWeeks: repeatsWeeks) ?? daily
+      return points.map { (dayS + $0.at.seconds, $0.viewers * scale) }
     }
   }
 
