@@ -82,7 +82,8 @@ let package = Package(
     module("Input/AccessLogs", ["TextFormats"]),
     module("Input/ViewingData", ["SimEngine", "TextFormats"]),
     module("Input/ViewingExports", ["ViewingData", "AccessLogs", "SimEngine", "TextFormats"]),
-    module("MediaFormats", ["TextFormats", "CExpat"]),
+    module("MediaContainers", ["TextFormats"]),
+    module("MediaFormats", ["MediaContainers", "TextFormats", "CExpat"], isCold: true),
     module("QuantEval", ["SimEngine", "TextFormats", "CBLAS", "CIntegerKernels", "CZlib"]),
 
     // Models: never import each other.
@@ -132,13 +133,9 @@ let package = Package(
     module("Studies/Advice", ["Runs"], isCold: true),
     module("Studies/Studies", ["Advice"], isCold: true),
 
-    // Turns access logs and exports into a scenario.
-    module(
-      "Studies/Fitting",
-      [
-        "Studies", "Findings", "Platform", "Scenarios", "CDNModel", "NetModel", "AccessLogs", "Reporting", "SimEngine",
-        "TextFormats", "ViewingData", "ViewingExports",
-      ]),
+    // Turns access logs and exports into a scenario. FitMeasures has its loops over requests and sessions.
+    module("Studies/FitMeasures", ["Studies", "AccessLogs"]),
+    module("Studies/Fitting", ["FitMeasures"], isCold: true),
 
     // `simrun verify` and `simrun swarm`.
     module(

@@ -97,7 +97,8 @@ struct GoldenTests {
     #expect(compared >= 44)
   }
 
-  @Test("policies that draw buckets have the misses of five seeds of the reference", .long, .enabled(if: Build.isOptimised))
+  @Test(
+    "policies that draw buckets have the misses of five seeds of the reference", .long, .enabled(if: Build.isOptimised))
   func releaseTierRandomisedRows() throws {
     let names = ["beladySize": "belady-size", "hyperbolic": "hyperbolic", "random": "random"]
     // The reference gives least and greatest of five seeds that it does not name: one of ours lies as near as they do.

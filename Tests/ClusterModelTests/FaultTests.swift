@@ -277,7 +277,8 @@ struct FaultTests {
     }
   }
 
-  @Test("under random faults no slot has two masters in an epoch; once they stop, all converge", .long, arguments: 0..<60)
+  @Test(
+    "under random faults no slot has two masters in an epoch; once they stop, all converge", .long, arguments: 0..<60)
   func slowTierRandomFaults(seed: Int) throws {
     var random = RandomStream(StreamKey(seed: UInt64(seed), replication: 0, entity: "test", purpose: "faults"))
     let masters = 3 + random.below(3)

@@ -1,5 +1,6 @@
 import Testing
 
+@testable import MediaContainers
 @testable import MediaFormats
 
 /// A copy of a small real file into which a fault is put at a named box.

@@ -2,6 +2,7 @@ import Foundation
 import TextFormats
 import Testing
 
+@testable import MediaContainers
 @testable import MediaFormats
 
 @Suite("Small real files")

@@ -1,6 +1,7 @@
 import Testing
 import TextFormats
 
+@testable import MediaContainers
 @testable import MediaFormats
 
 @Suite("XML from strangers")

@@ -6,6 +6,7 @@ import PlayerModel
 import ReferenceData
 import Testing
 
+@testable import MediaContainers
 @testable import MediaFormats
 
 @Suite("The repository's media through the pipeline")

@@ -109,7 +109,8 @@ struct SimulationTests {
     }
   }
 
-  @Test("every configuration of the grid gives the reference's accuracy and noise", .long, arguments: ThresholdTests.models)
+  @Test(
+    "every configuration of the grid gives the reference's accuracy and noise", .long, arguments: ThresholdTests.models)
   func releaseTierGrid(model: String) throws {
     let bench = try Bench(model)
     let expected = try ReferenceFiles.expected("\(model)_quant.json")

@@ -81,7 +81,8 @@ struct AdviceTests {
     #expect(codec["configuration"] == "catalog.codecs[1].titles=1" && number(codec["investment"]) == 200)
   }
 
-  @Test("a stress test equals a comparison under that assumption; its files are reproducible, and go when outdated", .long)
+  @Test(
+    "a stress test equals a comparison under that assumption; its files are reproducible, and go when outdated", .long)
   func slowTierStress() throws {
     let options = ["--vary", "cdn.edge.disk=50GB,200GB", "--stress"]
     #expect(try call("compare", options + ["--jobs", "1"]).contains("wins in 7 of 7"))

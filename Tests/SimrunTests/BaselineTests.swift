@@ -28,7 +28,8 @@ struct BaselineTests {
     #expect(try run("\(scratch.path)/none", "--baseline-dir", "\(scratch.path)/nosuch").status == 66)
   }
 
-  @Test("a threshold that is met gives status 3, one that asks for nothing there is a mistake of the command line", .long)
+  @Test(
+    "a threshold that is met gives status 3, one that asks for nothing there is a mistake of the command line", .long)
   func slowTierThresholds() throws {
     let scratch = try Scratch()
     let old = "\(scratch.path)/old"

@@ -16,7 +16,8 @@ struct ExampleTests {
     manifest.split(separator: "\n").first { $0.hasPrefix("  \"\(name)\": ") }
   }
 
-  @Test("a rerun has its digest and every byte of its tables; `make example` remakes it after a change of the model", .long)
+  @Test(
+    "a rerun has its digest and every byte of its tables; `make example` remakes it after a change of the model", .long)
   func slowTierRerun() throws {
     let scratch = try Scratch()
     let made = try Tool.shell(

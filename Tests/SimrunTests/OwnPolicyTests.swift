@@ -218,7 +218,8 @@ struct OwnPolicyTests {
     #expect(result.errors.contains("my.score:2:4") && result.errors.contains("'size'"), "\(result.errors)")
   }
 
-  @Test("the bounds follow the ranking, and a huge disk reaches the infinite cache", .long, arguments: [weeks, evening])
+  @Test(
+    "the bounds follow the ranking, and a huge disk reaches the infinite cache", .long, arguments: [weeks, evening])
   func slowTierBounds(platform: [String]) throws {
     let platform = platform.map { $0.hasPrefix("cdn.edge.disk") ? "seed=2" : $0 }
     let result = try compare(
@@ -244,7 +245,9 @@ struct OwnPolicyTests {
     #expect(abs(share - (own - lru) / (bound - lru)) < 1e-3)
   }
 
-  @Test("video-aware has the same results alone and beside others, for any number of threads, and leaves theirs alone", .long)
+  @Test(
+    "video-aware has the same results alone and beside others, for any number of threads, and leaves theirs alone",
+    .long)
   func slowTierIndependence() throws {
     let platform = Self.weeks + ["--set", "cdn.history=6h"]
     _ = try compare(platform, "--vary", "cdn.edge.policy=s3fifo,video-aware", "-j", "1")
@@ -257,7 +260,8 @@ struct OwnPolicyTests {
     }
   }
 
-  @Test("on the library video-aware misses 5 % fewer bytes than the best classic policy, and writes half as much", .long)
+  @Test(
+    "on the library video-aware misses 5 % fewer bytes than the best classic policy, and writes half as much", .long)
   func releaseTierLibrary() throws {
     let policies = ["video-aware", "lru", "s3fifo", "arc", "wtinylfu"]
     _ = try compare(

@@ -38,7 +38,8 @@ struct RunTests {
   }
 
   @Test(
-    "a run that runs ahead into a full link above the sites takes turns while it is full, or throughout if that is most of it", .long,
+    "a run that runs ahead into a full link above the sites takes turns while it is full, or throughout if that is most of it",
+    .long,
     arguments: [
       (minutes: 1, says: "ran in exact mode while an upstream link was full, first "),
       (minutes: 8, says: "exact, because an upstream link was full "),

@@ -32,7 +32,8 @@ struct SwarmTests {
   }
 
   @Test(
-    "relations hold in fast mode with varying lines, replaced segments, tiny links, few sampled segments and endless seeks", .long,
+    "relations hold in fast mode with varying lines, replaced segments, tiny links, few sampled segments and endless seeks",
+    .long,
     arguments: [5062, 5187, 5208, 6123, 6130, 6295, 6327, 7421, 7438, 8453, 9001, 9238, 9284, 11436])
   func slowTierFastRelations(seed: Int) throws {
     let swarm = try swarmOnOneLadder("--fidelity", "fast", "--seed", "\(seed)")

@@ -5,7 +5,8 @@ import Testing
 /// The README, the tutorial and the guides are run by scripts/check/check-guides, which also compares their output.
 @Suite("Commands in the manual")
 struct TutorialTests {
-  @Test("every command of the page on studies succeeds, and they lead to a comparison with its page and CSV file", .long)
+  @Test(
+    "every command of the page on studies succeeds, and they lead to a comparison with its page and CSV file", .long)
   func slowTierCommands() throws {
     let scratch = try Scratch()
     try FileManager.default.copyItem(atPath: Tool.path("scenarios"), toPath: "\(scratch.path)/scenarios")

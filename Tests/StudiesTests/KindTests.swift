@@ -1,5 +1,6 @@
 import Testing
 
+@testable import FitMeasures
 @testable import Fitting
 
 @Suite("Kinds of titles")

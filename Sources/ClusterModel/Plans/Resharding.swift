@@ -1,5 +1,7 @@
 // Moving a number of slots to one master, and evening out all masters, as redis-cli plans both.
 
+import TextFormats
+
 extension SlotPlan {
   /// Moves `count` slots to `destination`, from every source in proportion to what it serves.
   ///
@@ -128,7 +130,7 @@ extension SlotPlan {
 extension Array {
   /// The elements in order, equal ones as they were.
   fileprivate func stablySorted(by areInOrder: (Element, Element) -> Bool) -> [Element] {
-    enumerated().sorted { left, right in
+    enumerated().sortedOutOfLine { left, right in
       if areInOrder(left.element, right.element) { return true }
       return !areInOrder(right.element, left.element) && left.offset < right.offset
     }.map(\.element)

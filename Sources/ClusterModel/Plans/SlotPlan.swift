@@ -1,5 +1,7 @@
 // What every plan comes to: masters with their slots, and slots that change hands.
 
+import TextFormats
+
 /// A master and the slots that it serves, as plans see it.
 public struct SlotOwner: Sendable, Equatable {
   /// Its name.
@@ -59,7 +61,7 @@ public struct SlotPlan: Sendable, Equatable {
   /// The moves as maximal ranges in the order of slots.
   public var ranges: [SlotMoveRange] {
     var ranges: [SlotMoveRange] = []
-    for move in moves.sorted(by: { $0.slot < $1.slot }) {
+    for move in moves.sortedOutOfLine(by: { $0.slot < $1.slot }) {
       if let last = ranges.last, last.slots.upperBound == move.slot - 1, last.source == move.source,
         last.destination == move.destination
       {

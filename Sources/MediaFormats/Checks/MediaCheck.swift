@@ -237,7 +237,7 @@ public struct MediaCheck {
     var missing = 0
     for track in media.tracks {
       listed += track.samples.count
-      missing += track.samples.samples.count { $0.offset < 0 || $0.offset > end - Int64($0.size) }
+      missing += track.samples.count(outsideFileOf: end)
     }
     return missing == 0 ? nil : "samples are missing: the segment contains \(listed - missing) of its \(listed)"
   }

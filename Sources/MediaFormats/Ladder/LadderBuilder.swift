@@ -59,7 +59,6 @@ struct LadderBuilder {
       "the manifest has no \(declaresVideo ? "video" : "video or audio") to play" + omissions.explanation)
   }
 
-  @_optimize(none)
   private mutating func period(_ tracks: [PresentationTrack], isOnly: Bool) throws -> Period {
     var choice = PlayerChoice(tracks, format: presentation.format, audio: preference)
     var (main, kind) = (choice.track(of: .video)?.representations ?? [], MediaKind.video)

@@ -28,7 +28,6 @@ struct HLSChoice {
     exclude(among: candidates, audio: audio)
   }
 
-  @_optimize(none)
   private mutating func exclude(among candidates: [Int], audio: AudioPreference) {
     let variants = playlist.variants
     let fits = variants.map { audio.fit(ofChannels: channels(of: $0)) }

@@ -33,7 +33,6 @@ enum HLSPresentation {
   /// Variants with pictures are one track, those of sound alone another; so is every rendition.
   ///
   /// Segments come from the child playlists.
-  @_optimize(none)
   static func master(
     _ playlist: HLSMasterPlaylist, source: String, audio: AudioPreference
   ) throws(InputError) -> Presentation {

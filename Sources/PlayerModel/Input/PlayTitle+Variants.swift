@@ -1,4 +1,5 @@
 internal import MediaFormats
+import TextFormats
 
 extension PlayTitle {
   /// The attributes by which players sort and choose HLS variants.
@@ -34,7 +35,7 @@ extension PlayTitle {
       default: (0, 0, 0, bitratesKbps[quality])
       }
     }
-    let order = variants.indices.sorted { rank($0) < rank($1) }
+    let order = variants.indices.sortedOutOfLine { rank($0) < rank($1) }
     func reordered<Value>(_ values: [Value]) -> [Value] {
       values.count == order.count ? order.map { values[$0] } : values
     }

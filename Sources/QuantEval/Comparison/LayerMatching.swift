@@ -1,5 +1,7 @@
 // Finds the tensor of a quantized graph that corresponds to each node of the original.
 
+import TextFormats
+
 /// A node of the original and its output in the other graph.
 struct LayerMatch {
   let node: Int
@@ -73,7 +75,7 @@ extension ModelPair {
       return tensor
     }
     var matches: [LayerMatch] = []
-    for (match, _) in candidates.sorted(by: { $0.noise < $1.noise })
+    for (match, _) in candidates.sortedOutOfLine(by: { $0.noise < $1.noise })
     where !matches.contains(where: { $0.node == match.node || $0.tensor == match.tensor }) {
       matches.append(match)
     }

@@ -113,7 +113,7 @@ public struct OnnxReader {
       }
     }
     guard let first = missing.first else { return }
-    let list = missing.sorted { $0.count > $1.count }.map {
+    let list = missing.sortedOutOfLine { $0.count > $1.count }.map {
       "\($0.type.isEmpty ? "without a name" : $0.type) (\($0.count) times)"
     }
     throw error(

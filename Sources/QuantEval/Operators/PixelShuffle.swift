@@ -43,7 +43,7 @@ struct PixelShuffle: Operator {
     // The six axes of the large image, and their order in the small one.
     let axes = [large[0], large[1], small[2], block, small[3], block]
     let order = mode == .dcr ? [0, 3, 5, 1, 2, 4] : [0, 1, 3, 5, 2, 4]
-    let back = order.indices.sorted { order[$0] < order[$1] }
+    let back = order.indices.sortedOutOfLine { order[$0] < order[$1] }
     let split = Tensor(shape: isInverse ? axes : order.map { axes[$0] }, values: inputs[0].values)
     return Tensor(shape: shape, values: Rearrangement.transpose(split, isInverse ? order : back).values)
   }

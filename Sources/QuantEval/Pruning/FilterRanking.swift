@@ -1,5 +1,7 @@
 // Which filters of a convolution matter least.
 
+import TextFormats
+
 /// How filters are scored; the smallest score goes first.
 public enum FilterCriterion: String, Sendable, CaseIterable {
   /// Sum of magnitudes: Li et al., "Pruning filters for efficient ConvNets", ICLR 2017.
@@ -64,7 +66,7 @@ public enum FilterRanking {
   /// Indices in ascending order of score; equal scores keep their order.
   public static func ascending<Score: Comparable>(_ scores: [Score]) -> [Int] {
     // The standard sort is stable, but does not promise it: the index settles equal scores.
-    scores.indices.sorted { scores[$0] == scores[$1] ? $0 < $1 : scores[$0] < scores[$1] }
+    scores.indices.sortedOutOfLine { scores[$0] == scores[$1] ? $0 < $1 : scores[$0] < scores[$1] }
   }
 
   /// The filters to remove from a convolution: the int(n rate) with the smallest scores, in that order.

@@ -17,7 +17,6 @@ struct ExportStatement {
     sessions = fitted.sessions
   }
 
-  @_optimize(none)
   var lines: [String] {
     let reasons = RowLedger.Reason.allCases.filter { record.ledger[$0].rows > 0 }
     let columns = record.columnSummaries
@@ -164,7 +163,6 @@ struct ExportStatement {
     }
   }
 
-  @_optimize(none)
   private var assumptions: [String] {
     let lengths = record.lengths
     let replaced = record.ledger[.impossibleWatch].plays + record.ledger[.stuckWatch].plays

@@ -1,4 +1,5 @@
 import Advice
+import FitMeasures
 import Platform
 import Reporting
 import Runs
@@ -25,7 +26,7 @@ struct FitCheck {
 
   /// - Parameter path: that of the scenario, beside its tables.
   /// - Throws: `InputError` if the scenario is invalid.
-  init(_ scenario: JSONValue, at path: String, against totals: FileTotals) throws {
+  init(_ scenario: JSONValue, at path: String, against totals: FileTotals, hits: LoggedHits?) throws {
     let inputs = InputCache()
     let written = try Self.validated(scenario, at: path, inputs: inputs)
     guard !totals.figures.isEmpty else {
@@ -54,7 +55,7 @@ struct FitCheck {
       usage = try Self.run(
         scenario, at: path, in: 0..<totals.lengthS, week: totals.week ?? 0, audience: factor, inputs: inputs)
       peak = replaysDay ? try Self.run(scenario, at: path, in: day, audience: peakFactor, inputs: inputs) : usage
-      if let hits = totals.hits {
+      if let hits {
         let caches = ScenarioOverride(path: "fidelity", value: "caches", origin: "the check")
         hitRatio = try Self.quietly { try LoggedHits.simulated(written.with([caches])) }
         laterDays = hits.warmRatio == nil ? nil : LoggedHits.comparedDays(of: written)
@@ -80,7 +81,7 @@ struct FitCheck {
       let unwatched = simulated(kind) ?? 0 > value ? totals.unwatchedShare : 0
       return StatedFigure(kind, value, tolerance: value * (max(Self.tolerance, chance) + unwatched))
     }
-    if let hits = totals.hits { figures.append(StatedFigure(.byteHitRatio, hits.ratio, tolerance: hits.tolerance)) }
+    if let hits { figures.append(StatedFigure(.byteHitRatio, hits.ratio, tolerance: hits.tolerance)) }
     let verdict = MeasuredVerdict(stated: figures, simulated: simulated)
     table = verdict.table(calling: "in the file")
     let remarks: [String] = [

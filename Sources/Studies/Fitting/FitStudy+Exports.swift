@@ -20,7 +20,6 @@ extension FitStudy {
   }
 
   /// Reads session exports or tables of daily plays; this is the first 80 % of the progress.
-  @_optimize(none)
   func fitExports(first: TextInput) throws -> FittedExport {
     let source = InputPlace(source: first.source)
     let logOnly = [

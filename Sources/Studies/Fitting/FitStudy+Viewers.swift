@@ -1,5 +1,6 @@
 import AccessLogs
 import Advice
+import FitMeasures
 import Reporting
 import ScenarioFiles
 import TextFormats
@@ -13,7 +14,6 @@ extension FitStudy {
   var viewersColumn: String? { columns.flatMap { $0.hasPrefix("viewers=") ? String($0.dropFirst(8)) : nil } }
 
   /// Fits tables of concurrent viewers, and writes the files.
-  @_optimize(none)
   func fitViewers(first: TextInput, into output: FittedFolder) throws -> [String] {
     let source = InputPlace(source: first.source)
     let unused = [

@@ -1,4 +1,5 @@
 package import AccessLogs
+import FitMeasures
 import Reporting
 package import Runs
 import Scenarios
@@ -47,8 +48,6 @@ package struct FitStudy: Sendable {
 
   /// Windows of the measured figures begin with whole ones of the clock, in microseconds.
   private static let window: Int64 = 300_000_000
-  /// A log that is cut at a whole hour has requests that began a little before it, in microseconds.
-  static let ragged: Int64 = 15_000_000
 
   private static let mostHours = 2 * 366 * 24.0
 
@@ -117,7 +116,8 @@ package struct FitStudy: Sendable {
     let lines = scenario.findings
     let page =
       writesPage ? FitPage(name: output.name, record: scenario.record, titles: scenario.plays, lines: lines) : nil
-    let notes = try output.store(scenario: scenario.json, totals: totals, page: page) { folder in
+    let notes = try output.store(scenario: scenario.json, totals: totals, hits: LoggedHits(scenario), page: page) {
+      folder in
       try scenario.writeTables(to: folder)
       try scenario.measured.write(to: folder, name: scenario.name, version: version, arguments: arguments)
     }
@@ -133,7 +133,6 @@ package struct FitStudy: Sendable {
     return screen.text
   }
 
-  @_optimize(none)
   private func fitLogs(first opened: TextInput?, name: String) throws -> (FittedScenario, FileTotals) {
     if let logColumnsError { throw logColumnsError }
     if exportOptions.dateOrder != nil || exportOptions.lengthS != nil || exportOptions.kbps != nil {
@@ -171,8 +170,8 @@ package struct FitStudy: Sendable {
         InputPlace(source: "--disk \(disk.site)"), "there is no site '\(disk.site)'",
         suggestion: "the logs have the sites \(whole.sites.joined(separator: ", "))")
     }
-    let begin = (first + Self.ragged) / Self.window * Self.window
-    var length = Double((max(begin, last - Self.ragged) / Self.window + 1) * Self.window - begin) / 3.6e9
+    let begin = (first + MeasuredFigures.ragged) / Self.window * Self.window
+    var length = Double((max(begin, last - MeasuredFigures.ragged) / Self.window + 1) * Self.window - begin) / 3.6e9
     // A log of whole days lacks a few quiet minutes, or has a few more in which the last sessions end.
     if case let days = (length / 24).rounded(), days >= 1, abs(length - 24 * days) <= 0.25 { length = 24 * days }
     let part = try self.part(of: length, from: Double(begin) / 1e6)
@@ -186,7 +185,7 @@ package struct FitStudy: Sendable {
     let (start, end) = (begin + Int64(part.lowerBound * 3.6e9), begin + Int64(part.upperBound * 3.6e9))
     var log = whole
     if hours != nil || from != nil || to != nil {
-      log.requests.removeAll { $0.begin < start - Self.ragged || $0.begin >= end }
+      log.keepRequests(in: start - MeasuredFigures.ragged..<end)
     }
     var found = ViewingSessions(log)
     try ViewingChecks.refuseWholeFiles(log, found, source: source)
@@ -195,7 +194,7 @@ package struct FitStudy: Sendable {
         source, "the logs contain no viewing sessions",
         suggestion: "give the URL pattern: --url '/vod/{title}/{rendition}/seg-{segment}.m4s'")
     }
-    var totals = FileTotals(whole, period: start..<end, sessions: found.sessions.count)
+    let totals = FileTotals(whole, period: start..<end, sessions: found.sessions.count)
     let liveTitles = found.liveTitles(in: log)
     let liveSessions = found.sessions.filter { liveTitles.contains($0.title) }
     // Without other sessions, ladder and lines are those of the live ones.
@@ -239,7 +238,6 @@ package struct FitStudy: Sendable {
       measured: measured, disks: FittedDisks(causes.stored, given: disks), causes: causes, foretold: foretold,
       start: start, timeZone: timeZone,
       hours: run, live: live, isAllLive: isAllLive)
-    totals.hits = LoggedHits(scenario)
     return (scenario, totals)
   }
 
@@ -253,15 +251,7 @@ package struct FitStudy: Sendable {
   ) -> FittedLive? {
     let titles = Set(sessions.map(\.title))
     guard let first = sessions.first else { return nil }
-    var (bytes, seconds) = (0.0, 0.0)
-    for request in log.requests where request.isViewer {
-      let entry = log.addresses.entries[Int(request.object)]
-      guard entry.kind == .video, entry.segment >= 0, titles.contains(Int(entry.title)) else { continue }
-      let muxedAudio =
-        (audio?.muxedBitsPerSecond(ofTitle: Int(entry.title)) ?? 0) / 8 * segmentSeconds[Int(entry.title)]
-      bytes += max(Double(request.bytes) / 2, Double(request.bytes) - muxedAudio)
-      seconds += segmentSeconds[Int(entry.title)]
-    }
+    let kbps = log.meanVideoKbps(of: titles, segmentSeconds: segmentSeconds, audio: audio)
     let (start, offset) = (Double(period.lowerBound) / 1e6, timeZone.offsets())
     let localStart = start + offset(start)
     let end = Double(period.upperBound) / 1e6
@@ -272,7 +262,7 @@ package struct FitStudy: Sendable {
       for session in sessions {
         let begin = Double(session.begin) / 1e6
         let watchS = Double(session.lastNewSegment - session.begin) / 1e6 + segmentSeconds[session.title]
-        add(session.title, begin + offset(begin) - localStart, watchS, seconds > 0 ? bytes / 125 / seconds : nil)
+        add(session.title, begin + offset(begin) - localStart, watchS, kbps)
       }
     }
   }

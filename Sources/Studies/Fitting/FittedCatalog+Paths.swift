@@ -1,4 +1,5 @@
 import AccessLogs
+import FitMeasures
 import Scenarios
 
 extension FittedCatalog {

@@ -121,7 +121,6 @@ struct FittedExport {
     try file.commit()
   }
 
-  @_optimize(none)
   func scenario(named name: String) -> JSONValue {
     let lengthS = period.lengthS
     // Devices choose the rungs of live viewers by their heights, which must therefore differ.

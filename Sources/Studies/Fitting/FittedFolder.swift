@@ -1,3 +1,4 @@
+import FitMeasures
 import Reporting
 import ScenarioFiles
 import Studies
@@ -40,15 +41,16 @@ struct FittedFolder {
   ///
   /// - Returns: the lines of the check, and those that name the backup and the page.
   func store(
-    scenario fitted: JSONValue, totals: FileTotals, page: FitPage?, writeTables: (OutputDirectory) throws -> Void
+    scenario fitted: JSONValue, totals: FileTotals, hits: LoggedHits? = nil, page: FitPage?,
+    writeTables: (OutputDirectory) throws -> Void
   ) throws -> [String] {
     let check = try output.store(.fit, supersedes: Self.tables.contains, backup: backup, last: file) { folder in
       try writeTables(folder)
       try DataPackage.fitted(channels: FittedLive.tableNames).write(to: folder)
       var scenario = fitted
-      let check = try FitCheck(scenario, at: folder.path(of: file), against: totals)
+      let check = try FitCheck(scenario, at: folder.path(of: file), against: totals, hits: hits)
       if let warning = check.warning { FitWarning.post(warning, in: &scenario) }
-      if let logged = totals.hits?.warmRatio {
+      if let logged = hits?.warmRatio {
         FitWarning.store(hitRatio: logged, in: &scenario)
         if check.warning == nil, let later = check.laterHitRatio { FitWarning.check(hitRatio: later, against: logged) }
       }

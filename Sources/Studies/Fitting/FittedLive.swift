@@ -1,3 +1,4 @@
+import FitMeasures
 import Reporting
 import Scenarios
 import TextFormats

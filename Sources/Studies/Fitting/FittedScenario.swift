@@ -1,6 +1,7 @@
 import AccessLogs
 import CDNModel
 import Findings
+import FitMeasures
 import Scenarios
 import Platform
 import Reporting
@@ -156,7 +157,7 @@ struct FittedScenario {
   var json: JSONValue {
     let record = record
     let seconds = min(365 * 86_400, hours.length * 3600)
-    let viewers = Set(log.requests.lazy.filter(\.isViewer).map(\.client)).count
+    let viewers = log.viewerCount
     let perDay = Double(sessions.all.count) / Double(max(1, viewers)) * 24 / hours.length
     let access: [JSONValue] = sessions.access.map { access in
       ["share": .number(rounded(access.share)), "rate": .text("\(max(1, Int64(access.mbps * 1000)))kbit/s")]

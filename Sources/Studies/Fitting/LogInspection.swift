@@ -1,4 +1,5 @@
 package import AccessLogs
+import FitMeasures
 import TextFormats
 
 /// Reads logs as a fit does, and describes how they were understood.

@@ -1,4 +1,5 @@
 import Findings
+import FitMeasures
 import Platform
 import Runs
 import ScenarioFiles

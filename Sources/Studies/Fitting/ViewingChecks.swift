@@ -1,4 +1,5 @@
 import AccessLogs
+import FitMeasures
 import TextFormats
 
 /// Warns where the sessions or the ladder of a log are implausible, because its addresses or clients were misread.
@@ -63,7 +64,7 @@ enum ViewingChecks {
         "most sessions would last only one or two segments, so the client field or \(patterns) is probably wrong",
         suggestion: "name the viewer's address with --columns client=COLUMN, or \(urlAdvice)")
     }
-    let clients = Set(log.requests.lazy.filter(\.isViewer).map(\.client)).count
+    let clients = log.viewerCount
     if segments.count > 100 * clients {
       InputWarnings.post(
         source, "\(segments.count) sessions would come from \(clients) clients, which may be proxies",

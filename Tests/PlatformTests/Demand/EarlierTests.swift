@@ -84,7 +84,8 @@ struct EarlierTests {
   }
 
   @Test(
-    "a history leaves the qualities of starts and swings too, on lines that carry the best, nearly do, or are far from it", .long,
+    "a history leaves the qualities of starts and swings too, on lines that carry the best, nearly do, or are far from it",
+    .long,
     arguments: ["20Mbit/s", "6500kbit/s", "2500kbit/s"])
   func slowTierQualities(rate: String) throws {
     let line = [#"viewers.access=[{ "share": 1, "rate": "\#(rate)" }]"#, "viewers.memberships=1000"]

@@ -60,7 +60,8 @@ struct AheadTests {
   }
 
   @Test(
-    "they see, fetch and leave what they do event by event, whatever is on: full links, jumps, placement, tiers, services", .long,
+    "they see, fetch and leave what they do event by event, whatever is on: full links, jumps, placement, tiers, services",
+    .long,
     arguments: [
       ["viewers.memberships=6000"], ["viewers.memberships=6000", "network.edge_link=400Mbit/s"],
       ["viewers.memberships=6000", "network.edge_link=250Mbit/s"],

@@ -50,7 +50,8 @@ struct FastModeTests {
   }
 
   @Test(
-    "every cache setting runs in fast mode, and agrees with exact mode with and without sampling", .long, arguments: settings)
+    "every cache setting runs in fast mode, and agrees with exact mode with and without sampling", .long,
+    arguments: settings)
   func slowTierAgrees(overrides: [String]) throws {
     // A shield leaves the origin so few sampled segments that one run has too much noise.
     let seeds: [UInt64] = overrides.contains { $0.hasPrefix("cdn.shield") } ? [1, 2, 3] : [1]

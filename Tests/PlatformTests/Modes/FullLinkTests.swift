@@ -77,7 +77,8 @@ struct FullLinkTests {
     #expect(alike > 0.93 && spread < alike - 0.08)
   }
 
-  @Test("players switch down when the origin serves them over a full link, whether everyone is played or a sample", .long)
+  @Test(
+    "players switch down when the origin serves them over a full link, whether everyone is played or a sample", .long)
   func slowTierFullOrigin() throws {
     let overrides = [
       #"cdn.hot_titles={"share": 0.05}"#, "cdn.edge.disk=2TB", "cdn.edge.prefill=popular",

@@ -164,7 +164,9 @@ struct SampledCacheTests {
   private static let onlinePolicies = PolicyRegistry.standard.entries.filter { !$0.seesFuture && !$0.needsCensus }
     .map(\.description.name)
 
-  @Test("a policy has the hit ratio of its exact cache, or the run warns", .long, arguments: ["lru", "s3fifo", "video-aware"])
+  @Test(
+    "a policy has the hit ratio of its exact cache, or the run warns", .long,
+    arguments: ["lru", "s3fifo", "video-aware"])
   func slowTierScales(policy: String) throws { try checkScaling(of: policy) }
 
   @Test("the same holds for every registered policy", .long, arguments: onlinePolicies)

@@ -16,7 +16,8 @@ struct MediaCostTests {
       ] + overrides)
   }
 
-  @Test("both add to the bill", .long, arguments: ["fidelity=exact", "fidelity=caches", "scale.fraction=0.5", "ingest={}"])
+  @Test(
+    "both add to the bill", .long, arguments: ["fidelity=exact", "fidelity=caches", "scale.fraction=0.5", "ingest={}"])
   func slowTierParts(setting: String) throws {
     let free = try run([setting])
     let priced = try run([

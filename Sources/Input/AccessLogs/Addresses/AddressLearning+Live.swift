@@ -1,5 +1,7 @@
 // The addresses of live streams: parts of segments, a time beside the number, and the renditions of a lone stream.
 
+internal import TextFormats
+
 extension AddressLearning {
   /// The tracks of two successive segments whose addresses also differ in a part number or in a time.
   ///
@@ -68,12 +70,12 @@ extension AddressLearning {
     guard zip(distinct, distinct.dropFirst()).allSatisfy({ $1 > 1.1 * $0 }) else { return false }
     // Objects are numbered in the order of their first request.
     func keepsPace(_ one: Segments, _ two: Segments) -> Bool {
-      let shared = one.objects.sorted { $0.key < $1.key }.compactMap { number, own in
+      let shared = one.objects.sortedOutOfLine { $0.key < $1.key }.compactMap { number, own in
         two.objects[number].map { SIMD2(own, $0) }
       }
       // Times of different timescales are not shared, but their segments appear in turns.
       if [one, two].allSatisfy({ $0.objects.keys.max() ?? 0 > 1_000 * $0.objects.count }) {
-        let order = (one.objects.values.map { ($0, 0) } + two.objects.values.map { ($0, 1) }).sorted(by: <)
+        let order = (one.objects.values.map { ($0, 0) } + two.objects.values.map { ($0, 1) }).sortedOutOfLine(by: <)
         if zip(order, order.dropFirst()).count(where: { $0.1 != $1.1 }) * 2 > max(16, order.count) { return true }
       }
       return shared.count >= 8

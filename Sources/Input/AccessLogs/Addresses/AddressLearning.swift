@@ -1,3 +1,5 @@
+internal import TextFormats
+
 /// Learns from a log how its addresses name titles, renditions and segments.
 ///
 /// A player asks for one segment after another, so of two addresses that follow each other at one client the number
@@ -178,7 +180,7 @@ struct AddressLearning {
       groups[name]?.segments.append(tracks[track] ?? Segments())
       if switchedTo.contains(track) { groups[name]?.switches += 1 }
     }
-    let found = names.compactMap { groups[$0] }.sorted { $0.requests > $1.requests }
+    let found = names.compactMap { groups[$0] }.sortedOutOfLine { $0.requests > $1.requests }
     guard let most = found.first?.requests else { return [] }
     var patterns: [AddressPattern] = []
     for group in found where group.requests * 50 >= most {

@@ -1,3 +1,5 @@
+internal import TextFormats
+
 /// What kind of thing an object is.
 public enum MediaKind: UInt8, Sendable, BitwiseCopyable {
   /// A segment with pictures.
@@ -200,7 +202,7 @@ public struct MediaAddresses: Sendable {
   /// Turns what stands for the segment into its position: media times by their rank, ranges by their place in the file.
   private mutating func numberSegments(_ numbers: [Int64], _ objects: LoggedObjects, formats: [Int]) {
     func groups(_ objects: [Int], by key: (Int) -> Int) -> [[Int]] {
-      Dictionary(grouping: objects, by: key).values.sorted { ($1.count, $0[0]) < ($0.count, $1[0]) }
+      Dictionary(grouping: objects, by: key).values.sortedOutOfLine { ($1.count, $0[0]) < ($0.count, $1[0]) }
     }
     // What nobody was ever sent anything of may not exist: it has no position.
     let segments = entries.indices.filter {
@@ -211,7 +213,9 @@ public struct MediaAddresses: Sendable {
     for rendition in groups(segments, by: { Int(patternNumbers[$0]) << 32 + Int(entries[$0].rendition) }) {
       let files = groups(rendition) { Int(entries[$0].title) }
       guard rendition.allSatisfy({ numbers[$0] >= 0 }) else {
-        for file in files { numberByPlace(file.sorted { objects.starts[$0] < objects.starts[$1] }[...], objects) }
+        for file in files {
+          numberByPlace(file.sortedOutOfLine { objects.starts[$0] < objects.starts[$1] }[...], objects)
+        }
         continue
       }
       let tracks = SegmentTimeline.readingClocks(files.map { file in file.map { ($0, numbers[$0]) } })

@@ -1,3 +1,5 @@
+internal import TextFormats
+
 /// Where the segments of one rendition of a title lie, as the log writes it.
 package struct RenditionPath: Sendable {
   /// One of the segments.
@@ -19,7 +21,7 @@ extension ViewingLog.Content {
     let tracks = Dictionary(grouping: segments) {
       SIMD3(entries[$0].title, entries[$0].rendition, Int32(entries[$0].kind.rawValue))
     }
-    var paths = tracks.values.sorted { $0[0] < $1[0] }.map { track in
+    var paths = tracks.values.sortedOutOfLine { $0[0] < $1[0] }.map { track in
       let sample = track.prefix(200)
       let found = sample.map { path(of: $0, named: named.names.name($0)) }
       let counts = Dictionary(found.map { ($0.prefix, 1) }, uniquingKeysWith: +)
@@ -27,7 +29,7 @@ extension ViewingLog.Content {
       if 2 * counts[usual.prefix, default: 0] <= Set(sample.map { entries[$0].segment }).count { usual.prefix = nil }
       return usual
     }
-    let sorted = paths.indices.compactMap { index in paths[index].prefix.map { ($0, index) } }.sorted(by: <)
+    let sorted = paths.indices.compactMap { index in paths[index].prefix.map { ($0, index) } }.sortedOutOfLine(by: <)
     for (first, second) in zip(sorted, sorted.dropFirst()) where second.0.hasPrefix(first.0) {
       paths[first.1].prefix = nil
       if first.0 == second.0 { paths[second.1].prefix = nil }

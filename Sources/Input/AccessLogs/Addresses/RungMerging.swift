@@ -1,3 +1,5 @@
+internal import TextFormats
+
 /// Finds the rungs of a ladder whose renditions have other names in every title, as with `video=1399000`.
 enum RungMerging {
   struct Rendition {
@@ -21,7 +23,7 @@ enum RungMerging {
     let named = renditions.map { rate(in: $0.name) }
     let hasRates = used.allSatisfy { named[$0] != nil }
     let rates = renditions.indices.map { hasRates ? named[$0] ?? 0 : renditions[$0].meanBytes }
-    var groups = used.sorted { (rates[$0], $0) < (rates[$1], $1) }.map { [$0] }
+    var groups = used.sortedOutOfLine { (rates[$0], $0) < (rates[$1], $1) }.map { [$0] }
     if hasRates { groups = joiningNeighbours(groups, rates, renditions) }
     let isOwn = used.count { renditions[$0].titles.count == 1 } * 2 > used.count
     if groups.count > 2 * rungs && isOwn && rungs > 1 { groups = byRank(ladders, rungs: rungs, rates) }
@@ -112,7 +114,7 @@ enum RungMerging {
 
   /// Takes the rungs from the titles that show all of them, and gives other titles the nearest ones in their order.
   private static func byRank(_ ladders: [[Int]], rungs: Int, _ rates: [Double]) -> [[Int]] {
-    let sorted = ladders.map { $0.sorted { (rates[$0], $0) < (rates[$1], $1) } }
+    let sorted = ladders.map { $0.sortedOutOfLine { (rates[$0], $0) < (rates[$1], $1) } }
     let whole = sorted.filter { $0.count == rungs }
     let usual = (0..<rungs).map { rung in whole.map { rates[$0[rung]] }.sorted()[whole.count / 2] }
     var groups = [[Int]](repeating: [], count: rungs)
@@ -126,6 +128,6 @@ enum RungMerging {
         (isPlaced[index], lowest) = (true, rung + 1)
       }
     }
-    return groups.map { $0.sorted { (rates[$0], $0) < (rates[$1], $1) } }
+    return groups.map { $0.sortedOutOfLine { (rates[$0], $0) < (rates[$1], $1) } }
   }
 }

@@ -1,3 +1,5 @@
+internal import TextFormats
+
 /// Tells audio from video by the renditions that players request side by side.
 ///
 /// A player reads one video rung and one language at a time. Renditions therefore fall into two sides, with partners only
@@ -38,7 +40,7 @@ struct TrackPartners {
   var audioRenditions: [Int32] { audio(by: samePosition) ?? audio(by: interleaved) ?? [] }
 
   private func audio(by counts: Counts) -> [Int32]? {
-    let pairs = counts.sorted { ($1.value, $0.key.x, $0.key.y) < ($0.value, $1.key.x, $1.key.y) }
+    let pairs = counts.sortedOutOfLine { ($1.value, $0.key.x, $0.key.y) < ($0.value, $1.key.x, $1.key.y) }
     let total = pairs.reduce(0) { $0 + $1.value }
     guard total * 4 >= requests.reduce(0, +) else { return nil }
     let sides = sides(of: pairs.map(\.key))

@@ -184,7 +184,7 @@ struct RoleGuess {
   private func growsWithSize(_ index: Int) -> Bool {
     guard let bytes = format.index(of: FieldRole.sizes) else { return false }
     let pairs = rows.compactMap { row in Double(row[bytes]).flatMap { size in Double(row[index]).map { (size, $0) } } }
-      .sorted { $0 < $1 }
+      .sortedOutOfLine { $0 < $1 }
     let quarter = pairs.count / 4
     guard quarter >= 2, pairs.count(where: { abs($0.0 - $0.1) < 2000 && $0.0 > 10_000 }) < quarter else { return false }
     return percentile(pairs.suffix(quarter).map(\.1), 0.5) > 2 * percentile(pairs.prefix(quarter).map(\.1), 0.5)

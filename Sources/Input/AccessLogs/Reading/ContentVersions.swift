@@ -1,3 +1,5 @@
+internal import TextFormats
+
 /// Finds the addresses of a log that are used again for new content, as a live packager does when it restarts.
 ///
 /// After a silence, such an address has another size. An aborted response has another size too, so a change has to be
@@ -81,7 +83,7 @@ package struct ContentVersions {
   /// Confirms the changes that only one viewer saw: after a restart, successive segments all change after the same time.
   private static func confirmByNeighbours(_ stretches: inout [Int: [Stretch]]) {
     var changes: [(object: Int, index: Int, time: Int64, age: Int64)] = []
-    for (object, own) in stretches.sorted(by: { $0.key < $1.key }) {
+    for (object, own) in stretches.sortedOutOfLine(by: { $0.key < $1.key }) {
       for index in 1..<own.count where own[index].firstAnswer != .hit {
         changes.append((object, index, own[index].lastBegin, own[index].lastBegin - own[index - 1].lastBegin))
       }

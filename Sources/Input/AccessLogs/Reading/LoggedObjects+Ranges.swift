@@ -1,3 +1,5 @@
+internal import TextFormats
+
 extension LoggedObjects {
   /// For each object of a file that clients read at offsets of their own, the first object of that file; -1 for all others.
   ///
@@ -8,7 +10,7 @@ extension LoggedObjects {
     let files = Dictionary(grouping: 0..<count) { NameTable.hash(of: names.name($0)) ^ Self.seed(host: hosts[$0]) }
     // determinism: files have no objects in common, so their order does not matter.
     let free = files.values.filter { objects in
-      let ranges = objects.filter { starts[$0] >= 0 }.sorted { starts[$0] < starts[$1] }
+      let ranges = objects.filter { starts[$0] >= 0 }.sortedOutOfLine { starts[$0] < starts[$1] }
       var (reached, overlapping, straddling) = (Int64(-1), 0, 0)
       for range in ranges {
         let isWholeFile = starts[range] == 0 && ends[range] + 1 == fileBytes[range]

@@ -44,9 +44,9 @@ extension ViewingSessions {
       if earlier.contains(where: { abs($0.first - session.begin) <= Self.liveSpread }) { followers[session.title] += 1 }
     }
     return Set(
-      (0..<count).filter { title in
-        followers[title] >= 3 && followers[title] * 10 >= late[title] * 3
-          && requests[title].together * 10 >= requests[title].all * 7
+      (0..<count).filter { (title: Int) -> Bool in
+        let hasFollowers: Bool = followers[title] >= 3 && followers[title] * 10 >= late[title] * 3
+        return hasFollowers && requests[title].together * 10 >= requests[title].all * 7
       })
   }
 }

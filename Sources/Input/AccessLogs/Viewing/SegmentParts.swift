@@ -1,3 +1,5 @@
+internal import TextFormats
+
 extension ViewingLog.Content {
   /// Turns the parts of low-latency HLS into their segments, and a viewer's requests for them into one request.
   mutating func joinParts() {
@@ -6,9 +8,10 @@ extension ViewingLog.Content {
     func key(_ object: Int) -> SIMD3<Int32> {
       SIMD3(entries[object].title, entries[object].rendition, entries[object].segment)
     }
-    let segments = Dictionary(grouping: addresses.parts.filter { entries[$0].segment >= 0 }, by: key).values.sorted {
-      $0[0] < $1[0]
-    }
+    let segments = Dictionary(grouping: addresses.parts.filter { entries[$0].segment >= 0 }, by: key).values
+      .sortedOutOfLine {
+        $0[0] < $1[0]
+      }
     let usual = Dictionary(grouping: segments) { entries[$0[0]].title }.mapValues {
       $0.map(\.count).sorted()[$0.count / 2]
     }

@@ -35,7 +35,7 @@ package struct SessionChecks {
   private static func continuations(_ found: ViewingSessions, behind distance: Int32) -> Int {
     func key(_ title: Int, _ segment: Int32) -> Int { title << 32 | Int(segment) }
     var ends: [Int: [Int64]] = [:]
-    for session in found.sessions.sorted(by: { $0.lastNewSegment < $1.lastNewSegment }) {
+    for session in found.sessions.sortedOutOfLine(by: { $0.lastNewSegment < $1.lastNewSegment }) {
       ends[key(session.title, session.lastSegment), default: []].append(session.lastNewSegment)
     }
     return found.sessions.count { session in

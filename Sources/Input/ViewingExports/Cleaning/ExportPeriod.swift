@@ -43,7 +43,7 @@ package struct ExportPeriod {
         rest.formTruncatingRemainder(dividingBy: step)
       }
     }
-    var slots = counts.sorted { $0.key < $1.key }.map { (time: Double($0.key) * Self.slotS, rows: $0.value) }
+    var slots = counts.sortedOutOfLine { $0.key < $1.key }.map { (time: Double($0.key) * Self.slotS, rows: $0.value) }
     precondition(!slots.isEmpty, "some row has a play")
     let hasOnlyDates = step >= Self.dayS && slots[0].time.truncatingRemainder(dividingBy: Self.dayS) == 0
     // Sessions whose times were rounded to minutes or hours would arrive in bursts.

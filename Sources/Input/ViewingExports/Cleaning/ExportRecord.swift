@@ -115,7 +115,7 @@ package struct ExportRecord {
 
   /// Each role with its column, once for each way in which files were read.
   package var columnSummaries: [[String]] {
-    Set(columns.map(\.summary)).sorted { $0.lexicographicallyPrecedes($1) }
+    Set(columns.map(\.summary)).sortedOutOfLine { $0.lexicographicallyPrecedes($1) }
   }
 
   /// Whether the watch time is the time from the start to the end, for lack of a column.

@@ -1,3 +1,5 @@
+import TextFormats
+
 /// The sites of an export, of which small countries may share one.
 package struct ExportSites {
   /// Some may have no plays.
@@ -17,7 +19,9 @@ package struct ExportSites {
   /// Of more than 12 countries, keeps the 8 largest, and up to 24 that have a hundredth of the plays.
   mutating func mergeSmall(plays: [Double], keeping kept: [String]) {
     let total = plays.reduce(0, +)
-    let ranked = names.indices.filter { plays[$0] > 0 }.sorted { (plays[$1], names[$0]) < (plays[$0], names[$1]) }
+    let ranked = names.indices.filter { plays[$0] > 0 }.sortedOutOfLine {
+      (plays[$1], names[$0]) < (plays[$0], names[$1])
+    }
     let small = ranked.enumerated().filter { rank, site in
       rank >= 8 && (rank >= 24 || plays[site] < 0.01 * total) && !kept.contains(names[site])
     }

@@ -65,18 +65,28 @@ struct RowGroups {
   func forEach(_ body: (inout [ExportRow]) throws -> Void) rethrows {
     var group: [ExportRow] = []
     for bucket in buckets {
-      var members = bucket.rest
-      for page in bucket.pages { members += stored[page..<page + Self.pageSize] }
-      let order = members.indices.map { (key: key(members[$0]) ?? 0, index: $0) }.sorted { $0.key < $1.key }
+      let (members, order) = sorted(bucket)
       for (place, member) in order.enumerated() {
         group.append(members[member.index])
         guard place + 1 == order.count || order[place + 1].key != member.key else { continue }
-        if group.count > 1 { group.sort(by: ExportRow.precedes) }
+        if group.count > 1 { Self.sortByTime(&group) }
         try body(&group)
         group.removeAll(keepingCapacity: true)
       }
     }
   }
+
+  /// The rows of a bucket, and their order by key.
+  @inline(never)
+  private func sorted(_ bucket: (pages: [Int], rest: [ExportRow])) -> ([ExportRow], [(key: UInt64, index: Int)]) {
+    var members = bucket.rest
+    for page in bucket.pages { members += stored[page..<page + Self.pageSize] }
+    let order = members.indices.map { (key: key(members[$0]) ?? 0, index: $0) }.sorted { $0.key < $1.key }
+    return (members, order)
+  }
+
+  @inline(never)
+  private static func sortByTime(_ group: inout [ExportRow]) { group.sort(by: ExportRow.precedes) }
 
   /// All rows, after `change` has had each group.
   func rewritten(_ change: (inout [ExportRow]) -> Void) throws -> RowStore {

@@ -1,3 +1,5 @@
+import TextFormats
+
 /// Finds the rows of a table of counts that add up other rows.
 ///
 /// `Total` is always a sum. A dimension that is blank or says `All` marks one only if its rows add up to the others.
@@ -12,7 +14,7 @@ enum Subtotals {
     func pattern(_ row: ExportRow) -> Int { Int(row.openDimensions) << 1 | (row.omission == .noTitle ? 1 : 0) }
     var plays: [Int: Double] = [:]
     rows.forEach { if !isLabelled($0) { plays[pattern($0), default: 0] += $0.plays } }
-    let patterns = plays.sorted { $0.key < $1.key }
+    let patterns = plays.sortedOutOfLine { $0.key < $1.key }
     var sums: Set<Int> = []
     // A sum leaves a dimension open that its parts fill, unless their value is unknown.
     for (open, total) in patterns where total > 0 {

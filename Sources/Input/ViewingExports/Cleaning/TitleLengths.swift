@@ -1,3 +1,5 @@
+import TextFormats
+
 /// The length of each title, and the watch time from which one of its sessions counts as stuck.
 ///
 /// All sums are of whole numbers, so that the order of the rows cannot change them.
@@ -68,7 +70,7 @@ package struct TitleLengths {
       totals[Int(row.title)] += 1
     }
     var below = titles.map { _ in 0 }
-    for (key, vote) in votes.sorted(by: { $0.key < $1.key }) {
+    for (key, vote) in votes.sortedOutOfLine(by: { $0.key < $1.key }) {
       let title = Int(key >> 32)
       // In a tie, the longer one wins unless it is implausible: the shorter may be that of an advertisement.
       if 2 * below[title] < totals[title] + (vote.most < 4 * 3_600 ? 1 : 0) { seconds[title] = Double(vote.most) }

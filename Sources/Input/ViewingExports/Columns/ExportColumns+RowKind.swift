@@ -60,7 +60,8 @@ extension ExportColumns {
         && id.distinct > title.distinct && title.isDetermined(by: id) && sample(.viewer)?.isDetermined(by: id) != false
     }
     // The id of a view repeats, and that of a row does not.
-    return Array(ids.sorted { ($0.distinct, $0.isNamedAsID ? 0 : 1) < ($1.distinct, $1.isNamedAsID ? 0 : 1) }.prefix(2))
+    return Array(
+      ids.sortedOutOfLine { ($0.distinct, $0.isNamedAsID ? 0 : 1) < ($1.distinct, $1.isNamedAsID ? 0 : 1) }.prefix(2))
   }
 
   /// Whether the view's id may be that of a visit or of a file's row, so that each start is another view.

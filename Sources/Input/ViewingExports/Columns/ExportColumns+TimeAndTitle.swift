@@ -74,7 +74,9 @@ extension ExportColumns {
   private func belongsToOneView(_ id: ColumnSample) -> Bool {
     if let viewers = sample(.viewer), viewers.distinct > 5 { return viewers.isAttribute(of: id) }
     guard timeStep == 0, let times = sample(.time).map(ExportTimes.seconds(of:)) else { return false }
-    let rows = zip(id.values, times).compactMap { value, time in time.map { (value, $0) } }.sorted { $0.1 < $1.1 }
+    let rows = zip(id.values, times).compactMap { value, time in time.map { (value, $0) } }.sortedOutOfLine {
+      $0.1 < $1.1
+    }
     guard let first = rows.first, let last = rows.last, last.1 - first.1 > 7_200 else { return false }
     let series = Dictionary(grouping: rows, by: \.0).values.filter { $0.count > 1 }
     return series.count { zip($0, $0.dropFirst()).allSatisfy { $1.1 - $0.1 <= 300 } } * 10 > series.count * 8
@@ -85,7 +87,7 @@ extension ExportColumns {
     func repeats(_ sample: ColumnSample) -> Int { sample.distinct * 5 <= sample.filled.count * 4 ? sample.distinct : 0 }
     return unassigned.filter {
       $0.meaning == nil && ($0.content == .text || $0.content == .number && $0.isNamedAsID) && $0.filledShare >= 0.5
-    }.sorted { repeats($0) > repeats($1) }
+    }.sortedOutOfLine { repeats($0) > repeats($1) }
   }
 
   // MARK: - The time

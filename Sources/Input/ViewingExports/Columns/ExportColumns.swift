@@ -90,7 +90,7 @@ struct ExportColumns {
     return samples.filter {
       $0.meaning?.role == role && !given.contains($0.index) && (role.units.isEmpty || !$0.isFlag)
         && ($0.content != .date || role.units.isEmpty || role == .time || role == .endTime)
-    }.sorted { rank($0) < rank($1) }
+    }.sortedOutOfLine { rank($0) < rank($1) }
   }
 
   private mutating func takeGivenColumns() throws(InputError) {
@@ -204,7 +204,7 @@ struct ExportColumns {
   /// A watch time beside a count is a mean if it does not grow with the count.
   private mutating func chooseMeanOrSum() {
     guard let plays = sample(.plays), let watch = sample(.watch), !isGiven(.watch), vendor == nil else { return }
-    let rows = zip(plays.numbers, watch.numbers).filter { $0 > 0 && $1 > 0 }.sorted(by: <)
+    let rows = zip(plays.numbers, watch.numbers).filter { $0 > 0 && $1 > 0 }.sortedOutOfLine(by: <)
     guard rows.count >= 40 else { return }
     func medians(_ rows: ArraySlice<(Double, Double)>) -> (plays: Double, watch: Double) {
       (rows.map(\.0).sorted()[rows.count / 2], rows.map(\.1).sorted()[rows.count / 2])

@@ -101,7 +101,8 @@ package struct AudienceExport: Sendable {
     if (try? time.dates.isMonthFirst()) ?? (length(monthFirst) < length(times)) { times = monthFirst }
     labels = AudienceLabels.needed(labels, times: times)
     let grouped = Dictionary(grouping: times.indices) { row in labels.map { $0.numbers[row] } }
-    groups = grouped.values.sorted { $0[0] < $1[0] }.map { rows in (labels.map { $0.texts[$0.numbers[rows[0]]] }, rows)
+    groups = grouped.values.sortedOutOfLine { $0[0] < $1[0] }.map { rows in
+      (labels.map { $0.texts[$0.numbers[rows[0]]] }, rows)
     }
     if let zone { try convert(to: zone, hasZone: time.hasZone) }
   }
@@ -186,7 +187,7 @@ package struct AudienceExport: Sendable {
     where series.count > 1 && size > 0.48 * sizes.reduce(0, +) && AudienceSums.isNamedAsSum(own.name) {
       doubts.append((own.name, "read as a channel, but may include the others"))
     }
-    for (treatment, all) in Dictionary(grouping: doubts, by: \.treatment).sorted(by: { $0.key < $1.key }) {
+    for (treatment, all) in Dictionary(grouping: doubts, by: \.treatment).sortedOutOfLine(by: { $0.key < $1.key }) {
       InputWarnings.post(
         source, "\(Self.list(Set(all.map(\.name)).sorted(), limit: 50)): \(treatment)",
         suggestion: "if that is wrong, edit the table, or choose one column with \(option)")
@@ -216,7 +217,7 @@ package struct AudienceExport: Sendable {
     let sizes = parts.map { $0.series.viewers.reduce(0, +) }
     var areSums = parts.map { _ in false }
     func find(in family: [Int], isNamed: (Int) -> Bool) {
-      for part in family.sorted(by: { sizes[$0] > sizes[$1] }).prefix(30) where !areSums[part] {
+      for part in family.sortedOutOfLine(by: { sizes[$0] > sizes[$1] }).prefix(30) where !areSums[part] {
         let others = family.filter { $0 != part }.map { curves[$0] }
         areSums[part] = AudienceSums.parts(of: curves[part], among: others, least: isNamed(part) ? 1 : 2) != nil
       }

@@ -1,4 +1,5 @@
 import AccessLogs
+import TextFormats
 
 /// A column of texts in a table of viewers: the channel, a second label such as the country, or remarks.
 struct AudienceLabels: Sendable {
@@ -41,7 +42,8 @@ struct AudienceLabels: Sendable {
     }
     let named = all.first(where: \.namesChannels)
     var kept = all.filter { $0.texts.count > 1 || $0.index == named?.index }
-    for label in kept.reversed().sorted(by: { $0.texts.count > $1.texts.count }) where label.index != named?.index {
+    for label in kept.reversed().sortedOutOfLine(by: { $0.texts.count > $1.texts.count })
+    where label.index != named?.index {
       let others = kept.filter { $0.index != label.index }
       if distinctRows(others) == distinctRows(kept) { kept = others }
     }
@@ -52,7 +54,7 @@ struct AudienceLabels: Sendable {
 
   /// Whether its texts alternate, as channels with times of their own do; programmes follow each other.
   private func alternates(at times: [Double]) -> Bool {
-    let rows = zip(times, numbers).sorted(by: <)
+    let rows = zip(times, numbers).sortedOutOfLine(by: <)
     let steps = Set(zip(rows, rows.dropFirst()).map { $1.0 - $0.0 })
     // Remarks at regular times change in no fixed order.
     let isCyclic = zip(rows, rows.dropFirst(texts.count)).allSatisfy { $0.1 == $1.1 }

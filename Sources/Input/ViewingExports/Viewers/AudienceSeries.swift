@@ -59,7 +59,7 @@ package struct AudienceSeries: Sendable {
 
   /// Adds another part of the same channel.
   mutating func add(_ other: AudienceSeries) {
-    let sums = viewersByTime.merging(other.viewersByTime, uniquingKeysWith: +).sorted { $0.key < $1.key }
+    let sums = viewersByTime.merging(other.viewersByTime, uniquingKeysWith: +).sortedOutOfLine { $0.key < $1.key }
     times = sums.map(\.key)
     viewers = sums.map(\.value)
     emptyCells = []

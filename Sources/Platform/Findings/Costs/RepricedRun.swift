@@ -26,7 +26,6 @@ package struct RepricedRun {
     guard known.isSufficient else { return nil }
   }
 
-  @_optimize(none)
   init(_ billing: Billing) {
     let bill = billing.bill
     billTable = billing.table(of: bill)

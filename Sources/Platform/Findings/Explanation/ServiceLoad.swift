@@ -6,7 +6,6 @@ import SimEngine
 struct ServiceLoad {
   let rows: [ExplanationRow]
 
-  @_optimize(none)
   init(scenario: Scenario, services: ServicesSettings, audience: Audience) {
     let use = scenario.viewers.services
     let starts = audience.perSecond

@@ -65,7 +65,6 @@ package final class Measure<Subject>: Sendable {
   /// - Parameters:
   ///   - condition: whether the scenario has the metric. It must not depend on the outcome: a count of zero is a value.
   ///   - value: the figure; NaN where nothing was observed.
-  @inline(never) @_semantics("optimize.sil.specialize.generic.never")
   init(
     _ name: String, _ phrase: String, unit: String = "", better: Better? = nil, in tables: MetricTables = .summary,
     _ shown: Showing..., when condition: @escaping @Sendable (Subject) -> Bool = { _ in true },
@@ -102,8 +101,6 @@ package final class MetricList<Group: MetricGroup>: Sendable {
   /// For each set of tables, by its raw value, the places of the metrics that stand in them.
   private let places: [[Int]]
 
-  // One copy serves all groups: a specialised copy for each takes long to compile and gains nothing.
-  @inline(never) @_semantics("optimize.sil.specialize.generic.never")
   init(_ component: String, _ group: Group) {
     self.component = component
     self.group = group
@@ -128,7 +125,6 @@ package final class MetricList<Group: MetricGroup>: Sendable {
   ///   - tables: those metrics that stand in this table.
   ///   - time: end of the window, for time series.
   ///   - isCacheRun: whether to compute only the metrics that need no players.
-  @inline(never) @_semantics("optimize.sil.specialize.generic.never")
   func rows(
     of subject: Group.Subject, entity: String = "all", in tables: MetricTables, at time: SimTime? = nil,
     isCacheRun: Bool = false
@@ -151,7 +147,6 @@ package final class MetricList<Group: MetricGroup>: Sendable {
 }
 
 extension Metric {
-  @inline(never) @_semantics("optimize.sil.specialize.generic.never")
   fileprivate init<Subject>(_ component: String, _ measure: Measure<Subject>) {
     func filled(_ text: String) -> String { text.replacing("{component}", with: component) }
     self.component = component

@@ -34,7 +34,6 @@ public struct MetricRow: Sendable, Equatable {
   }
 }
 
-// A summary has thousands of rows, and the modules that search it are not optimised.
 extension [MetricRow] {
   /// The value of a platform-wide metric.
   package func value(of metric: Metric) -> Double? {

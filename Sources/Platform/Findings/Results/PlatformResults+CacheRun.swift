@@ -6,7 +6,6 @@ import SimEngine
 // The tables of a run with "fidelity": "caches". It has no viewer metrics, and has the caches day by day instead.
 
 extension PlatformResults {
-  @_optimize(none)
   var cacheRunSummary: [MetricRow] {
     var (edge, each) = (edgeSpan, ownSites.map(span(of:)))
     edge.upstreamPeakGbps = accounts.peak(.upstream, of: Array(sites)) / 1e9

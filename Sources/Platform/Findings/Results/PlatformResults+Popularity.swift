@@ -44,7 +44,6 @@ extension PlatformResults {
   }
 
   /// Rows of summary.csv on routing by title.
-  @_optimize(none)
   func hotTitleRows(_ bill: DeliveryBill) -> [MetricRow] {
     guard let settings = scenario.titleRouting else { return [] }
     let plays = total(rankedPlays.plays)

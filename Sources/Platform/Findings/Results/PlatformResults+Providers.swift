@@ -64,7 +64,6 @@ extension PlatformResults {
   }
 
   /// Rows of summary.csv.
-  @_optimize(none)
   func providerRows(_ bill: DeliveryBill) -> [MetricRow] {
     let spans = providerLinks.map { span(of: places(of: $0), at: $0) }
     func billed(at link: Int?) -> [MetricRow] { hasBill ? billing.providerRows(bill, at: link) : [] }

@@ -12,7 +12,6 @@ extension PlatformResults {
   package static let subsampleTableName = TableSchema.subsamples.name
 
   /// The rows that say who was played, and the standard errors.
-  @_optimize(none)
   var viewerSampleRows: [MetricRow] {
     guard viewerSample.rate > 1 else { return [] }
     let each = zip(playedSites, viewerSample.reasons).map { (sampling: $0.sampling, reason: $1) }

@@ -11,7 +11,6 @@ extension PlatformResults {
     return isCachesOnly ? cacheRunSummary : playedSummary
   }
 
-  @_optimize(none)
   private var playedSummary: [MetricRow] {
     let whole = self.whole
     let total = whole.totals
@@ -182,9 +181,6 @@ extension PlatformResults {
 
   // MARK: - What metrics are computed from
 
-  /// Windows after the warm-up.
-  var observedWindows: [ObservedWindow] { windows.filter { $0.from >= observed.from && $0.seconds > 0 } }
-
   func siteSpan(_ totals: SiteCounters, seconds: Double) -> SiteSpan {
     var span = SiteSpan(totals, seconds: seconds)
     span.placesFiles = placesFiles
@@ -197,7 +193,7 @@ extension PlatformResults {
   /// The traffic and the caches of the own sites over the observed time.
   var edgeSpan: SiteSpan {
     var span = siteSpan(observed.total, seconds: observed.seconds)
-    span.link = linkUse(of: Array(topology.sites)) { window in sites.reduce(0) { max($0, window.linkUse(ofSite: $1)) } }
+    span.link = linkUse(of: Array(topology.sites)) { $0.highestLinkUse }
     span.core.add(observed.sites.reduce(0) { max($0, coreUse($1)) }, seconds: observed.seconds)
     span.serverImbalance = serverImbalance
     return span

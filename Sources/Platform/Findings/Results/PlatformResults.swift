@@ -86,6 +86,8 @@ public final class PlatformResults: Sendable {
   /// 0 if no title has separate audio.
   let requestsPerAudioObject: Double
   let windows: [ObservedWindow]
+  /// The windows after the warm-up.
+  let observedWindows: [ObservedWindow]
   let seriesWindows: [ObservedWindow]
   let observed: ObservedWindow
   let counters: any RunCounters
@@ -115,7 +117,6 @@ public final class PlatformResults: Sendable {
   ///
   /// - Parameter beganAgain: what ended an earlier run of the scenario, and when.
   /// - Throws: `BrokenInvariants` if the run contradicts itself.
-  @_optimize(none)
   public init(_ run: RunRecord, beganAgain: (because: AheadObstacle, at: SimTime)? = nil) throws(BrokenInvariants) {
     self.beganAgain = beganAgain ?? run.restart
     viewerSample = run.viewerSample
@@ -222,6 +223,7 @@ public final class PlatformResults: Sendable {
     }
     let windows = grid.windows.map(window)
     self.windows = windows
+    observedWindows = windows.filter { $0.from >= measuredFrom && $0.seconds > 0 }
     seriesWindows = grid.series.count == windows.count ? windows : grid.series.map(window)
     let measured = (0..<placeCount).map(counters.measured(place:))
     observed = ObservedWindow(grid.measured, of: counters, sites: sites, places: placeCount) { measured[$0] }

@@ -52,8 +52,10 @@ extension PlatformResults {
   /// - Parameter inWindow: its utilisation in a window of the run.
   func linkUse(of links: [Int], inWindow: (ObservedWindow) -> Double) -> ResourceUse {
     let players = playedEvents.players
+    let hasPlayers = !players.periods.isEmpty
     var use = ResourceUse()
-    for window in observedWindows where !players.periods.contains(where: (window.from..<window.to).overlaps) {
+    for window in observedWindows {
+      if hasPlayers, players.periods.contains(where: (window.from..<window.to).overlaps) { continue }
       use.add(inWindow(window), seconds: window.seconds)
     }
     for (period, row) in zip(players.periods, players.rows) {

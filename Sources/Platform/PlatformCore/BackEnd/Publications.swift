@@ -1,5 +1,6 @@
 import IngestModel
 import SimEngine
+import TextFormats
 import ViewingData
 
 /// When each title of the catalog, and its highlights, can be placed and watched.
@@ -37,7 +38,7 @@ final class Publications: Sendable {
     }
     var wanted = releases
     if let premiere, let title = catalog.premiereTitle { wanted.append((title, premiere)) }
-    let late = wanted.filter { $0.time < times[$0.title] }.sorted { $0.time < $1.time }
+    let late = wanted.filter { $0.time < times[$0.title] }.sortedOutOfLine { $0.time < $1.time }
     delays = late.map { $0.time..<times[$0.title] }
     self.record = record
     self.catalog = catalog

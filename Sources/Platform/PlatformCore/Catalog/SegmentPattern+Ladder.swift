@@ -43,7 +43,7 @@ extension SegmentPattern {
       if isWholeTitle { bytes[count - 1] += audio.bytes - bytes.reduce(0, +) }
       return SeparateAudio.Track(id: audio.id, bytes: bytes.map { Int64($0) })
     }
-    let dubs = ladder.audioByLanguage.sorted { $0.key < $1.key }.compactMap(\.value)
+    let dubs = ladder.audioByLanguage.sortedOutOfLine { $0.key < $1.key }.compactMap(\.value)
     let audio = (ladder.playedAudio ?? dubs.first).map { audio in
       SeparateAudio(
         standard: track(ladder.playedAudio), byLanguage: ladder.audioByLanguage.mapValues(track),

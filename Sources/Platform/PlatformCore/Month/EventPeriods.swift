@@ -1,5 +1,6 @@
 import Scenarios
 import SimEngine
+import TextFormats
 
 /// Periods with events, each of which replaces the same time of an ordinary day some number of times.
 struct EventPeriods {
@@ -50,7 +51,7 @@ struct EventPeriods {
       let indices = billed.periods.indices.filter { billed.periods[$0].overlaps(period) }
       var members: [Occurrence] = []
       // A run has each event once, so of two that meet the period it has the one that is on for longer.
-      for occurrence in occurrences.sorted(by: {
+      for occurrence in occurrences.sortedOutOfLine(by: {
         $0.span.clamped(to: period).seconds > $1.span.clamped(to: period).seconds
       })
       where occurrence.span.overlaps(period) && !members.contains(where: { $0.event.isSame(as: occurrence.event) }) {
@@ -73,7 +74,7 @@ struct EventPeriods {
   private func crowds(in crowded: [Range<SimTime>]) -> [Range<SimTime>] {
     let events = occurrences.filter { $0.event.kind == .live && crowded.contains(where: $0.span.overlaps) }
     var groups: [(period: Range<SimTime>, members: [ScenarioEvent])] = []
-    for next in events.sorted(by: { $0.span.lowerBound < $1.span.lowerBound }) {
+    for next in events.sortedOutOfLine(by: { $0.span.lowerBound < $1.span.lowerBound }) {
       if let last = groups.last, last.period.overlaps(next.span), !last.members.contains(where: next.event.isSame) {
         let end = max(last.period.upperBound, next.span.upperBound)
         groups[groups.count - 1] = (last.period.lowerBound..<end, last.members + [next.event])

@@ -1,5 +1,6 @@
 import Scenarios
 import SimEngine
+import TextFormats
 
 /// How far the sites of a platform are from each other.
 struct Neighbourhood: Sendable {
@@ -35,7 +36,7 @@ struct Neighbourhood: Sendable {
       if places.isEmpty { return Self.byRegion(around: site, regions) }
       let ways = places.indices.map { places[site].kilometres(to: places[$0]) }
       return Array(
-        places.indices.filter { $0 != site }.sorted { (ways[$0], $0) < (ways[$1], $1) }.prefix(Self.mostKnown))
+        places.indices.filter { $0 != site }.sortedOutOfLine { (ways[$0], $0) < (ways[$1], $1) }.prefix(Self.mostKnown))
     }
   }
 

@@ -5,6 +5,7 @@
 
 package import Scenarios
 package import SimEngine
+import TextFormats
 
 extension Steering {
   /// The outage of a place at a time, if there is one.
@@ -106,7 +107,8 @@ extension Scenario {
   var originLinkDowntimes: [Range<SimTime>] { Self.merged(faults(of: OriginLinkFailure.self)) }
 
   private static func merged(_ faults: [FaultCourse]) -> [Range<SimTime>] {
-    faults.compactMap(\.totalLoss).sorted { $0.lowerBound < $1.lowerBound }.reduce(into: []) { merged, outage in
+    faults.compactMap(\.totalLoss).sortedOutOfLine { $0.lowerBound < $1.lowerBound }.reduce(into: []) {
+      merged, outage in
       guard let last = merged.last, outage.lowerBound <= last.upperBound else { return merged.append(outage) }
       merged[merged.count - 1] = last.lowerBound..<max(last.upperBound, outage.upperBound)
     }

@@ -2,6 +2,7 @@ internal import CPrefetch
 import Scenarios
 import SimEngine
 import Synchronization
+import TextFormats
 import ViewingData
 
 /// The played sessions that visits are modelled on: a group for each access class, device, player and class of titles.
@@ -151,7 +152,9 @@ final class PlaybackTemplates: @unchecked Sendable {
       if number == classes.count { (numbers[name], classes) = (number, classes + [[]]) }
       classes[number].append(title)
     }
-    return classes.map { $0.sorted { (catalog.complexity(ofTitle: $0), $0) < (catalog.complexity(ofTitle: $1), $1) } }
+    return classes.map {
+      $0.sortedOutOfLine { (catalog.complexity(ofTitle: $0), $0) < (catalog.complexity(ofTitle: $1), $1) }
+    }
   }
 
   /// The templates of one session, which takes the next variant for each further part.

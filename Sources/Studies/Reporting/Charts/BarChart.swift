@@ -82,7 +82,6 @@ package struct BarChart: Chart {
   }
 
   /// The elements inside the `svg` element.
-  @_optimize(none)
   package func body(width: Double) -> String {
     var vertical = yAxis
     vertical.includesZero = true

@@ -100,7 +100,6 @@ struct ChartFrame {
   }
 
   /// Title, axis titles, legend, grid and ticks: what lies behind the data.
-  @_optimize(none)
   func background(xTicks: Bool = true, yTicks: Bool = true) -> String {
     var text = SVGText.text("title", 12, 24, title)
     // The title of the vertical axis lies flat above it, where it can be read without turning one's head.
@@ -127,7 +126,6 @@ struct ChartFrame {
     return text + SVGText.line("axis", left, bottom, right, bottom)
   }
 
-  @_optimize(none)
   private var legendText: String {
     guard legend.count > 1 else { return "" }
     var text = ""

@@ -72,7 +72,6 @@ package struct ForestChart: Chart {
   }
 
   /// The elements inside the `svg` element.
-  @_optimize(none)
   package func body(width: Double) -> String {
     var horizontal = axis
     horizontal.includesZero = true

@@ -243,7 +243,6 @@ package struct LineChart: Chart {
   }
 
   /// Spans as bands behind the lines, reaching up to their names.
-  @_optimize(none)
   private func spanText(_ frame: ChartFrame) -> String {
     var text = ""
     for span in shownSpans(frame) {

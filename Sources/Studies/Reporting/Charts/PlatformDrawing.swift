@@ -168,7 +168,6 @@ package struct PlatformDrawing: Chart {
   }
 
   /// The elements inside the `svg` element.
-  @_optimize(none)
   package func body(width: Double) -> String {
     let layout = layout
     var text = SVGText.text("title", Self.margin, 22, title)
@@ -212,7 +211,6 @@ package struct PlatformDrawing: Chart {
   private static func band(_ use: Double) -> String { use >= 0.95 ? "use2" : use >= 0.8 ? "use1" : "use0" }
 
   /// A disc as large as the traffic, in a ring that is as full as the link.
-  @_optimize(none)
   private func drawing(
     _ site: Site, radius: Double, x: Double, y: Double, nameAt: Double?, room: Double
   ) -> String {

@@ -63,7 +63,6 @@ package struct TradeOffChart: Chart {
   }
 
   /// The elements inside the `svg` element.
-  @_optimize(none)
   package func body(width: Double) -> String {
     func extents(_ values: [BarChart.Value]) -> [Double] {
       values.flatMap { [$0.value - ($0.halfWidth ?? 0), $0.value + ($0.halfWidth ?? 0)] }

@@ -83,7 +83,6 @@ struct LegacyResults {
   /// The tables of a run, a comparison, a sweep or `headroom`.
   ///
   /// With `--force`, a later release's result counts too, so that none of it stays in a folder that lost its checksums.
-  @_optimize(none)
   private static func simulation(in folder: String) -> Self? {
     guard let manifest = OutputChecksums.json(at: "\(folder)/run.json"), let kind = kind(of: manifest),
       Overwriting.isForced || ["0.1.0", "0.4.0", "0.5.0"].contains(manifest["tool_version"]?.plainText)

@@ -21,7 +21,6 @@ extension OutputDirectory {
   ///   - outdated: receives that folder and its files, and may add more. Returns the files to remove; those that a new file
   ///     replaces or that the command has read are left out.
   /// - Throws: what the closures throw, and `FileError`.
-  @_optimize(none)
   func replace<Result>(
     last: String, _ write: (OutputDirectory) throws -> Result,
     outdated: (OutputDirectory, _ staged: [String]) throws -> [String]
@@ -85,7 +84,6 @@ extension OutputDirectory {
   /// Carries out the committed replacement, if there is one.
   ///
   /// Every step can be repeated.
-  @_optimize(none)
   func applyReplacement() throws(FileError) {
     let committed = path(of: Self.committedName)
     var status = stat()

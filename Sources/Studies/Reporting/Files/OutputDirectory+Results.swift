@@ -32,7 +32,6 @@ extension OutputDirectory {
   ///   - last: the file that describes the others; it is absent while they move.
   ///   - write: writes the new files into the folder that it is given.
   /// - Throws: what `write` throws; `FileError`, also if an input, a changed file or somebody else's is in the way.
-  @_optimize(none)
   package func store<Result>(
     _ kind: ResultKind, supersedes: (String) -> Bool = { _ in true }, backup: Backup? = nil, temporary: [String] = [],
     last: String? = nil, _ write: (OutputDirectory) throws -> Result

@@ -14,7 +14,6 @@ package struct PriceSheet: Sendable {
     self.currency = currency
   }
 
-  @_optimize(none)
   var html: String {
     let totals = (today: lines.reduce(0) { $0 + $1.today }, changed: lines.reduce(0) { $0 + $1.changed })
     let hasCents = min(totals.today, totals.changed) < 1_000

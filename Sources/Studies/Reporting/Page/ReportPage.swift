@@ -105,7 +105,6 @@ package struct ReportPage: Sendable {
   }
 
   /// A section; figures that follow each other stand side by side where there is room.
-  @_optimize(none)
   private static func text(_ section: Section, number: Int) -> String {
     let title = SVGText.escaped(section.title)
     // The name to jump to stands inside what is folded: browsers open what hides the target of a link.
@@ -124,7 +123,6 @@ package struct ReportPage: Sendable {
     return text + (isGridOpen ? "</div>\n" : "") + (section.isFolded ? "</div>\n</details>\n" : "</section>\n")
   }
 
-  @_optimize(none)
   private static func text(_ item: Item) -> String {
     switch item {
     case .paragraph(let paragraph): return "<p>\(SVGText.escaped(paragraph))</p>\n"
@@ -173,7 +171,6 @@ package struct ReportPage: Sendable {
     "<a href=\"\(SVGText.escaped(file))\">\(SVGText.escaped(text ?? file))</a>"
   }
 
-  @_optimize(none)
   private static func text(_ table: MarkedTable) -> String {
     func row(_ tag: String, _ cells: [MarkedTable.Cell]) -> String {
       let parts = zip(cells, table.columns).map { cell, column in
@@ -191,7 +188,6 @@ package struct ReportPage: Sendable {
       + "<table>\n<thead>\n\(head)</thead>\n<tbody>\n\(rows)</tbody>\n</table></div>\n"
   }
 
-  @_optimize(none)
   private static func text(_ table: Table) -> String {
     func row(_ tag: String, _ cells: [String]) -> String {
       let parts = zip(cells, table.columns).map { cell, column in

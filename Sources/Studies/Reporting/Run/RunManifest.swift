@@ -139,7 +139,6 @@ package struct RunManifest: Sendable {
   }
 
   /// The text of `run.json`.
-  @_optimize(none)
   package var text: String {
     var json: JSONValue = [
       FormatVersion.key: .integer(FormatVersion.runManifest.current),

@@ -1,26 +1,12 @@
 // Numbers for people: few digits, and never the locale of the machine. Files get shortest round-trip numbers instead.
 
-import Glibc
 import TextFormats
 
 /// Numbers as they are shown on a terminal or a page.
 package enum DisplayNumber {
   /// A number rounded to significant digits, without zeros at its end: `0.3333`, `1.5e+09`.
   package static func significant(_ number: Double, digits: Int = 5) -> String {
-    guard number.isFinite, number != 0 else { return number == 0 ? "0" : NumberText.shortest(number) }
-    let text = formatted("%.\(digits - 1)e", number)
-    guard let rounded = Double(text) else { return text }
-    let magnitude = abs(rounded)
-    if magnitude >= 1e-4, magnitude < 1e15 {
-      // Digits after the point that the rounding left.
-      let exponent = Int(text.split(separator: "e").last ?? "0") ?? 0
-      let fixed = formatted("%.\(max(0, digits - 1 - exponent))f", rounded)
-      guard fixed.contains(".") else { return fixed }
-      var trimmed = fixed[...]
-      while trimmed.last == "0" { trimmed = trimmed.dropLast() }
-      return String(trimmed.last == "." ? trimmed.dropLast() : trimmed)
-    }
-    return NumberText.shortest(rounded)
+    NumberText.significant(number, digits: digits)
   }
 
   /// A number with a letter for its thousands: `1.3M`, `250k`, `12`.
@@ -55,7 +41,7 @@ package enum DisplayNumber {
   /// A number with so many digits after the point, for columns whose points stand below each other: `0.30`.
   package static func fixed(_ number: Double, decimals: Int) -> String {
     guard number.isFinite else { return NumberText.shortest(number) }
-    let text = formatted("%.\(max(0, decimals))f", number)
+    let text = NumberText.formatted("%.\(max(0, decimals))f", number)
     // What rounds to zero has no sign.
     return text.contains { $0 != "-" && $0 != "0" && $0 != "." } ? text : String(text.drop { $0 == "-" })
   }
@@ -75,12 +61,6 @@ package enum DisplayNumber {
     let unit = DisplayUnit(for: seconds, in: "s")
     let digits = unit.name == "min" && seconds < 6_000 ? 2 : 3
     return "\(unit.number(seconds, digits: digits)) \(unit.name)"
-  }
-
-  private static func formatted(_ format: String, _ number: Double) -> String {
-    var buffer = [CChar](repeating: 0, count: 400)
-    let count = withVaList([number]) { vsnprintf(&buffer, buffer.count, format, $0) }
-    return String(decoding: buffer.prefix(Int(max(0, min(count, 399)))).map { UInt8(bitPattern: $0) }, as: UTF8.self)
   }
 }
 

@@ -134,16 +134,6 @@ package struct Screen: Sendable {
 }
 
 extension String {
-  /// The columns that the text takes on a terminal: two for East Asian characters and emoji.
-  var displayWidth: Int {
-    guard !utf8.allSatisfy({ $0 < 0x80 }) else { return utf8.count }
-    let wide: [ClosedRange<UInt32>] = [
-      0x1100...0x115F, 0x2E80...0xA4CF, 0xAC00...0xD7A3, 0xF900...0xFAFF, 0xFF00...0xFF60, 0x1F300...0x3FFFD,
-    ]
-    return reduce(0) { sum, character in
-      sum + (wide.contains { $0.contains(character.unicodeScalars.first?.value ?? 0) } ? 2 : 1)
-    }
-  }
 
   func padded(to width: Int) -> String { self + String(repeating: " ", count: Swift.max(0, width - displayWidth)) }
 }

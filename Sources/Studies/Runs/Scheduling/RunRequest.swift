@@ -3,6 +3,7 @@ import Reporting
 package import ScenarioFiles
 import Scenarios
 package import SimEngine
+import TextFormats
 
 /// What the runs of a configuration are made from; the store finds them by its name and hashes.
 package struct RunSource: Sendable {

@@ -1,6 +1,7 @@
 package import CDNModel
 package import Scenarios
 import SimEngine
+import TextFormats
 import ViewingData
 
 /// What placement does in the first night after a run, or after the record if the demand is recorded.
@@ -116,7 +117,7 @@ package struct ComingNight {
         new[index].action = .keep
       }
     }
-    return (old.filter { $0.action == .remove } + new).sorted { $0.server < $1.server }
+    return (old.filter { $0.action == .remove } + new).sortedOutOfLine { $0.server < $1.server }
   }
 
   /// A file without its size.

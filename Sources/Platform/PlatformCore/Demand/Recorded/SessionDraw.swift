@@ -1,5 +1,6 @@
 import Scenarios
 import SimEngine
+import TextFormats
 import ViewingData
 
 /// Draws sessions like those of a table: titles as popular, watched for as long, at the same times.
@@ -50,7 +51,7 @@ struct SessionDraw {
     underWay = sessions.indices.filter { sessions[$0].arrivedS == 0 }
     func title(_ number: Int) -> Int { Int(sessions[number].title) }
     let lengths = sessions.map { titles[Int($0.title)].lengthS }
-    let byLength = self.known.sorted { lengths[$0] < lengths[$1] }
+    let byLength = self.known.sortedOutOfLine { lengths[$0] < lengths[$1] }
     self.byLength = byLength
     places = titles.map { title in
       byLength.partitioningIndex {

@@ -1,5 +1,6 @@
 import Glibc
 public import SimEngine
+import TextFormats
 
 /// The record of what a partition did: the digest of every event, and on request some events in full.
 ///
@@ -137,6 +138,6 @@ extension EventKindProfile {
         }
       }
     }
-    return rows.sorted { ($1.cpuSeconds, $0.component, $0.kind) < ($0.cpuSeconds, $1.component, $1.kind) }
+    return rows.sortedOutOfLine { ($1.cpuSeconds, $0.component, $0.kind) < ($0.cpuSeconds, $1.component, $1.kind) }
   }
 }

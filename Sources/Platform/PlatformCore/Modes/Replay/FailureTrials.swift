@@ -1,6 +1,7 @@
 import CDNModel
 import Scenarios
 import SimEngine
+import TextFormats
 
 /// Five minutes of a failure, from the caches that a normal run has at that time.
 struct FailureTrial {
@@ -44,7 +45,7 @@ struct FailureTrials {
   func missRatios(of trials: [FailureTrial], keepsGoing: (Double) -> Bool) throws -> [[Double?]]? {
     guard trials.contains(where: { !$0.touched.isEmpty }) else { return trials.map { _ in [] } }
     let originals = trials.indices.map { index in trials.firstIndex { areAlike($0, trials[index]) } ?? index }
-    let distinct = trials.indices.filter { originals[$0] == $0 && !trials[$0].touched.isEmpty }.sorted {
+    let distinct = trials.indices.filter { originals[$0] == $0 && !trials[$0].touched.isEmpty }.sortedOutOfLine {
       (trials[$0].period.lowerBound, $0) < (trials[$1].period.lowerBound, $1)
     }
     // Caches that cannot be copied need a replay of their history for each trial.

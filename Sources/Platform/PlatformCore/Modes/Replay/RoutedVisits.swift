@@ -1,6 +1,7 @@
 import CDNModel
 import Scenarios
 import SimEngine
+import TextFormats
 
 /// The visits of some groups of sites, in the history or in a cache run, as the request logs of the sites that serve them.
 final class RoutedVisits: @unchecked Sendable {
@@ -71,7 +72,7 @@ final class RoutedVisits: @unchecked Sendable {
     let sources = sites.map { isHistory ? plan.groups.twins[$0] : $0 }
     // The largest first, so that the threads end together.
     let shares = plan.topology.shares
-    let drawn: [Int] = Set(sources).sorted { (shares[$1], $0) < (shares[$0], $1) }
+    let drawn: [Int] = Set(sources).sortedOutOfLine { (shares[$1], $0) < (shares[$0], $1) }
     let streamOfSource = Dictionary(uniqueKeysWithValues: zip(drawn, drawn.indices))
     self.plan = plan
     self.sites = sites

@@ -3,6 +3,7 @@ import CDNModel
 import PlayerModel
 import Scenarios
 import SimEngine
+import TextFormats
 
 /// What is on live during a run, and when each part of it exists: the same for players, caches and the origin.
 ///
@@ -157,7 +158,7 @@ extension Scenario {
   var liveStreams: [LiveStream] {
     live.enumerated().map { number, channel in
       var stream = schedule(of: channel)
-      for outage in faults(of: EncoderFailure.self, at: number).sorted(by: { $0.start < $1.start }) {
+      for outage in faults(of: EncoderFailure.self, at: number).sortedOutOfLine(by: { $0.start < $1.start }) {
         stream.fail(from: outage.start, to: outage.end)
       }
       return stream

@@ -2,6 +2,7 @@ import CDNModel
 import NetModel
 package import Scenarios
 import SimEngine
+import TextFormats
 
 /// What the viewers of the whole platform request in the measured period, if nothing fails and no link is full.
 ///
@@ -57,7 +58,7 @@ package struct PilotTraffic {
     let isPooled = plan.recorded == nil && plan.directory.sites.count > Self.mostPilots
     let pools = Dictionary(grouping: plan.directory.sites) { isPooled ? scenario.regionNumber(ofSite: $0) : $0 }
     var sink = Sink(catalog: plan.catalog)
-    for sites in pools.values.sorted(by: { $0[0] < $1[0] }) {
+    for sites in pools.values.sortedOutOfLine(by: { $0[0] < $1[0] }) {
       let share = sites.reduce(0) { $0 + plan.share(ofSite: $1) } * sampled
       let stream = VisitStream(plan.sessions(ofSite: sites[0], share: share), model: plan.visits)
       sink.weight = 0

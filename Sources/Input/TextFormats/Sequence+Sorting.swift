@@ -1,0 +1,16 @@
+extension Sequence {
+  /// The same result as `sorted(by:)`, for code in optimised modules that is not hot.
+  ///
+  /// The optimiser copies the standard sort for every call, which takes it about half a second. These calls share one copy.
+  @inlinable
+  package func sortedOutOfLine(by precedes: (Element, Element) -> Bool) -> [Element] {
+    let elements = Array(self)
+    var sorted = elements
+    let order = sortedIndices(count: elements.count) { precedes(elements[$0], elements[$1]) }
+    for place in order.indices { sorted[place] = elements[order[place]] }
+    return sorted
+  }
+}
+
+@usableFromInline @inline(never)
+func sortedIndices(count: Int, by precedes: (Int, Int) -> Bool) -> [Int] { (0..<count).sorted(by: precedes) }

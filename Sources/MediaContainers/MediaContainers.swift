@@ -1,0 +1,8 @@
+// MediaContainers: the code of MediaFormats that runs for every box or sample, and is therefore optimised.
+//
+//   Bytes/      memory maps, exact times, four-character codes, faults with places, containers told apart
+//   Boxes/      ISO base media boxes: found by BoxScanner, described once each, read and written by coders
+//   Samples/    tracks, sample tables as columns, fragments, segment indexes, edit lists: MediaFile is the way in
+//   Codecs/     codec names and decoder configurations
+//   Inspection/ the description of a file as JSON
+//   Writing/    boxes, initialisation segments, fragments, indexes, byte-exact rewriting

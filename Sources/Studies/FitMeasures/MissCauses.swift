@@ -1,0 +1,170 @@
+package import AccessLogs
+import Reporting
+package import TextFormats
+
+/// The misses of a log that no eviction policy causes: expired copies, and cache keys that differ between sessions.
+package struct MissCauses: Sendable {
+  private enum Cause: String, CaseIterable {
+    case token = "tokens in the cache key"
+    case cmcd = "CMCD in the cache key"
+    case expiry
+    case first = "first requests"
+    case eviction = "eviction or admission"
+  }
+
+  /// A request for a segment that its site was asked for before.
+  private struct Repeat {
+    let request: ViewingLog.Request
+    let idle: Int64
+    let hasNewToken: Bool
+  }
+
+  /// The log as the eviction policy saw it: an expired copy is a hit, and `cacheKey` is the server's.
+  package private(set) var stored: ViewingLog.Content
+  private var keyShares: [Cause: Double] = [:]
+  private var missedBytes: [Cause: Double] = [:]
+  private var expiry: (seconds: Int64, revalidates: Bool)?
+
+  /// Fewer requests than this show nothing.
+  private static let leastRequests = 30
+
+  package init(_ log: ViewingLog.Content) {
+    stored = log
+    guard log.requests.contains(where: { $0.wasExpired || $0.variant.bits != 0 }) else { return }
+    removeCommonTokens()
+    let repeats = findRepeats()
+    let tokens = repeats.filter(\.hasNewToken)
+    let tokensAlone = tokens.filter { !$0.request.variant.hasCMCD }
+    let keyHasTokens = Self.neverHit(tokensAlone.count >= Self.leastRequests ? tokensAlone : tokens)
+    let keyHasCMCD = Self.neverHit(repeats.filter { $0.request.variant.hasCMCD && !(keyHasTokens && $0.hasNewToken) })
+    let repeatedBytes = repeats.reduce(1) { $0 + Double($1.request.bytes) }
+    for each in repeats {
+      let request = each.request
+      let key: Cause? = keyHasTokens && each.hasNewToken ? .token : keyHasCMCD && request.variant.hasCMCD ? .cmcd : nil
+      if let key { keyShares[key, default: 0] += Double(request.bytes) / repeatedBytes }
+      countMiss(request, as: key ?? .eviction)
+    }
+    for (index, request) in stored.requests.enumerated() {
+      let token = keyHasTokens ? request.variant.token : 0
+      let isUnique = keyHasCMCD && request.variant.hasCMCD
+      stored.requests[index].variant = KeyVariant(token: isUnique ? UInt32(truncatingIfNeeded: index + 1) : token)
+    }
+    fitExpiry()
+    for index in log.requests.indices where log.requests[index].wasExpired { stored.requests[index].answer = .hit }
+  }
+
+  private func isCachedSegment(_ request: ViewingLog.Request) -> Bool {
+    let kind = stored.addresses.entries[Int(request.object)].kind
+    return request.answer != .unknown && (kind == .video || kind == .audio)
+  }
+
+  private mutating func countMiss(_ request: ViewingLog.Request, as cause: Cause) {
+    if request.answer == .miss {
+      missedBytes[request.wasExpired ? .expiry : cause, default: 0] += Double(request.bytes)
+    }
+  }
+
+  /// A value that a tenth of the requests have, such as the key of an app, does not keep them from hitting.
+  private mutating func removeCommonTokens() {
+    let sample = stride(from: 0, to: stored.requests.count, by: 1 + stored.requests.count / 10_000)
+      .map { (stored.requests[$0].variant.token, 1) }
+    let common = Dictionary(sample, uniquingKeysWith: +).filter { 10 * $0.value > sample.count }
+    for index in stored.requests.indices where common[stored.requests[index].variant.token] != nil {
+      stored.requests[index].variant.removeToken()
+    }
+  }
+
+  /// Also counts the misses of first requests.
+  private mutating func findRepeats() -> [Repeat] {
+    var latest = stored.sites.map { _ in [Int32: Int64]() }
+    var tokens = stored.sites.map { _ in Set<UInt64>() }
+    var repeats: [Repeat] = []
+    for request in stored.requests where isCachedSegment(request) {
+      let site = Int(request.site)
+      let isNew = request.variant.token != 0 && tokens[site].insert(request.cacheKey).inserted
+      if let last = latest[site].updateValue(request.begin, forKey: request.object) {
+        repeats.append(Repeat(request: request, idle: request.begin - last, hasNewToken: isNew))
+      } else {
+        countMiss(request, as: .first)
+      }
+    }
+    return repeats
+  }
+
+  /// Whether the cache has no copy for some requests, not even for the tenth that follows another one most closely.
+  private static func neverHit(_ repeats: [Repeat]) -> Bool {
+    let found = repeats.sortedOutOfLine { $0.idle < $1.idle }.map { $0.request.answer == .hit || $0.request.wasExpired }
+    return found.count >= leastRequests
+      && [found[...], found.prefix(max(leastRequests, found.count / 10))].allSatisfy { 50 * $0.count { $0 } < $0.count }
+  }
+
+  /// Finds the age that as many copies exceeded as had expired.
+  private mutating func fitExpiry() {
+    let expired = stored.requests.filter { $0.wasExpired && isCachedSegment($0) }
+    guard expired.count >= Self.leastRequests else { return }
+    var fetched = stored.sites.map { _ in [UInt64: Int64]() }
+    var ages: [Int64] = []
+    var fresh = 0
+    for request in stored.requests where isCachedSegment(request) {
+      let isFresh = request.answer == .hit && !request.wasExpired
+      if isFresh || request.wasExpired, let time = fetched[Int(request.site)][request.cacheKey] {
+        ages.append((request.begin - time) / 1_000_000)
+        fresh += isFresh ? 1 : 0
+      }
+      if !isFresh { fetched[Int(request.site)][request.cacheKey] = request.begin }
+    }
+    ages.sort()
+    let revalidates = 2 * expired.count { $0.answer == .hit } > expired.count
+    var least = fresh > 0 ? max(1, ages[fresh - 1]) : 1
+    var most = fresh < ages.count ? max(least, ages[fresh]) : 0
+    if most == 0 {
+      // The lifetime is longer than the log, so the log's share of it is the share of the older copies that expired.
+      let older = Set(stored.requests.lazy.filter { $0.answer == .hit || $0.wasExpired }.map(\.cacheKey)).count
+      least = max(least, least * Int64(older) / Int64(expired.count))
+      most = 2 * least
+    }
+    // People choose round lifetimes, and the clocks of the origin and the log may differ a little.
+    let slack = 2 + least / 200
+    let round = [86_400, 3_600, 600, 60].map { (most + slack) / $0 * $0 }.first { $0 > 0 && $0 >= least - slack }
+    expiry = (min(30 * 86_400, round ?? most), revalidates)
+  }
+
+  // MARK: - Results
+
+  private var lifetime: String { Quantity.text(baseUnits: (expiry?.seconds ?? 0) * 1_000_000_000, .duration) }
+
+  package var findings: [String] {
+    guard expiry != nil || !keyShares.isEmpty else { return [] }
+    let causes = Cause.allCases.compactMap { cause in missedBytes[cause].map { (name: cause.rawValue, bytes: $0) } }
+    let total = max(1, causes.reduce(0) { $0 + $1.bytes })
+    let shares = causes.sortedOutOfLine { $0.bytes > $1.bytes }.map {
+      "\($0.name) \(DisplayNumber.percent($0.bytes / total))"
+    }
+    var lines = shares.isEmpty ? [] : ["misses      by bytes: " + shares.joined(separator: ", ")]
+    if let expiry {
+      let action = expiry.revalidates ? "revalidated" : "fetched whole (see proxy_cache_revalidate)"
+      lines.append("expiry      after \(lifetime), segments are \(action)")
+    }
+    for (cause, name) in [(Cause.token, "a token"), (.cmcd, "CMCD")] {
+      guard let share = keyShares[cause].map({ DisplayNumber.percent($0) }) else { continue }
+      lines.append("cache key   \(share) of the traffic never hits, because its key has \(name) (see proxy_cache_key)")
+    }
+    return lines
+  }
+
+  package func addKeys(to edge: inout JSONValue) {
+    if let expiry {
+      edge["//ttl"] = "the age at which segments expired in the log"
+      edge["ttl"] = .text(lifetime)
+      edge["revalidate"] = .flag(expiry.revalidates)
+    }
+    guard !keyShares.isEmpty else { return }
+    let token = (keyShares[.token, default: 0] * 1_000).rounded()
+    let cmcd = min(1_000 - token, (keyShares[.cmcd, default: 0] * 1_000).rounded())
+    edge["//session_keys"] = "shares of the traffic that never hit, because the cache key has the query"
+    edge["session_keys"] = ["cmcd": .number(cmcd / 1_000), "token": .number(token / 1_000)]
+    if token > 0, case let names = stored.contentParameters, !names.isEmpty {
+      edge["session_keys"]?["content_parameters"] = .array(names.prefix(64).map { .text($0) })
+    }
+  }
+}
