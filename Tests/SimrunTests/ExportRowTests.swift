@@ -164,7 +164,9 @@ struct ExportRowTests {
   @Test("a watch time that does not grow with the count is a mean")
   func meanWatchTime() throws {
     let fitted = try fit(Self.daily("date,title,plays,watch_s") { _, title in ["\(1 << title),600"] })
-    #expect(abs(fitted.column("watch_s").reduce(0, +) - 310 * 600) < 310, fitted.said)
+    let watchedS: Double = fitted.column("watch_s").reduce(0, +)
+    let excessS: Double = watchedS - 310 * 600
+    #expect(abs(excessS) < 310, fitted.said)
   }
 
   @Test("the plays of a month are spread over its days")

@@ -49,7 +49,9 @@ struct RecordedSavingTests {
       #expect(row["half_width_95"] == nil && text.contains("ther weeks"), "\(text)")
       let ranked = try scratch.rows("out/ranking.csv").map { $0["cost_per_month"].flatMap { Double($0) } }
       #expect(ranked == [row["cost_per_month"], row["reference_cost_per_month"]])
-      #expect(abs(try #require(row["plays_per_day"]) / (2.5 * 166) - 1) < 0.01)
+      let plays: Double = try #require(row["plays_per_day"])
+      let ratio: Double = plays / (2.5 * 166)
+      #expect(abs(ratio - 1) < 0.01)
     }
   }
 

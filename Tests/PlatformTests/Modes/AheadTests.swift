@@ -290,7 +290,8 @@ struct AheadTests {
     let further: [UInt64] = overrides.contains { $0.hasPrefix("cdn.shield") } ? [2, 3] : []
     let pairs = try [(exact: exact, fast: fast)] + further.map { try bothPastFullLinks(settings, seed: $0) }
     let ratios = pairs.map { $0.fast.value("origin_bytes") / $0.exact.value("origin_bytes") }
-    #expect(abs(ratios.reduce(0, +) / Double(ratios.count) - 1) <= 0.03, "\(ratios)")
+    let meanRatio: Double = ratios.reduce(0, +) / Double(ratios.count)
+    #expect(abs(meanRatio - 1) <= 0.03, "\(ratios)")
     agree("hours_played", within: 0.01)
     agree("startup_mean_s", within: 0.05)
     agree("rebuffer_ratio", within: 0.1, or: 0.0005)

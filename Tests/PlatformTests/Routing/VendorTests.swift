@@ -66,8 +66,9 @@ struct VendorTests {
       Self.three, "viewers.premiere=null", "fidelity=\(fidelity)", "cdn.edge.sites=\(sites)", "warmup=5min",
       "cdn.steering.ttl=5s", #"failures=[{"at": "20:02", "what": "provider", "which": ["b"], "duration": "1h"}]"#,
     ])
-    #expect(
-      areNear(shares(run), sites == 0 ? [0, 5 / 7, 0, 2 / 7] : [0.5, 0, 0, 0.5], within: 0.07), "\(shares(run))")
+    let withoutSites: [Double] = [0, 5.0 / 7, 0, 2.0 / 7]
+    let expected: [Double] = sites == 0 ? withoutSites : [0.5, 0, 0, 0.5]
+    #expect(areNear(shares(run), expected, within: 0.07), "\(shares(run))")
   }
 
   @Test("a vendor without a share stands by where there are no sites", arguments: ["caches", "exact"])
