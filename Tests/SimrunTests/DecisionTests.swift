@@ -127,8 +127,9 @@ extension Scratch {
   /// The rows of a table, each by the names of the columns.
   func rows(_ file: String) throws -> [[String: String]] {
     let lines = try String(contentsOfFile: "\(path)/\(file)", encoding: .utf8).components(separatedBy: "\n").dropLast()
-    let fields = lines.map { line in
-      line.components(separatedBy: "\"").enumerated()
+    let fields = lines.map { (line: String) -> [String] in
+      guard strchr(line, Int32(UInt8(ascii: "\""))) != nil else { return line.components(separatedBy: ",") }
+      return line.components(separatedBy: "\"").enumerated()
         .map { $0 % 2 == 1 ? $1.replacingOccurrences(of: ",", with: ";") : $1 }.joined().components(separatedBy: ",")
     }
     return fields.dropFirst().map { Dictionary(zip(fields[0], $0)) { first, _ in first } }

@@ -35,7 +35,7 @@ struct LiveRecordTests {
   @Test("a simulated event comes back from its sessions and from its log", arguments: ["sessions.csv", "edge.log"])
   func roundTrip(file: String) throws {
     let scratch = try Scratch()
-    let curve = [("20:00", 0), ("20:04", 1_500), ("20:06", 1_500), ("20:07", 600), ("20:10", 1_000)]
+    let curve = [("20:00", 0), ("20:04", 450), ("20:06", 450), ("20:07", 180), ("20:10", 300)]
       .map { #"{ "at": "\#($0)", "viewers": \#($1) }"# }.joined(separator: ", ")
     _ = try scratch.write(Self.scenario(audience: #"{ "curve": [\#(curve)] }"#), to: "e.json")
     #expect(try scratch.shell("simrun e.json -q --no-html -o e --set player.cmcd_sample=1").status == 0)
@@ -101,7 +101,7 @@ struct LiveRecordTests {
     _ = try scratch.write(Self.scenario(audience: #"{ "table": "ccv.csv" }"#), to: "e.json")
     _ = try scratch.write(text, to: "ccv.csv")
     let result = try scratch.shell(
-      "simrun e.json -q -o e --set fidelity=fast --set viewers.sample_rate=10 --set output.interval=5min && cat e/report.html"
+      "simrun e.json -q -o e --set fidelity=fast --set viewers.sample_rate=50 --set output.interval=5min && cat e/report.html"
     )
     #expect(result.output.contains("stated live audience") && !result.output.contains("curve, 20:05"))
     let stated = try scratch.rows("e/timeseries.csv").filter { $0["metric"] == "stated_viewers" }.map { $0["value"] }

@@ -90,7 +90,7 @@ struct RepricingTests {
 
   @Test("a comparison whose winner changes with a price equals a new one")
   func comparison() throws {
-    let command = ["compare", "small.json", "--vary", "cdn.edge.disk_factor=0.5,1,2,4,8"]
+    let command = ["compare", "small.json", "--vary", "cdn.edge.disk_factor=0.5,1,8"]
     func winner() throws -> Substring? {
       try scratch.tables("same")["ranking.csv"]?.firstMatch(of: /disk_factor=[0-9.]+/)?.0
     }

@@ -50,7 +50,8 @@ struct TableTests {
     "datapackage.json gives every column of every file a meaning",
     arguments: [
       ["run", smoke, "--until", "9min", "--set", failure, "--set", "player.cmcd_sample=0.01"],
-      ["headroom", smoke, "--growth", "20%"] + fewViewers, ["run", Tool.path("scenarios/cluster-two-masters.json")],
+      ["headroom", smoke, "--growth", "20%", "--set", "viewers.premiere=null"] + fewViewers,
+      ["run", Tool.path("scenarios/cluster-two-masters.json")],
     ])
   func everyColumn(command: [String]) throws {
     try run(command)

@@ -109,7 +109,9 @@ public struct Scenario: SettingsGroup, Equatable {
   public init() {}
 
   /// The table of the file's top level.
-  public static var settings: SettingsTable<Scenario> {
+  public static let settings = makeSettings()
+
+  private static func makeSettings() -> SettingsTable<Scenario> {
     SettingsTable<Scenario>("A streaming platform, its viewers, and a period of time.")
       .text("name", \.name, "Short name; results go to reports/<name> by default.")
       .marked(.assumption)

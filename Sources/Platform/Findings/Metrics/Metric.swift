@@ -2,6 +2,7 @@
 // them from these declarations: tables, end summary, verdict, comparison, conditions, pages and `simrun metrics`.
 
 import SimEngine
+import TextFormats
 
 /// What a run tells about one part of the platform: how it is called, what it means, and where it is shown.
 package struct Metric: Hashable, Sendable {
@@ -45,6 +46,8 @@ package struct MetricTables: OptionSet, Hashable, Sendable {
   package static let eachSeries = MetricTables(rawValue: 8)
   /// summary.csv, a row a class of devices.
   package static let devices = MetricTables(rawValue: 16)
+
+  fileprivate static let each: [MetricTables] = [.summary, .series, .eachSummary, .eachSeries, .devices]
 }
 
 /// How a metric is declared: all but its component, and how it is computed.
@@ -93,30 +96,36 @@ package protocol MetricGroup: Sendable {
 ///     Metrics.player.rows(of: span, in: .summary)         rows for a table
 @dynamicMemberLookup
 package final class MetricList<Group: MetricGroup>: Sendable {
+  private typealias Entry = (metric: Metric, measure: Measure<Group.Subject>, isOfCacheRuns: Bool)
+
   /// The metrics, in the order of their declaration.
   package let all: [Metric]
   private let component: String
   private let group: Group
-  private let measures: [Measure<Group.Subject>]
-  /// For each set of tables, by its raw value, the places of the metrics that stand in them.
-  private let places: [[Int]]
+  /// For each table, the metrics that stand in it.
+  private let byTable: [MetricTables: [Entry]]
+  private let byMeasure: [ObjectIdentifier: Metric]
 
   init(_ component: String, _ group: Group) {
     self.component = component
     self.group = group
     // A property is one metric, or one for each of several kinds.
-    measures = Mirror(reflecting: group).children.flatMap { _, value in
+    let measures = Mirror(reflecting: group).children.flatMap { _, value in
       (value as? Measure<Group.Subject>).map { [$0] } ?? value as? [Measure<Group.Subject>] ?? []
     }
     all = measures.map { Metric(component, $0) }
-    places = (0..<2 * MetricTables.devices.rawValue).map { [all] tables in
-      all.indices.filter { all[$0].tables.contains(MetricTables(rawValue: tables)) }
+    var entries: [MetricTables: [Entry]] = [:]
+    for (metric, measure) in zip(all, measures) {
+      let entry: Entry = (metric, measure, metric.shown.contains(.cacheRuns))
+      for table in MetricTables.each where metric.tables.contains(table) { entries[table, default: []].append(entry) }
     }
+    byTable = entries
+    byMeasure = Dictionary(uniqueKeysWithValues: zip(measures.map { ObjectIdentifier($0) }, all))
   }
 
   package subscript(dynamicMember measure: KeyPath<Group, Measure<Group.Subject>>) -> Metric {
     let wanted = group[keyPath: measure]
-    return measures.firstIndex { $0 === wanted }.map { all[$0] } ?? Metric(component, wanted)
+    return byMeasure[ObjectIdentifier(wanted)] ?? Metric(component, wanted)
   }
 
   /// The rows of what was observed.
@@ -130,11 +139,8 @@ package final class MetricList<Group: MetricGroup>: Sendable {
     isCacheRun: Bool = false
   ) -> [MetricRow] {
     var rows: [MetricRow] = []
-    for place in places[Int(tables.rawValue)] {
-      let (metric, measure) = (all[place], measures[place])
-      guard !isCacheRun || metric.shown.contains(.cacheRuns),
-        measure.isPresent(subject)
-      else { continue }
+    for (metric, measure, isOfCacheRuns) in byTable[tables] ?? [] {
+      guard !isCacheRun || isOfCacheRuns, measure.isPresent(subject) else { continue }
       let value = measure.value(subject)
       if !(value > 0), tables == .eachSummary, metric.shown.contains(.namesParts) { continue }
       rows.append(
@@ -148,13 +154,13 @@ package final class MetricList<Group: MetricGroup>: Sendable {
 
 extension Metric {
   fileprivate init<Subject>(_ component: String, _ measure: Measure<Subject>) {
-    func filled(_ text: String) -> String { text.replacing("{component}", with: component) }
+    func filled(_ text: String) -> String { text.replacingIfPresent("{component}", with: component) }
     self.component = component
     name = filled(measure.name)
     unit = measure.unit
-    phrase = filled(measure.phrase).replacing("_", with: " ")
+    phrase = filled(measure.phrase).replacingIfPresent("_", with: " ")
     better = measure.better
     tables = measure.tables
-    shown = measure.shown.map { $0.filled(component: component.replacing("_", with: " ")) }
+    shown = measure.shown.map { $0.filled(component: component.replacingIfPresent("_", with: " ")) }
   }
 }

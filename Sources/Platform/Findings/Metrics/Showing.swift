@@ -1,3 +1,5 @@
+import TextFormats
+
 /// Where a metric is shown beside the tables.
 package enum Showing: Hashable, Sendable {
   /// First in a comparison, unless other metrics are asked for.
@@ -33,7 +35,7 @@ package enum Showing: Hashable, Sendable {
 
   /// With the name of the component put in.
   func filled(component: String) -> Showing {
-    func filled(_ text: String) -> String { text.replacing("{component}", with: component) }
+    func filled(_ text: String) -> String { text.replacingIfPresent("{component}", with: component) }
     return switch self {
     case .comparison, .ranked, .comparedOverTime, .cacheRuns, .samplingError, .precision, .quiet,
       .quietAtAllSites, .namesParts:

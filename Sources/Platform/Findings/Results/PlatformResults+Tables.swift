@@ -1,12 +1,20 @@
 import PlatformCore
 import Scenarios
 import SimEngine
+import Synchronization
 
 // The rows of summary.csv and timeseries.csv: what Metrics declares, for the whole platform and for its parts.
 
 extension PlatformResults {
   /// Every summary value, the platform first, then the sites.
   public var summary: [MetricRow] {
+    if let known = knownSummary.withLock({ $0 }) { return known }
+    let rows = makeSummary()
+    knownSummary.withLock { $0 = rows }
+    return rows
+  }
+
+  private func makeSummary() -> [MetricRow] {
     guard !sites.isEmpty else { return engineRows + components.flatMap(\.summary) }
     return isCachesOnly ? cacheRunSummary : playedSummary
   }

@@ -2,6 +2,7 @@ import CDNModel
 public import PlatformCore
 import Scenarios
 public import SimEngine
+import Synchronization
 
 /// What one run found: totals of sites and origin over the observed time, their time series, and a sample of sessions.
 ///
@@ -107,6 +108,8 @@ public final class PlatformResults: Sendable {
   let shield: RegionalTier?
   let media: BilledMedia
   let knownTraffic = BilledTraffic.Known()
+  /// The summary, once it was read.
+  let knownSummary = Mutex<[MetricRow]?>(nil)
   let components: [ComponentResults]
   /// The rows of effects.csv that ingest adds.
   let ingestEffects: [[ComponentTable.Field]]

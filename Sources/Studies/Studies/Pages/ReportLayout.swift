@@ -106,12 +106,11 @@ struct FigureLayout: Sendable {
   }
 
   /// The metrics that are declared for a chart, in their order.
-  static func metrics(of chart: ReportChart) -> [ChartedMetric] {
-    Metrics.all.flatMap { metric in
-      metric.shown.compactMap { shown in
-        guard case .chart(chart, let label) = shown else { return nil }
-        return ChartedMetric(component: metric.component, metric: metric.name, label: label)
-      }
+  static func metrics(of chart: ReportChart) -> [ChartedMetric] { metricsByChart[chart] ?? [] }
+
+  private static let metricsByChart: [ReportChart: [ChartedMetric]] = Metrics.all.reduce(into: [:]) { charts, metric in
+    for case .chart(let chart, let label) in metric.shown {
+      charts[chart, default: []].append(ChartedMetric(component: metric.component, metric: metric.name, label: label))
     }
   }
 }
