@@ -101,7 +101,8 @@ extension Cluster {
       nodes[node].linksDown += 1
     }
     nodes[node].replication.isConnected = false
-    nodes[node].replication.downSince = nowMs
+    // As in Redis, a replica does not stand for election before it has reached its master, even with saved data.
+    nodes[node].replication.downSince = ReplicationState().downSince
     note(.restarted, node)
     restoreSavedData(node)
     queue.schedule(.tick(node: UInt16(node), incarnation: nodes[node].incarnation), at: now + .milliseconds(1))

@@ -43,11 +43,7 @@ extension Cluster {
     nodes[node].replication.applied = saved.number
     nodes[node].replication.offset = history(of: node).reduce(0) { $0 + $1.reached * Self.writeBytes }
     nodes[node].replication.flying = min(0, nodes[node].replication.flying)
-    if settings.persistence == .nothing {
-      nodes[node].keyspace = Keyspace()
-      // An empty replica does not stand for election before it has reached its master.
-      nodes[node].replication.downSince = ReplicationState().downSince
-    }
+    if settings.persistence == .nothing { nodes[node].keyspace = Keyspace() }
     if isMaster(node) {
       nodes[node].replication.stream = openStream(writer: node, parent: Int(saved.stream), fork: saved.number)
       nodes[node].replication.applied = 0
