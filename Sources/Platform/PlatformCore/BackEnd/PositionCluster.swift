@@ -23,8 +23,6 @@ struct PositionCommand: BitwiseCopyable {
 struct PositionReply: BitwiseCopyable {
   /// The command's.
   var token: UInt64
-  /// See `token`.
-  var key: UInt64
   var isWrite: Bool
   /// Whether it was served; otherwise the gateway gave it up.
   var isServed: Bool
@@ -148,7 +146,7 @@ struct PositionClusterState: PartitionState, ~Copyable {
       note(PositionClusterEvent.reply(to: reply.token), at: now)
       guard reply.token != Self.nobody else { continue }
       let (command, from) = waiting.remove(UInt32(reply.token))
-      let body = PositionReply(token: command.token, key: command.key, isWrite: reply.isWrite, isServed: reply.isServed)
+      let body = PositionReply(token: command.token, isWrite: reply.isWrite, isServed: reply.isServed)
       outbox.send(.positionReply(body), to: from, after: clients.latency(to: from), at: reply.at)
     }
   }

@@ -19,12 +19,6 @@ extension ServicesState {
     send(.position(PositionCommand(token: attempt.ticket, key: UInt64(member), isWrite: true)), to: cluster, at: now)
   }
 
-  /// The cluster has answered, or its client gave up: then the history still knows where the viewer was.
-  mutating func clusterAnswered(_ attempt: UInt64, member: UInt32, isWrite: Bool, isServed: Bool) {
-    if isServed || isWrite {
-      gateway.returned(Gateway.Attempt(ticket: attempt), isServed ? .served : .unavailable, &timers, &actions)
-    } else {
-      history.read(attempt, member: Int(member), &timers, &answers)
-    }
-  }
+  /// Whether the history store still knows a position that the step `resume` did not get.
+  var hasFallback: Bool { cluster != nil }
 }

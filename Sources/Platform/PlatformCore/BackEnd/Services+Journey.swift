@@ -24,6 +24,8 @@ package struct ServiceRequest: BitwiseCopyable {
     case payment
     case search
     case resume
+    /// Reads the position from the history store, because the cluster failed or its breaker is open.
+    case fallback
     case history
     case done
 
@@ -32,7 +34,7 @@ package struct ServiceRequest: BitwiseCopyable {
       switch self {
       case .account, .payment: .account
       case .search: .search
-      case .resume, .history, .done: .resume
+      case .resume, .fallback, .history, .done: .resume
       }
     }
   }
@@ -167,6 +169,8 @@ extension ServicesState {
       } else {
         writePosition(attempt, member: Int(request.start.member), at: now)
       }
+    case .history where request.step == .fallback:
+      history.read(attempt.ticket, member: Int(request.start.member), &timers, &answers)
     case .history:
       history.write(attempt.ticket, member: Int(request.start.member), appendsRow: true, &timers, &answers)
     case nil: preconditionFailure("the gateway calls a part that it does not have")
@@ -183,7 +187,7 @@ extension ServicesState {
     case .search where request.start.searches: call(.search, number, at: now)
     // A cluster is asked in any case: only it knows whether there is a position.
     case .resume where request.start.resumes || cluster != nil: call(.resume, number, at: now)
-    case .history: call(.history, number, at: now)
+    case .fallback, .history: call(.history, number, at: now)
     case .payment:
       requests[number].step = .search
       nextStep(number, at: now)
@@ -205,12 +209,16 @@ extension ServicesState {
     requests[number].reply.times.add(took, in: step.part)
     requests[number].place = .gateway
     if outcome != .served {
-      // Without a position the viewer starts at the beginning, which beats not starting at all.
-      guard step == .resume, requests[number].kind == .startSession else {
+      guard step.part == .resume, requests[number].kind == .startSession else {
         // A breaker that is open counts as its part: it opened because that part kept failing.
         finish(number, outcome, failedAt: step.part, at: now)
         return
       }
+      if step == .resume, hasFallback {
+        requests[number].step = .fallback
+        return nextStep(number, at: now)
+      }
+      // Without a position the viewer starts at the beginning, which beats not starting at all.
       requests[number].reply.foundPosition = false
       counters.positionsMissed += 1
     }
@@ -218,7 +226,7 @@ extension ServicesState {
     case .account: requests[number].step = .payment
     case .payment: requests[number].step = .search
     case .search: requests[number].step = .resume
-    case .resume, .history, .done: requests[number].step = .done
+    case .resume, .fallback, .history, .done: requests[number].step = .done
     }
     nextStep(number, at: now)
   }

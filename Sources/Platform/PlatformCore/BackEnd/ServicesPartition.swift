@@ -19,7 +19,7 @@ enum ServicesEvent: PartitionEvent {
   /// The answer of a part reaches the gateway.
   case answered(attempt: UInt64, CallOutcome)
   /// The answer of the cluster that keeps positions reaches the gateway.
-  case clusterAnswered(attempt: UInt64, member: UInt32, isWrite: Bool, isServed: Bool)
+  case clusterAnswered(attempt: UInt64, isServed: Bool)
   /// A failure of the scenario begins.
   case fails(Int32)
   /// A failure of the scenario ends.
@@ -34,7 +34,7 @@ enum ServicesEvent: PartitionEvent {
     case .arrives(let request): EventMark(1, "arrives", target: request)
     case .startIsOverdue(let request): EventMark(2, "startIsOverdue", target: request)
     case .answered(let attempt, _): EventMark(3, "answered", target: UInt32(truncatingIfNeeded: attempt))
-    case .clusterAnswered(let attempt, _, _, _):
+    case .clusterAnswered(let attempt, _):
       EventMark(4, "clusterAnswered", target: UInt32(truncatingIfNeeded: attempt))
     case .fails(let index): EventMark(5, "fails", target: UInt32(index))
     case .recovers(let index): EventMark(6, "recovers", target: UInt32(index))
@@ -162,8 +162,8 @@ struct ServicesState: PartitionState, ~Copyable {
     case .startIsOverdue(let request): startIsOverdue(request, at: now)
     case .answered(let attempt, let outcome):
       gateway.returned(Gateway.Attempt(ticket: attempt), outcome, &timers, &actions)
-    case .clusterAnswered(let attempt, let member, let isWrite, let isServed):
-      clusterAnswered(attempt, member: member, isWrite: isWrite, isServed: isServed)
+    case .clusterAnswered(let attempt, let isServed):
+      gateway.returned(Gateway.Attempt(ticket: attempt), isServed ? .served : .unavailable, &timers, &actions)
     case .fails(let index): begin(failures[Int(index)], at: now)
     case .recovers(let index): end(failures[Int(index)], at: now)
     case .titleIsFound: counters.titlesFound += 1
@@ -185,10 +185,7 @@ struct ServicesState: PartitionState, ~Copyable {
     case .endSession(let member):
       request = ServiceRequest(.endSession, member: member, from: message.from)
     case .positionReply(let reply):
-      steps.schedule(
-        .clusterAnswered(
-          attempt: reply.token, member: UInt32(truncatingIfNeeded: reply.key), isWrite: reply.isWrite,
-          isServed: reply.isServed), at: message.at)
+      steps.schedule(.clusterAnswered(attempt: reply.token, isServed: reply.isServed), at: message.at)
       return
     case .published:
       counters.titlesPublished += 1
