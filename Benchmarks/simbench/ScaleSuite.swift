@@ -67,7 +67,7 @@ private struct ScaleRun {
       ["start=20:30", "warmup=0s", "cdn.history=0s", "cdn.edge.prefill=popular", "ingest.planned=[]"]
       + (fraction <= 1 ? ["scale.fraction=\(fraction)"] : try Self.enlarged(times: Int(fraction)))
     let command =
-      "'\(simrun)' scenarios/peak.json --quiet --until \(until) --jobs \(jobs)"
+      "'\(simrun)' scenarios/peak.json --set cdn.edge.policy=lru --quiet --until \(until) --jobs \(jobs)"
       + changes.map { " --set '\($0)'" }.joined()
       + " --out '\(folder)'" + (isExact ? " --exact" : "")
     guard system("\(command) > /dev/null") == 0 else { throw BenchmarkFailure("\(command) failed") }

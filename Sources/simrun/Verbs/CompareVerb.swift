@@ -60,7 +60,7 @@ enum CompareVerb {
       Example("simrun init national && simrun compare national.json", "Rank the CDN's cache policies."),
       Example(
         "simrun init peak && simrun compare peak.json --vary cdn.edge.policy=lru,s3fifo",
-        "Two cache policies on the whole platform."),
+        "Two cache policies against the scenario's placement, on the whole platform."),
       Example(
         "simrun compare peak.json --shadow --vary cdn.edge.policy=lru,sieve,s3fifo,arc",
         "Four of them, sooner but without viewer metrics."),

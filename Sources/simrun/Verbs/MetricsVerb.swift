@@ -34,7 +34,8 @@ enum MetricsVerb {
       table.append([
         .text(metric.component), .text(metric.name), .text(metric.unit),
         .text(rows(whole: tables.contains(.summary), parts: !tables.isDisjoint(with: [.eachSummary, .devices]))),
-        .text(rows(whole: tables.contains(.series), parts: tables.contains(.eachSeries))), .text(metric.phrase),
+        .text(rows(whole: tables.contains(.series), parts: tables.contains(.eachSeries))),
+        .text(metric.phrase + (metric.backEndRule == .sample ? " (a sample if back_end_scale is over 1)" : "")),
       ])
     }
     try OutputFormat.show(table, invocation)

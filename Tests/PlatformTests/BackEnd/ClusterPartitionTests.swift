@@ -61,6 +61,27 @@ import TextFormats
     return delays
   }
 
+  @Test("a dead cluster saves no positions, and only the history store still finds them", arguments: [false, true])
+  func deadCluster(hasServices: Bool) throws {
+    let dead = Self.untilDeath + #", "events": [{"at": "20:01", "action": "kill", "masters": 2}]}"#
+    let results = try TestPlatform.run(
+      [dead, "duration=4min", "viewers.premiere=null"] + (hasServices ? [Self.services] : []))
+    #expect(results.value("positions_unsaved_share") == 1 && results.value("offset_writes_failed") > 100)
+    #expect(results.value("positions_missed_share") == (hasServices ? 0 : 1))
+    #expect(!hasServices || results.value("circuit_open") > 100)
+  }
+
+  @Test("a replica that restarts while its master is down is not elected")
+  func restartedReplica() throws {
+    let kills = [(0, "2min"), (3, "1s")].map {
+      #"{"at": "20:03", "action": "kill", "nodes": [\#($0)], "for": "\#($1)"}"#
+    }
+    let results = try TestPlatform.run([
+      "kind=cluster", Self.untilDeath + #", "events": [\#(kills[0]), \#(kills[1])]}"#,
+    ])
+    #expect(results.value("cluster_elections") == 0 && results.value("cluster_unavailable_s") >= 120)
+  }
+
   @Test("neither threads nor the queue change the run")
   func deterministic() throws {
     let settings = [Self.death, Self.services, "duration=7min"]

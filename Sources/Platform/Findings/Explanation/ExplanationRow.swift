@@ -8,7 +8,9 @@ public struct ExplanationRow: Sendable, Equatable {
       case none
       /// Divided by the kept share: rates and levels.
       case share
-      /// Divided by the share that services are simulated for, which is smaller where viewers run ahead.
+      /// Divided by the share that services are simulated for, which is smaller in fast mode.
+      ///
+      /// No row uses it, because the results are already scaled.
       case toldShare
       /// Divided by the kept share and the observed time: counts that become rates.
       case shareAndTime

@@ -41,19 +41,19 @@ struct ServiceLoad {
         source: .init("viewers", "positions_sent_per_s", per: .share)),
       ExplanationRow(
         "gateway_calls", "1/s", calls, "2 x sessions (start, end) + resume writes",
-        source: .init("gateway", "requests_per_s", per: .toldShare), caution: "retries add calls"),
+        source: .init("gateway", "requests_per_s", per: .share), caution: "retries add calls"),
       ExplanationRow(
         "gateway_utilisation", "", gatewayLoad / Double(gateway.servers), "calls x service / servers",
         source: .init("gateway", "utilisation", per: .none), caution: "a slice keeps whole servers"),
       ExplanationRow(
         "account_reads", "1/s", starts, "sessions",
-        source: .init("relational", "requests_per_s", per: .toldShare), caution: "payments are additional transactions"),
+        source: .init("relational", "requests_per_s", per: .share), caution: "payments are additional transactions"),
       ExplanationRow(
         "account_latency", "s", readS, "hit x cached + (1 - hit) x read + round trip, without waiting",
         source: .init("relational", "latency_mean_s", per: .none), caution: "the run includes payments"),
       ExplanationRow(
         "searches", "1/s", searches, "sessions x search_share",
-        source: .init("search", "requests_per_s", per: .toldShare)),
+        source: .init("search", "requests_per_s", per: .share)),
       ExplanationRow(
         "search_latency", "s", queryS,
         "E[slowest of \(search.shards) shards] + merge + round trip, without waiting",
@@ -62,7 +62,7 @@ struct ServiceLoad {
       ExplanationRow(
         "history_calls", "1/s", historyWrites + starts + resumes,
         "sessions (a row each) + resume writes + resumed sessions; the last two only without a session cluster",
-        source: .init("history", "requests_per_s", per: .toldShare)),
+        source: .init("history", "requests_per_s", per: .share)),
       ExplanationRow(
         "history_utilisation", "", (writeLoad + readLoad) / threads,
         "(writes x replicas x write + reads x replicas x (read + rows)) / (nodes x threads)",

@@ -28,51 +28,56 @@ package struct ClusterSpan: Sendable {
 package struct ClusterMetrics: MetricGroup {
   package typealias Subject = ClusterSpan
 
-  package let commands = Measure<ClusterSpan>("cluster_commands", "commands", .line(.cluster, "{} commands")) {
+  package let commands = Measure<ClusterSpan>(
+    "cluster_commands", "commands", .line(.cluster, "{} commands"), .backEnd(.byViewers)
+  ) {
     Double($0.totals.commands)
   }
-  package let writes = Measure<ClusterSpan>("cluster_writes", "write commands") { Double($0.totals.writeCommands) }
+  package let writes = Measure<ClusterSpan>("cluster_writes", "write commands", .backEnd(.byViewers)) {
+    Double($0.totals.writeCommands)
+  }
   package let writeShare = Measure<ClusterSpan>(
     "cluster_write_share", "share of write commands", .line(.cluster, "{} writes")
   ) { Double($0.totals.writeCommands) / Double($0.totals.commands) }
   package let failedCommands = Measure<ClusterSpan>(
     "cluster_failed_commands", "failed commands", better: .less, .comparison, .ranked(.failures),
-    .line(.cluster, "{} failed")
+    .line(.cluster, "{} failed"), .backEnd(.byViewers)
   ) { Double($0.totals.failedCommands) }
   package let commandRate = Measure<ClusterSpan>(
-    "cluster_commands_per_s", "command rate", unit: "1/s", in: .series, .chart(.clusterCommands, as: "all")
+    "cluster_commands_per_s", "command rate", unit: "1/s", in: .series, .chart(.clusterCommands, as: "all"),
+    .backEnd(.byViewers)
   ) { $0.perSecond($0.totals.commands) }
   package let failureRate = Measure<ClusterSpan>(
     "cluster_failed_per_s", "rate of failed commands", unit: "1/s", better: .less, in: .series,
-    .chart(.clusterCommands, as: "failed")
+    .chart(.clusterCommands, as: "failed"), .backEnd(.byViewers)
   ) { $0.perSecond($0.totals.failedCommands) }
 
   package let moved = Measure<ClusterSpan>(
     "cluster_moved_per_s", "redirections", unit: "1/s", better: .less, in: [.summary, .series], .comparison,
-    .line(.redirections, "{} MOVED/s"), .chart(.redirections, as: "MOVED")
+    .line(.redirections, "{} MOVED/s"), .chart(.redirections, as: "MOVED"), .backEnd(.sample)
   ) { $0.perSecond($0.totals.clients.moved) }
   package let asked = Measure<ClusterSpan>(
     "cluster_ask_per_s", "ASK redirections", unit: "1/s", better: .less, in: [.summary, .series],
-    .line(.redirections, "{} ASK/s"), .chart(.redirections, as: "ASK")
+    .line(.redirections, "{} ASK/s"), .chart(.redirections, as: "ASK"), .backEnd(.sample)
   ) { $0.perSecond($0.totals.clients.asked) }
   package let triedAgain = Measure<ClusterSpan>(
     "cluster_tryagain_per_s", "TRYAGAIN replies, for a partly migrated slot", unit: "1/s", better: .less,
     in: [.summary, .series],
-    .chart(.redirections, as: "TRYAGAIN")
+    .chart(.redirections, as: "TRYAGAIN"), .backEnd(.sample)
   ) { $0.perSecond($0.totals.clients.triedAgain) }
   package let down = Measure<ClusterSpan>(
     "cluster_down_per_s", "CLUSTERDOWN replies", unit: "1/s", better: .less,
     in: [.summary, .series],
-    .chart(.redirections, as: "CLUSTERDOWN")
+    .chart(.redirections, as: "CLUSTERDOWN"), .backEnd(.byViewers)
   ) { $0.perSecond($0.totals.clients.clusterDown) }
   package let unanswered = Measure<ClusterSpan>(
     "cluster_unanswered_per_s", "attempts at an unresponsive node", unit: "1/s", better: .less,
     in: [.summary, .series],
-    .chart(.redirections, as: "unanswered")
+    .chart(.redirections, as: "unanswered"), .backEnd(.byViewers)
   ) { $0.perSecond($0.totals.clients.unanswered) }
   package let mapRefreshes = Measure<ClusterSpan>(
     "cluster_map_refreshes_per_s", "slot map refreshes by clients", unit: "1/s", in: [.summary, .series],
-    .chart(.mapRefreshes)
+    .chart(.mapRefreshes), .backEnd(.sample)
   ) { $0.perSecond($0.totals.clients.refreshes) }
 
   package let readMedian = Measure<ClusterSpan>(
@@ -121,15 +126,17 @@ package struct ClusterMetrics: MetricGroup {
     "cluster_unavailable_slot_s", "unavailable time, weighted by the shares of slots and clients", unit: "s",
     better: .less
   ) { $0.totals.unavailableSlots.seconds }
-  package let acknowledgedWrites = Measure<ClusterSpan>("cluster_acknowledged_writes", "acknowledged writes") {
+  package let acknowledgedWrites = Measure<ClusterSpan>(
+    "cluster_acknowledged_writes", "acknowledged writes", .backEnd(.byViewers)
+  ) {
     Double($0.totals.writes.acknowledged)
   }
   package let unconfirmedWrites = Measure<ClusterSpan>(
-    "cluster_unconfirmed_writes", "writes acknowledged by too few replicas", better: .less
+    "cluster_unconfirmed_writes", "writes acknowledged by too few replicas", better: .less, .backEnd(.byViewers)
   ) { Double($0.totals.unconfirmedWrites) }
   package let lostWrites = Measure<ClusterSpan>(
     "cluster_lost_writes", "lost writes", better: .less, in: [.summary, .series], .comparison, .ranked(.losses),
-    .line(.redirections, "{} acknowledged writes lost"), .chart(.lostWrites)
+    .line(.redirections, "{} acknowledged writes lost"), .chart(.lostWrites), .backEnd(.byViewers)
   ) { Double($0.totals.writes.lost) }
 
   package let gossip = Measure<ClusterSpan>(
@@ -156,11 +163,13 @@ package struct ClusterMetrics: MetricGroup {
     .ranked(.falseFailovers)
   ) { Double($0.totals.falseFailovers) }
   package let movedReplies = Measure<ClusterSpan>(
-    "cluster_moved_replies", "MOVED replies", better: .less, .ranked(.moved)
+    "cluster_moved_replies", "MOVED replies", better: .less, .ranked(.moved), .backEnd(.sample)
   ) {
     Double($0.totals.clients.moved)
   }
-  package let askReplies = Measure<ClusterSpan>("cluster_ask_replies", "ASK replies", better: .less, .ranked(.asked)) {
+  package let askReplies = Measure<ClusterSpan>(
+    "cluster_ask_replies", "ASK replies", better: .less, .ranked(.asked), .backEnd(.sample)
+  ) {
     Double($0.totals.clients.asked)
   }
   package let reshardTime = Measure<ClusterSpan>(

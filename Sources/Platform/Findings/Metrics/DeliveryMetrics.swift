@@ -299,7 +299,7 @@ package struct TierMetrics: MetricGroup {
   ) { Double($0.totals.link.carriedBytes) * 8e-9 / $0.seconds }
   package let use = Measure<TierSpan>(
     "{component}_utilisation", "{component} link utilisation", in: [.summary, .series, .eachSeries],
-    .chart(.utilisation, as: "{component} links"), .cacheRuns
+    .chart(.utilisation, as: "{component} links"), .chart(.regionalUtilisation), .cacheRuns
   ) { $0.totals.link.linkUse }
   package let peakUse = Measure<TierSpan>(
     "{component}_utilisation_peak", "peak utilisation of the busiest {component} link", better: .less,

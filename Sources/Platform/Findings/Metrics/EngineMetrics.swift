@@ -18,6 +18,8 @@ package struct RunExtent: Sendable {
   var isShadow = false
   /// Whether some tier places files by the true demand.
   var hasOracle = false
+  /// `nil` without services.
+  var backEndScale: Double?
 
   /// Whether the run sampled its caches, at least until a restart in exact mode.
   var beganFast: Bool { ahead != nil || beganAgain != nil }
@@ -84,6 +86,9 @@ package struct EngineMetrics: MetricGroup {
     .quietAtAllSites,
     when: { $0.beganFast }
   ) { $0.ahead.map { Double($0.backEndSites) } ?? .nan }
+  package let backEndScale = Measure<RunExtent>(
+    "back_end_scale", "factor by which the counts of the sampled back end and cluster were scaled up",
+    when: { $0.backEndScale != nil }, value: { $0.backEndScale ?? 1 })
   package let hastyEvictions = Measure<RunExtent>(
     "hasty_evictions", "share of requests predicted as hits whose segment was evicted within the window",
     .line(.warning, "{} of the requests were mispredicted as hits (check with --exact)"),

@@ -28,6 +28,7 @@ package enum Metrics {
   package static let record = MetricList("viewers", RecordMetrics())
   package static let coldCaches = MetricList("cdn", ColdCacheMetrics())
   package static let monthCaches = MetricList("cdn", MonthCacheMetrics())
+  package static let placement = MetricList("cdn", PlacementMetrics())
   package static let nginx = MetricList("cdn", NginxMetrics())
   package static let loggedCache = MetricList("cdn", LoggedCacheMetrics())
   package static let outages = MetricList("cdn", OutageMetrics())
@@ -89,7 +90,7 @@ package enum Metrics {
     arrivals.all, viewers.all, serviceUse.all, startupParts.all, startupDelays.all, playback.all, player.all,
     live.all, liveAudience.all, forecasts.all, frames.all, record.all, usage.all, today.all,
     edge.all, upstream.all, bounds.all, edgeDays.all, coldCaches.all, outages.all, codecs.all, regional.all,
-    regionalDays.all, monthCaches.all, nginx.all, loggedCache.all,
+    regionalDays.all, monthCaches.all, nginx.all, loggedCache.all, placement.all,
     shield.all, shieldDays.all, origin.all, objectStore.all, edgeLinks.all,
     sharedLinks.all, diversion.all,
     originLink.all, hardware.all, normalPeaks.all, unserved.all, monthlyCost.all, cost.all, investment.all, prices.all,

@@ -24,12 +24,12 @@ package struct StationSpan: Sendable {
 package struct StationMetrics: MetricGroup {
   package typealias Subject = StationSpan
 
-  package let requests = Measure<StationSpan>("requests", "{component} requests") {
+  package let requests = Measure<StationSpan>("requests", "{component} requests", .backEnd(.byViewers)) {
     Double($0.calls.arrivals)
   }
   package let requestRate = Measure<StationSpan>(
     "requests_per_s", "{component} request rate", unit: "1/s", in: [.summary, .series],
-    .chart(.serviceRequests, as: "{component}")
+    .chart(.serviceRequests, as: "{component}"), .backEnd(.byViewers)
   ) { Double($0.calls.arrivals) / $0.seconds }
   package let failedShare = Measure<StationSpan>(
     "failed_share", "share of failed {component} requests", better: .less,
@@ -39,7 +39,7 @@ package struct StationMetrics: MetricGroup {
   package let failures = CallOutcome.allCases.filter { $0 != .served }.map { outcome in
     let words = outcome.name.replacing("_", with: " ")
     return Measure<StationSpan>(
-      outcome.name, "{component} requests that ended as \(words)"
+      outcome.name, "{component} requests that ended as \(words)", .backEnd(.byViewers)
     ) { Double(outcome == .circuitOpen ? $0.refused : $0.calls[outcome]) }
   }
   package let use = Measure<StationSpan>(
@@ -55,11 +55,11 @@ package struct StationMetrics: MetricGroup {
     .full("the {component} service")
   ) { $0.servers.fullSeconds }
   package let waitingMean = Measure<StationSpan>(
-    "waiting_mean", "mean {component} queue length", better: .less
+    "waiting_mean", "mean {component} queue length", better: .less, .backEnd(.byViewers)
   ) { $0.calls.waitingSeconds / $0.seconds }
   package let waiting = Measure<StationSpan>(
     "waiting", "{component} queue length", in: .series,
-    .chart(.serviceWaiting, as: "{component}")
+    .chart(.serviceWaiting, as: "{component}"), .backEnd(.byViewers)
   ) { Double($0.waiting) }
   package let latency = Measure<StationSpan>(
     "latency_mean_s", "mean {component} latency", unit: "s", better: .less, in: [.summary, .series],
@@ -92,27 +92,30 @@ package struct GatewayMetrics: MetricGroup {
   package typealias Subject = ServiceTotals
 
   package let startsServed = Measure<ServiceTotals>(
-    "starts_served", "session starts served by the gateway", better: .more
+    "starts_served", "session starts served by the gateway", better: .more, .backEnd(.byViewers)
   ) {
     Double($0.requests[served: .startSession])
   }
   package let startsFailed = Measure<ServiceTotals>(
     "starts_failed", "start attempts that failed at the gateway", better: .less,
-    .chart(.serviceTrouble, as: "starts failed")
+    .chart(.serviceTrouble, as: "starts failed"), .backEnd(.byViewers)
   ) { Double($0.requests[failed: .startSession]) }
-  package let positionsWritten = Measure<ServiceTotals>("positions_written", "resume positions written") {
+  package let positionsWritten = Measure<ServiceTotals>(
+    "positions_written", "resume positions written", .backEnd(.byViewers)
+  ) {
     Double($0.requests[served: .savePosition])
   }
   package let positionsLost = Measure<ServiceTotals>(
-    "positions_lost", "failed writes of resume positions", better: .less, .chart(.serviceTrouble, as: "positions lost")
+    "positions_lost", "failed writes of resume positions", better: .less, .chart(.serviceTrouble, as: "positions lost"),
+    .backEnd(.byViewers)
   ) { Double($0.requests[failed: .savePosition]) }
   package let positionsMissed = Measure<ServiceTotals>(
-    "positions_missed", "sessions started without their resume position", better: .less
+    "positions_missed", "sessions started without their resume position", better: .less, .backEnd(.byViewers)
   ) {
     Double($0.requests.positionsMissed)
   }
   package let lateAnswers = Measure<ServiceTotals>(
-    "late_answers", "late responses", better: .less, .chart(.serviceTrouble, as: "late responses")
+    "late_answers", "late responses", better: .less, .chart(.serviceTrouble, as: "late responses"), .backEnd(.byViewers)
   ) { Double($0.lateAnswers) }
   package let breakerOpenings = Measure<ServiceTotals>(
     "breaker_openings", "circuit breaker openings", better: .less, .chart(.serviceTrouble, as: "breaker opened")
@@ -124,7 +127,8 @@ package struct SearchMetrics: MetricGroup {
   package typealias Subject = ServiceTotals
 
   package let partialAnswers = Measure<ServiceTotals>(
-    "partial_answers", "searches with partial results", better: .less, .chart(.serviceTrouble, as: "partial results")
+    "partial_answers", "searches with partial results", better: .less, .chart(.serviceTrouble, as: "partial results"),
+    .backEnd(.byViewers)
   ) { Double($0.partialAnswers) }
   package let titlesFound = Measure<ServiceTotals>("titles_found", "new titles that are searchable") {
     Double($0.requests.titlesFound)
@@ -154,7 +158,9 @@ package struct RelationalMetrics: MetricGroup {
   package let failovers = Measure<RelationalStore>("failovers", "failovers of the relational store") {
     Double($0.failovers)
   }
-  package let lostCommits = Measure<RelationalStore>("lost_commits", "transactions lost in a failover", better: .less) {
+  package let lostCommits = Measure<RelationalStore>(
+    "lost_commits", "transactions lost in a failover", better: .less, .backEnd(.byViewers)
+  ) {
     Double($0.lostCommits)
   }
 }
@@ -163,31 +169,35 @@ package struct RelationalMetrics: MetricGroup {
 package struct HistoryMetrics: MetricGroup {
   package typealias Subject = HistoryStore
 
-  package let rows = Measure<HistoryStore>("rows", "rows of the viewing history") { Double($0.growth.rows) }
+  package let rows = Measure<HistoryStore>("rows", "rows of the viewing history", .backEnd(.byMembers)) {
+    Double($0.growth.rows)
+  }
   package let storage = Measure<HistoryStore>(
-    "storage_bytes", "bytes of the viewing history", unit: "bytes", better: .less
+    "storage_bytes", "bytes of the viewing history", unit: "bytes", better: .less, .backEnd(.byMembers)
   ) {
     $0.growth.bytes * Double($0.settings.replication)
   }
   package let savedStorage = Measure<HistoryStore>(
-    "storage_saved_bytes", "storage saved by roll-ups", unit: "bytes"
+    "storage_saved_bytes", "storage saved by roll-ups", unit: "bytes", .backEnd(.byMembers)
   ) { ($0.growth.bytesWithoutRollUp - $0.growth.bytes) * Double($0.settings.replication) }
   package let savedReads = Measure<HistoryStore>(
-    "read_saved_s", "read time saved by roll-ups", unit: "s"
+    "read_saved_s", "read time saved by roll-ups", unit: "s", .backEnd(.byViewers)
   ) { $0.readSecondsSaved }
-  package let rollUps = Measure<HistoryStore>("roll_ups", "roll-ups of old rows") { Double($0.growth.rollUps) }
+  package let rollUps = Measure<HistoryStore>("roll_ups", "roll-ups of old rows", .backEnd(.byViewers)) {
+    Double($0.growth.rollUps)
+  }
 }
 
 /// Writes that are held for nodes of the history store that are down.
 package struct HintMetrics: MetricGroup {
   package typealias Subject = HintSpan
 
-  package let replayed = Measure<HintSpan>("hints_replayed", "replayed hints (hinted handoff)") {
+  package let replayed = Measure<HintSpan>("hints_replayed", "replayed hints (hinted handoff)", .backEnd(.byViewers)) {
     Double($0.replayed)
   }
   package let pending = Measure<HintSpan>(
     "hints_pending", "pending hints for nodes that are down", better: .less, in: [.summary, .series],
-    .chart(.hints, as: "history")
+    .chart(.hints, as: "history"), .backEnd(.byViewers)
   ) { Double($0.pending) }
 }
 

@@ -12,6 +12,8 @@ package enum Showing: Hashable, Sendable {
   case cacheRuns
   /// With a standard error where viewers are sampled; it must follow from what a `ViewerSubsample` counts.
   case samplingError
+  /// It is counted at the sites that call the back end, and this is how it becomes that of all simulated sites.
+  case backEnd(BackEndScale.Rule)
   /// Decides on the number of replications, unless other metrics are asked for.
   case precision
   /// In a line of the summary at the end of a run: `{}` stands for the value, `{where}` for the site or cache that has
@@ -38,7 +40,7 @@ package enum Showing: Hashable, Sendable {
     func filled(_ text: String) -> String { text.replacingIfPresent("{component}", with: component) }
     return switch self {
     case .comparison, .ranked, .comparedOverTime, .cacheRuns, .samplingError, .precision, .quiet,
-      .quietAtAllSites, .namesParts:
+      .quietAtAllSites, .namesParts, .backEnd:
       self
     case .line(let line, let text): .line(line, filled(text))
     case .chart(let chart, let name): .chart(chart, as: name.map(filled))
@@ -145,6 +147,7 @@ package enum ReportChart: String, CaseIterable, Sendable {
   case missCauses = "miss-causes"
   case requests, utilisation
   case edgeUtilisation = "edge-utilisation"
+  case regionalUtilisation = "regional-utilisation"
   case sharedUtilisation = "shared-utilisation"
   case providerUtilisation = "provider-utilisation"
 

@@ -11,6 +11,7 @@ package struct SiteSpan: Sendable {
   /// Whether the scenario has placement, and a store for resume positions.
   var placesFiles = false
   var storesPositions = false
+  var positions = PositionCounts()
   /// Not on a platform without own sites.
   var hasLink = true
   /// 0 if no title has separate audio.

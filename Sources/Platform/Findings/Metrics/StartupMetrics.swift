@@ -29,7 +29,7 @@ package struct ServiceUseMetrics: MetricGroup {
     return Double(waitNs) / 1e9 / Double(span.totals.starts)
   }
   package let lateAnswers = Measure<SiteSpan>(
-    "late_service_answers", "service responses that arrived after the timeout", better: .less
+    "late_service_answers", "service responses that arrived after the timeout", better: .less, .backEnd(.byViewers)
   ) {
     Double($0.totals.lateServiceAnswers)
   }

@@ -73,10 +73,16 @@ package struct ViewerMetrics: MetricGroup {
   package let failedOffsetReads = Measure<SiteSpan>(
     "offset_reads_failed", "failed reads of resume positions", better: .less, in: [.summary, .series],
     when: { $0.storesPositions }
-  ) { Double($0.totals.failedOffsetReads) }
+  ) { $0.positions.failedReads }
   package let failedOffsetWrites = Measure<SiteSpan>(
     "offset_writes_failed", "failed writes of resume positions", better: .less, when: { $0.storesPositions }
-  ) { Double($0.totals.failedOffsetWrites) }
+  ) { $0.positions.failedWrites }
+  package let unsavedPositions = Measure<SiteSpan>(
+    "positions_unsaved_share", "share of resume positions that were not saved", better: .less,
+    when: { $0.storesPositions }, value: { $0.positions.failedWrites / $0.positions.writes })
+  package let missedPositions = Measure<SiteSpan>(
+    "positions_missed_share", "share of sessions whose resume position was not found", better: .less,
+    when: { $0.storesPositions }, value: { $0.positions.failedReads / $0.positions.reads })
 }
 
 /// Sessions by class of devices and together.

@@ -12,14 +12,14 @@ extension ClusterRecord {
   /// The numbers of two observations.
   private typealias Window = (start: Int, end: Int)
 
-  func results(of scenario: Scenario) -> ComponentResults {
+  func results(of scenario: Scenario, scale: BackEndScale) -> ComponentResults {
     // The first observation is that of the start.
     let grid = ObservationGrid(totals.dropFirst().map { .zero + $0.elapsed }, of: scenario)
     func window(_ span: ObservationGrid.Span) -> Window { ((span.start ?? -1) + 1, span.end + 1) }
     let series = grid.series.map(window)
     return ComponentResults(
       summary: summary(series, steps: grid.steps.map(window), of: scenario), timeseries: timeseries(series),
-      tables: [table])
+      tables: [table(scale)])
   }
 
   // MARK: Tables
@@ -78,13 +78,14 @@ extension ClusterRecord {
   /// Whether a node served slots at any moment: replicas that never did are left out.
   private func everServed(_ node: Int) -> Bool { served.contains { node < $0.count && $0[node] > 0 } }
 
-  private var table: ComponentTable {
+  private func table(_ scale: BackEndScale) -> ComponentTable {
     ComponentTable(
       .clusterEvents,
       rows: events.map { event in
         [
           .number(event.time.seconds), .text("node-\(event.node)"), .text(event.kind.rawValue),
-          .text(event.subject.map { "node-\($0)" } ?? ""), .integer(event.value), .text(event.reason),
+          .text(event.subject.map { "node-\($0)" } ?? ""),
+          .integer(event.kind == .writesLost ? scale.scaled(event.value) : event.value), .text(event.reason),
         ]
       })
   }

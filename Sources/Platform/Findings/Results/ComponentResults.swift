@@ -12,13 +12,16 @@ struct ComponentResults: Sendable {
 }
 
 extension ComponentRecord {
-  /// Its rows and tables.
-  func results(of scenario: Scenario) -> ComponentResults {
-    switch self {
-    case .ingest(let record): record.results(of: scenario)
-    case .services(let record): record.results(of: scenario)
-    case .cluster(let record): record.results(of: scenario)
-    }
+  /// Its rows and tables, for all simulated sites.
+  func results(of scenario: Scenario, scale: BackEndScale) -> ComponentResults {
+    let raw =
+      switch self {
+      case .ingest(let record): record.results(of: scenario)
+      case .services(let record): record.results(of: scenario)
+      case .cluster(let record): record.results(of: scenario, scale: scale)
+      }
+    return ComponentResults(
+      summary: scale.scaled(raw.summary), timeseries: scale.scaled(raw.timeseries), tables: raw.tables)
   }
 }
 

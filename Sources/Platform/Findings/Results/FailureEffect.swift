@@ -71,7 +71,7 @@ struct FailureEffect {
     case .exact:
       return nil
     }
-    let least = max(measure.least.absolute, measure.least.relative * expected)
+    let least = measure.leastChange(from: expected)
     let scale = measure.isCount ? during.base : 1
     self.expected = expected * scale
     observed = measure.isCount ? during.sum : during.ratio

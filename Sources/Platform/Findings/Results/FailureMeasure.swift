@@ -22,6 +22,8 @@ package struct FailureMeasure: Sendable {
     let linkUse: Double
     /// The viewers that one played viewer stands for.
     let weight: Double
+    /// Of all sites.
+    var positions = PositionCounts()
 
     var playedViewers: Double { totals.sessionNs / 1e9 / seconds / weight }
     /// A cache run does not count its viewers, so they are estimated from its traffic, at 4 Mbit/s each.
@@ -59,12 +61,22 @@ package struct FailureMeasure: Sendable {
   package var isExact: Bool { if case .exact = kind { true } else { false } }
 
   /// Whether only the sessions that begin can notice it.
-  package var concernsStart: Bool { [Self.startup, Self.backEndWait, Self.exits].contains { $0.name == name } }
+  package var concernsStart: Bool {
+    [Self.startup, Self.backEndWait, Self.exits, Self.missedPositions].contains { $0.name == name }
+  }
 
   package static let all = [
     traffic, fullLink, fullOriginLink, byteHits, originShare, rebuffering, bitrate, startup, backEndWait, exits,
     abandonment, unservedShare, unservedTraffic, lateTitles, titleDelay, unpublishedTitles, missedDeadlines,
+    unsavedPositions, missedPositions,
   ]
+
+  /// The counts that add up to the lost viewers.
+  static let losses = [exits, abandonment]
+  package var isLoss: Bool { Self.losses.contains { $0.name == name } }
+
+  /// The smallest change from an expected value that is reported.
+  package func leastChange(from expected: Double) -> Double { max(least.absolute, least.relative * expected) }
 
   package static let lateTitles = ofIngest("late_titles", "late titles")
   package static let titleDelay = ofIngest("title_delay_mean_s", unit: "s", "mean delay of the late titles")
@@ -130,7 +142,7 @@ package struct FailureMeasure: Sendable {
     kind: .overSessions { 2 * $0 }, least: (0.05, 0.25)
   ) {
     let starts = Double($0.totals.starts)
-    let waitNs = $0.totals.startupPartNs.prefix(Int(StartupPart.resume.rawValue) + 1).reduce(0, +)
+    let waitNs = $0.totals.startupPartNs.prefix(Int(StartupPart.resume.rawValue) + 1).reduce($0.totals.offsetReadNs, +)
     return Sample(sum: Double(waitNs) / 1e9, base: starts, units: starts / $0.weight)
   }
   static let exits = FailureMeasure(
@@ -146,6 +158,28 @@ package struct FailureMeasure: Sendable {
   ) {
     let lost = Double($0.totals.lostInStall + $0.totals.lostAfterJump)
     return Sample(sum: lost, base: $0.totals.sessionNs / 1e9, units: lost / $0.weight)
+  }
+
+  package static let unsavedPositions = FailureMeasure(
+    name: "positions_unsaved", unit: "", words: "not saved", concernsViewers: true, better: .less, kind: .count,
+    least: (0, 0.25)
+  ) {
+    Sample(
+      sum: $0.positions.failedWrites, base: $0.positions.writes, units: $0.positions.failedWrites / $0.positions.weight)
+  }
+  package static let missedPositions = FailureMeasure(
+    name: "positions_missed", unit: "", words: "not found", concernsViewers: true, better: .less, kind: .count,
+    least: (0, 0.25)
+  ) {
+    Sample(
+      sum: $0.positions.failedReads, base: $0.positions.reads, units: $0.positions.failedReads / $0.positions.weight)
+  }
+
+  /// What a fault of the session cluster can change.
+  ///
+  /// It hits all sites, so none is left to show which of the slow and failed starts another failure has caused.
+  static func ofCluster(duringOtherFailure: Bool) -> [FailureMeasure] {
+    [unsavedPositions, missedPositions, backEndWait] + (duringOtherFailure ? [] : [startup, exits])
   }
 
   /// What a kind of failure can change at the sites that it hits.

@@ -55,7 +55,7 @@ extension PlatformResults {
         rows += Metrics.upstream.rows(of: span, entity: site, in: .eachSeries, at: at)
       }
     }
-    rows += components.flatMap(\.timeseries) + (regional?.linkSeries ?? [])
+    rows += components.flatMap(\.timeseries) + (regional?.linkSeries(includesWarmup: false) ?? [])
     if !ownSites.isEmpty { rows += dayRows(Metrics.edgeDays, of: sites) }
     for case (let metrics, let tier?) in [(Metrics.regionalDays, regional), (Metrics.shieldDays, shield)] {
       rows += dayRows(metrics, of: tier.links)

@@ -6,7 +6,7 @@ extension PlatformResults {
   package static let effectTableName = TableSchema.effects.name
 
   /// The windows that a failure is compared with, unless it lasts longer.
-  private static let referenceWindows = 15
+  static let referenceWindows = 15
   /// Viewers who have to wait leave within this time.
   private static let patience = SimDuration.seconds(60)
   /// An audience is rising if its last window has so much more traffic than the mean of the windows before a failure.
@@ -18,33 +18,43 @@ extension PlatformResults {
     return ComponentTable(.effects, rows: rows + ingestEffects)
   }
 
+  /// Some sites in some windows, and the vendors with them or in their place.
+  func sampled(_ windows: [ObservedWindow], _ members: [Int], withProviders: Bool, withSites: Bool = true)
+    -> [FailureMeasure.Window]
+  {
+    // The mean over the viewers gives the variance of a weighted sum.
+    let own = playedSites.filter { members.contains($0.index) }.map {
+      (rate: Double($0.sampling.rate), viewers: topology.shares[$0.index] + 1e-9)
+    }
+    let weight = own.isEmpty ? 1 : own.reduce(0) { $0 + $1.rate * $1.viewers } / own.reduce(0) { $0 + $1.viewers }
+    return windows.map { window in
+      let each = withSites ? members.map { window.sites[$0] } : []
+      return FailureMeasure.Window(
+        totals: (each + (withProviders ? window.providers : [])).reduce(SiteCounters(), +), origin: window.origin,
+        seconds: window.seconds,
+        linkUse: each.reduce(withProviders ? providerUse(in: window) : 0) { max($0, $1.linkUse) }, weight: weight,
+        positions: scenario.cluster == nil ? PositionCounts() : positions(in: window))
+    }
+  }
+
   private func effectRows(of incident: Incident, among all: [Incident]) -> [[ComponentTable.Field]] {
     let reference = referenceWindows(of: incident, among: all)
     let end = incident.span.upperBound
     let following = windows.filter { $0.seconds > 0 && $0.from >= end && $0.from < end + Self.patience }
-    func sampled(_ windows: [ObservedWindow], _ members: [Int], withProviders: Bool) -> [FailureMeasure.Window] {
-      // The mean over the viewers gives the variance of a weighted sum.
-      let own = playedSites.filter { members.contains($0.index) }.map {
-        (rate: Double($0.sampling.rate), viewers: topology.shares[$0.index] + 1e-9)
-      }
-      let weight = own.isEmpty ? 1 : own.reduce(0) { $0 + $1.rate * $1.viewers } / own.reduce(0) { $0 + $1.viewers }
-      return windows.map { window in
-        let each = members.map { window.sites[$0] }
-        return FailureMeasure.Window(
-          totals: (each + (withProviders ? window.providers : [])).reduce(SiteCounters(), +), origin: window.origin,
-          seconds: window.seconds,
-          linkUse: each.reduce(withProviders ? providerUse(in: window) : 0) { max($0, $1.linkUse) }, weight: weight)
-      }
-    }
+    let includesVendors = incident.kind is ProviderFailure || incident.affected.count == sites.count
     func rows(
       _ group: String, _ members: [Int], _ phase: String, _ phaseWindows: [ObservedWindow], _ measures: [FailureMeasure]
     ) -> [[ComponentTable.Field]] {
       guard !members.isEmpty, !phaseWindows.isEmpty else { return [] }
-      let withProviders = incident.kind is ProviderFailure || members.count == sites.count
+      // Vendors may have had no viewers before, so their reference includes the sites that the viewers come from.
+      let isVendors = group == "third-party"
+      let withProviders = isVendors || includesVendors && group == "affected"
       let phases = [reference, phaseWindows, following]
-      let own = phases.map { sampled($0, members, withProviders: withProviders) }
+      let own = phases.enumerated().map {
+        sampled($1, members, withProviders: withProviders, withSites: !isVendors || $0 == 0)
+      }
       let others = phases.map { sampled($0, incident.others, withProviders: false) }
-      let watching = viewers(at: members, withProviders: withProviders, before: incident)
+      let watching = viewers(at: isVendors ? [] : members, withProviders: withProviders, before: incident)
       let arrivals = own[1].reduce(0) { $0 + Double($1.totals.arrivals) }
       let windowS: Double = phaseWindows.reduce(0) { max($0, $1.seconds) }
       return measures.filter { !isCachesOnly || !$0.concernsViewers }.compactMap { measure in
@@ -69,8 +79,12 @@ extension PlatformResults {
       }
     }
     let coldReturn = incident.kind is EdgeSiteFailure ? incident.after : []
-    return rows("affected", incident.affected, "during", incident.during, FailureMeasure.of(incident.kind))
+    let overlaps = all.contains { $0.kind != nil && $0.span.overlaps(incident.span) }
+    let measures = incident.kind.map(FailureMeasure.of) ?? FailureMeasure.ofCluster(duringOtherFailure: overlaps)
+    let movesToVendors = !includesVendors && incident.during.contains { $0.providers.contains { $0.steeredHere > 0 } }
+    return rows("affected", incident.affected, "during", incident.during, measures)
       + rows("receiving", incident.receiving, "during", incident.during, FailureMeasure.ofReceivers)
+      + rows("third-party", incident.affected, "during", movesToVendors ? incident.during : [], FailureMeasure.losses)
       + rows("affected", incident.affected, "after", coldReturn, [.byteHits])
   }
 
@@ -83,7 +97,7 @@ extension PlatformResults {
       return (part.upperBound - part.lowerBound).seconds
     }
     func cutsOff(_ incident: Incident, _ place: Int) -> Bool {
-      let kind = incident.kind
+      guard let kind = incident.kind else { return false }
       if kind is OriginFailure || kind is OriginLinkFailure { return kind.loss.remaining == 0 }
       if kind is ProviderFailure, !sites.contains(place) { return true }
       return (kind.cutsOffSites || kind is ProviderFailure) && incident.affected.contains(place)
@@ -116,9 +130,9 @@ extension PlatformResults {
   private func viewers(at members: [Int], withProviders: Bool, before incident: Incident) -> Double {
     let window = incident.before.last ?? incident.during[0]
     var places = members.map { window.sites[$0] } + (withProviders ? window.providers : [])
-    if incident.kind is ProviderFailure, members == incident.affected {
+    if let kind = incident.kind as? ProviderFailure, members == incident.affected {
       places = zip(scenario.providerPoints, window.providers)
-        .filter { !$0.0.isOrigin && hits(incident.kind, number: $0.0.number) }.map(\.1)
+        .filter { !$0.0.isOrigin && hits(kind, number: $0.0.number) }.map(\.1)
     }
     return places.reduce(0) { $0 + $1.sessionNs } / 1e9 / window.seconds
   }
@@ -131,8 +145,10 @@ extension PlatformResults {
     let count = max(Self.referenceWindows, incident.during.count)
     let before = known.filter { $0.to <= incident.span.lowerBound }
     guard !before.isEmpty else { return Array(known.filter { $0.from >= incident.span.upperBound }.prefix(count)) }
+    // A node may stay down for hours after its failover, which is no reason to compare the CDN with an earlier time.
+    let disturbances = all.filter { $0.kind != nil || incident.kind == nil }
     let calm = before.filter { window in
-      !all.contains { window.to > $0.span.lowerBound && window.from < $0.span.upperBound }
+      !disturbances.contains { window.to > $0.span.lowerBound && window.from < $0.span.upperBound }
     }
     let candidates = [calm.filter { $0.from >= .zero + scenario.warmup }, Array(calm.dropFirst()), calm]
     return (candidates.first { $0.count >= 3 } ?? (calm.isEmpty ? before : calm)).suffix(count)

@@ -7,7 +7,8 @@ extension PlatformResults {
 
   /// A failure that the run has simulated, with the sites and windows that it concerns.
   struct Incident {
-    let kind: any FailureKind
+    /// `nil` for a fault of the session cluster.
+    let kind: (any FailureKind)?
     let span: ClosedRange<SimTime>
     /// The leading columns of its rows.
     let fields: [ComponentTable.Field]
@@ -17,26 +18,30 @@ extension PlatformResults {
     let affected, receiving, others: [Int]
   }
 
-  private var incidents: [Incident] {
+  var incidents: [Incident] {
     let known = windows.filter { $0.seconds > 0 }
-    return scenario.failureSpans.compactMap { number, span in
-      let kind = scenario.failures[number].kind
+    func incident(_ number: Int, _ name: String, _ kind: (any FailureKind)?, _ span: ClosedRange<SimTime>) -> Incident?
+    {
       let (start, end, length) = (span.lowerBound, span.upperBound, span.upperBound - span.lowerBound)
       let during = known.filter { $0.to > start && $0.from < end }
       // A run of the caches has no back end.
-      let isOfCaches = ["edge-", "regional-", "shield", "provider", "origin"].contains(
-        where: type(of: kind).name.hasPrefix)
+      let isOfCaches = ["edge-", "regional-", "shield", "provider", "origin"].contains(where: name.hasPrefix)
       guard !sites.isEmpty, !during.isEmpty, isOfCaches || !isCachesOnly else { return nil }
-      let hit = Set(sitesHit(by: kind))
+      let hit = Set(kind.map(sitesHit) ?? Array(sites))
       let receivers = Set(
         sites.indices.filter { site in !hit.contains(site) && during.contains { $0.sites[site].steeredHere > 0 } })
       return Incident(
         kind: kind, span: span,
-        fields: [.integer(Int64(number)), .text(type(of: kind).name), .number(start.seconds), .number(end.seconds)],
+        fields: [.integer(Int64(number)), .text(name), .number(start.seconds), .number(end.seconds)],
         before: known.filter { $0.to <= start && $0.to > start - length }, during: during,
         after: known.filter { $0.from >= end && $0.from < end + length }, affected: hit.sorted(),
         receiving: receivers.sorted(), others: sites.indices.filter { !hit.contains($0) && !receivers.contains($0) })
     }
+    let failures = scenario.failureSpans.compactMap { number, span in
+      let kind = scenario.failures[number].kind
+      return incident(number, type(of: kind).name, kind, span)
+    }
+    return failures + scenario.clusterFaults.compactMap { incident($0.number, $0.action.failureName, nil, $0.during) }
   }
 
   /// incidents.csv, with the affected sites and the others before, during and after each failure; and effects.csv.

@@ -26,7 +26,7 @@ extension PlatformResults {
     edge.totals = observed.total
     var rows = Metrics.arrivals.rows(of: total.playback, in: .summary)
     rows += Metrics.viewers.rows(of: whole, in: .summary)
-    if hasServices { rows += Metrics.serviceUse.rows(of: whole, in: .summary) }
+    if hasServices { rows += BackEndScale(scale).scaled(Metrics.serviceUse.rows(of: whole, in: .summary)) }
     rows += startupRows(total, in: .eachSummary)
     rows += Metrics.startupDelays.rows(of: whole, in: .summary)
     rows += Metrics.playback.rows(of: total.playback, in: .summary) + Metrics.player.rows(of: whole, in: .summary)
@@ -73,7 +73,8 @@ extension PlatformResults {
   private var playedSeries: [MetricRow] {
     var rows: [MetricRow] = []
     for window in windows where window.seconds > 0 && !sites.isEmpty {
-      let whole = siteSpan(window.everyone, seconds: window.seconds)
+      var whole = siteSpan(window.everyone, seconds: window.seconds)
+      whole.positions = positions(in: window)
       let edge = siteSpan(window.total, seconds: window.seconds)
       let origin = OriginSpan(window.origin, seconds: window.seconds)
       let at = window.to
@@ -91,7 +92,7 @@ extension PlatformResults {
         rows += siteRows(SiteSpan(counters, seconds: window.seconds), of: site, in: .eachSeries, at: at)
       }
     }
-    return rows + components.flatMap(\.timeseries)
+    return rows + components.flatMap(\.timeseries) + (regional?.linkSeries(includesWarmup: true) ?? [])
   }
 
   /// Tables of single components, in the order of the partitions.
@@ -108,7 +109,8 @@ extension PlatformResults {
   var engineRows: [MetricRow] {
     let extent = RunExtent(
       events: events, sites: sites.isEmpty ? nil : scale.keptSites, keptShare: scale.keptShare, ahead: ahead,
-      beganAgain: beganAgain, isKeptExact: isKeptExact, isShadow: purpose.isShadow, hasOracle: hasOracle)
+      beganAgain: beganAgain, isKeptExact: isKeptExact, isShadow: purpose.isShadow, hasOracle: hasOracle,
+      backEndScale: hasServices ? BackEndScale(scale).viewers : nil)
     return Metrics.engine.rows(of: extent, in: .summary, isCacheRun: isCachesOnly)
   }
 
@@ -137,7 +139,7 @@ extension PlatformResults {
   /// The middle tiers, the back end and cold caches.
   var componentRows: [MetricRow] {
     components.flatMap(\.summary) + (isComplete ? lives.warningRows(billedGrowth: month.ordinary.cacheGrowth) : [])
-      + (isComplete ? serverRows : [])
+      + (isComplete ? serverRows + placementRows : [])
   }
 
   /// Viewers of live channels, where there are any.
@@ -211,6 +213,7 @@ extension PlatformResults {
   private var whole: SiteSpan {
     var span = edgeSpan
     span.totals = observed.everyone
+    span.positions = positions(in: observed)
     let places = played.map(\.snapshots)
     // Before the first window there were those whom the run began with.
     span.earlierSessions =

@@ -111,6 +111,7 @@ public final class PlatformResults: Sendable {
   /// The summary, once it was read.
   let knownSummary = Mutex<[MetricRow]?>(nil)
   let components: [ComponentResults]
+  let serviceSnapshots: [ServiceSnapshot]
   /// The rows of effects.csv that ingest adds.
   let ingestEffects: [[ComponentTable.Field]]
   /// How viewers ran ahead of the clock, if they did.
@@ -185,7 +186,10 @@ public final class PlatformResults: Sendable {
     shield = tier(topology.regionals.upperBound..<topology.origin, [run.shield].compactMap(\.self))
     components =
       [regional, shield].compactMap { $0?.results(peakPeriods, isCacheRun: run.cacheRun != nil) }
-      + run.components.map { $0.results(of: scenario) }
+      + run.components.map { $0.results(of: scenario, scale: BackEndScale(scale)) }
+    serviceSnapshots = run.components.flatMap { component -> [ServiceSnapshot] in
+      if case .services(let record) = component { record.snapshots } else { [] }
+    }
     ingestEffects = run.components.flatMap { component -> [[ComponentTable.Field]] in
       if case .ingest(let record) = component { record.effectRows(of: scenario) } else { [] }
     }

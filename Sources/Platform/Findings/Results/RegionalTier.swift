@@ -57,10 +57,10 @@ struct RegionalTier: Sendable {
     return results
   }
 
-  /// The traffic of each regional cache's link in the windows of the measured period.
-  var linkSeries: [MetricRow] {
+  /// The traffic of each regional cache's link in each window.
+  func linkSeries(includesWarmup: Bool) -> [MetricRow] {
     zip(links, names).flatMap { link, name in
-      grid.series.filter { isMeasured($0) && seconds($0) > 0 }.flatMap { span in
+      grid.series.filter { (includesWarmup || isMeasured($0)) && seconds($0) > 0 }.flatMap { span in
         Metrics.regional.rows(
           of: TierSpan(counters.tier(link, in: span), seconds: seconds(span)), entity: name, in: .eachSeries,
           at: counters.moments[span.end])

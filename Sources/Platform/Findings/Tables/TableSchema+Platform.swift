@@ -49,7 +49,7 @@ extension TableSchema {
     ] + ViewerColumn.all.flatMap { [$0.field, $0.errorField] })
 
   private static let failure: [Field] = [
-    .integer("failure", "The position of the failure in the scenario's list, from 0."),
+    .integer("failure", "The position of the failure in 'failures' and then in 'cluster.events', from 0."),
     .text("what", "The kind of failure."),
     .number("start_s", "Its start, since the start of the run."),
     .number("end_s", "Its end, since the start of the run."),
@@ -94,7 +94,7 @@ extension TableSchema {
     .number("window_s", "The length of the windows in which the value was observed."),
     .number(
       "sampling_half_width_95",
-      "For a count of viewers who left: half the width of the 95 % interval of observed minus expected, as far as it "
+      "For a count of viewers or positions: half the width of the 95 % interval of observed minus expected, as far as it "
         + "comes from sampling the viewers. It is 0 if everyone was played."),
   ]
 

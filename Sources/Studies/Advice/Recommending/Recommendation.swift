@@ -66,6 +66,7 @@ package struct Recommendation {
     let (new, old) = decision.bills(winner, reference)
     guard winner != reference else {
       return [Fact("Costs", "\(currency.text(new.total)) a month" + (new.upgradeCost > 0 ? ", with that upgrade" : ""))]
+        + savingAgainstLRU
     }
     guard abs(saving.mean) > 1e-8 * old.total else { return [Fact("Costs", "the same")] }
     var size = currency.text(abs(saving.mean)) + (saving.mean > 0 ? " a year" : " a year more")
@@ -78,6 +79,22 @@ package struct Recommendation {
     let payback = new.paybackMonths(from: old).map { "paid back in \(Self.months($0))" } ?? "never paid back"
     return [Fact(saving.mean > 0 ? "Saves" : "Costs", size)]
       + (investment > 0 ? [Fact("Investment", "\(currency.text(investment)), \(payback)")] : [])
+  }
+
+  /// What today's cache policy is worth, if the same design was also compared with LRU.
+  private var savingAgainstLRU: [Fact] {
+    let (settings, costs) = (decision.settings, decision.rankedCosts)
+    let ofPolicy = [".policy", ".admission", ".replica_share", ".spread", ".forecaster"]
+    let lru = costs.indices.first { design in
+      let changed = decision.keys(thatDiffer: reference, design)
+      return changed.contains { settings.values[design][$0] == "lru" }
+        && changed.allSatisfy { ofPolicy.contains(where: settings.paths[$0].hasSuffix) }
+    }
+    guard decision.isByCost, decision.isAgainstScenario, let lru, costs[lru] > costs[reference] else { return [] }
+    let monthly = costs[lru] - costs[reference]
+    let doubt = decision.hasIntervals && decision.rivals.contains(lru) ? " (not significant)" : ""
+    let share = DisplayNumber.percent(monthly / costs[lru])
+    return [Fact("Against LRU", "it saves \(currency.text(12 * monthly)) a year, or \(share) of that bill\(doubt)")]
   }
 
   /// What else could change the decision.

@@ -72,9 +72,13 @@ package struct ClusterSummary {
 
   /// The results of earlier releases have only rates.
   private var redirections: String? {
-    list(
+    let counts = list(
       positive("{} MOVED", metrics.movedReplies) ?? positive("{} MOVED/s", metrics.moved),
       positive("{} ASK", metrics.askReplies) ?? positive("{} ASK/s", metrics.asked))
+    guard figures.mean(Metrics.engine.backEndScale) ?? 1 > 1, let sites = figures.mean(Metrics.engine.toldSites) else {
+      return counts
+    }
+    return counts.map { "\($0) (in a sample of \(DisplayNumber.count(sites)) sites)" }
   }
 
   private func phrase(_ words: String, _ metric: Metric) -> String? {

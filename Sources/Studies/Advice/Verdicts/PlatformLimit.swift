@@ -53,7 +53,7 @@ package struct PlatformLimit {
   private var findings: [String] {
     let resources =
       (full.isEmpty ? overload : full) + Self.exceededRatings(figures)
-      + [queue, failures, starts, commands, deadlines].compactMap(\.self)
+      + [queue, failures, starts, positions, deadlines].compactMap(\.self)
     let concernsViewers = namesLosses && resources.count > (deadlines == nil ? 0 : 1)
     return resources + [diversion].compactMap(\.self)
       + (concernsViewers ? [lostAtStart, lostInStall].compactMap(\.self) : [])
@@ -150,6 +150,17 @@ package struct PlatformLimit {
 
   private var starts: String? {
     figures.failedStartShare.flatMap(notable).map { "\($0) of session start attempts failed" }
+  }
+
+  /// A cluster without viewers, and the results of earlier releases, have only the failed commands.
+  private var positions: String? {
+    let shares = [
+      (Metrics.viewers.unsavedPositions, "of resume positions were not saved"),
+      (Metrics.viewers.missedPositions, "of sessions did not find their resume position"),
+    ].compactMap { metric, words in figures.mean(metric).map { (share: $0, words: words) } }
+    guard !shares.isEmpty else { return commands }
+    let clauses = shares.compactMap { share, words in notable(share).map { "\($0) \(words)" } }
+    return clauses.isEmpty ? nil : clauses.joined(separator: ", and ")
   }
 
   private var commands: String? {

@@ -110,6 +110,10 @@ package struct ScenarioTimeline {
         }
       }
     }
+    if case .array(let events)? = scenario?["cluster"]?["events"] {
+      let first = if case .array(let failures)? = scenario?["failures"] { failures.count } else { 0 }
+      for (index, event) in events.enumerated() { declaredFailures[first + index] = (Self.nodes(of: event), nil) }
+    }
     let last = end
     func inOrder(_ spans: [LineChart.Span]) -> [LineChart.Span] {
       spans.filter { $0.range.lowerBound < last }
@@ -118,6 +122,15 @@ package struct ScenarioTimeline {
     }
     spans = inOrder(found + (isCachesOnly ? failed : []))
     failuresLeftOut = inOrder(leftOut)
+  }
+
+  /// The nodes that an event of the cluster hits: `cluster node 3`, or `2 cluster masters`.
+  private static func nodes(of event: JSONValue) -> String {
+    if case .array(let nodes)? = event["nodes"], !nodes.isEmpty {
+      return nodes.count == 1 ? "cluster node \(nodes[0].plainText)" : "\(nodes.count) cluster nodes"
+    }
+    let masters = event["masters"]?.plainText ?? "1"
+    return masters == "1" ? "a cluster master" : "\(masters) cluster masters"
   }
 
   /// Whether an event is one of the session cluster or an upload.
@@ -197,7 +210,10 @@ package struct ScenarioTimeline {
     if members.contains(where: { $0.key == "action" }) { words = clusterWords + words }
     let title = words.isEmpty ? (name.hasSuffix("s") ? String(name.dropLast()) : name) : words
     let text = ([title.replacing("_", with: " ").replacing("-", with: " ")] + targets).joined(separator: " ")
-    return LineChart.Span(text, at...(at + length)).of(kind: members.contains { $0.key == "what" } ? .failure : .event)
+    let isFailure = members.contains {
+      $0.key == "what" || $0.key == "action" && ClusterHappening.Action(rawValue: $0.value.plainText)?.isFault == true
+    }
+    return LineChart.Span(text, at...(at + length)).of(kind: isFailure ? .failure : .event)
   }
 
   /// Seconds since the start of a time of day (the next one after the start) or of a span.

@@ -38,7 +38,10 @@ package struct EndSummary: Sendable {
   private func screen(isVerbose: Bool, isBrief: Bool, width: Int) -> Screen {
     var screen = Screen(width: width)
     let figures = MetricSummary(replications)
-    let summary = RunSummary(figures: figures, backTest: backTest, media: media)
+    let edge = scenario.cdn.edge
+    let summary = RunSummary(
+      figures: figures, backTest: backTest, media: media,
+      placesNightly: edge.placesFiles && edge.forecasterKind == .nightly)
     let timeline = ScenarioTimeline(scenario: Scenario.settings.resolved(scenario))
     screen.paragraph(heading(summary, timeline), hanging: 2)
     screen.gap()

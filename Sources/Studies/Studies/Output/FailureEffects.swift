@@ -51,7 +51,9 @@ struct FailureEffects {
       let changes = failure.changes.filter { limit == .max || $0.measure.concernsViewers == failure.isNoticed }
       let words = changes.prefix(limit == .max ? .max : 1).map(\.words).joined(separator: ", ")
       // Where nobody was lost, what got worse says more than how many it concerned.
-      if failure.isNoticed, failure.lost < 0.5, failure.unserved == nil, failure.lateTitles == nil, !words.isEmpty {
+      if failure.isNoticed, failure.lost < 0.5, failure.unserved == nil, failure.lateTitles == nil, !words.isEmpty,
+        !failure.effects.contains(where: \.measure.isCount)
+      {
         return "At \(failure.start), \(failure.event): \(words)"
       }
       return headline(of: failure) + (words.isEmpty || failure.isNoticed && limit < .max ? "" : " (\(words))")

@@ -1,6 +1,7 @@
 import Findings
 import Reporting
 import Runs
+import Scenarios
 import TextFormats
 
 /// What one failure did, from its rows of effects.csv: the effects that exceed their noise in most replications.
@@ -16,6 +17,13 @@ struct FailureOutcome {
     let viewers: Double
     /// Half the 95 % interval of a count among sampled viewers; otherwise 0.
     let halfWidth: Double
+    let noise: Double
+    /// Whether it exceeds its noise by itself, in most replications.
+    let isSignificant: Bool
+
+    var excess: Double { observed - expected }
+    /// The change in multiples of the smallest one that is reported, which compares effects of different units.
+    var size: Double { abs(excess) / measure.leastChange(from: expected) }
   }
 
   /// Sites of incidents.csv.
@@ -44,6 +52,8 @@ struct FailureOutcome {
   /// The start as a time of day.
   let start: String
   let effects: [Effect]
+  /// The counts of lost viewers of all groups; empty if they do not show a loss.
+  private let losses: [Effect]
   /// `nil` if the run can show what viewers notice.
   let obstacle: Obstacle?
   /// The sites that it hit, and those that took their viewers.
@@ -72,7 +82,9 @@ struct FailureOutcome {
     name = place.map { what == "edge site" ? $0 : "\(what) of \($0)" } ?? declared?.name ?? what
     period = ends[0]...max(ends[0], ends[1])
     start = timeline.text(ends[0])
-    effects = Self.significantEffects(in: rows)
+    let measured = Self.effects(in: rows)
+    effects = Self.significant(among: measured)
+    losses = Self.losses(among: measured)
     // Workers reach the viewers only through their titles, which are compared in every mode.
     let isOfIngestAlone = groups.isEmpty && rows.contains { $0["metric"] == FailureMeasure.lateTitles.name }
     let isCacheRun = figures.mean(Metrics.cacheRuns.cachesOnly) != nil
@@ -92,24 +104,39 @@ struct FailureOutcome {
     return tested.mean("window_s") > max(60, period.upperBound - period.lowerBound) ? .longWindows : nil
   }
 
-  private static func significantEffects(in rows: [TableRecord]) -> [Effect] {
-    let significant = rows.grouped(by: "group", "phase", "metric").filter { $0.mean("is_significant") > 0.5 }
-    let effects = significant.compactMap { rows in
+  private static func effects(in rows: [TableRecord]) -> [Effect] {
+    rows.grouped(by: "group", "phase", "metric").compactMap { rows in
       FailureMeasure.all.first { $0.name == rows[0]["metric"] }.map {
         Effect(
-          measure: $0, isAtReceivers: rows[0]["group"] == "receiving", isAfter: rows[0]["phase"] == "after",
+          measure: $0, isAtReceivers: rows[0]["group"] != "affected", isAfter: rows[0]["phase"] == "after",
           expected: rows.mean("expected"), observed: rows.mean("observed"),
           viewers: Double.maximum(0, rows.mean("viewers")),
-          halfWidth: Double.maximum(0, rows.mean("sampling_half_width_95")) / Double(rows.count).squareRoot())
+          halfWidth: Double.maximum(0, rows.mean("sampling_half_width_95")) / Double(rows.count).squareRoot(),
+          noise: rows.mean("noise"), isSignificant: rows.mean("is_significant") > 0.5)
       }
     }
+  }
+
+  /// All counts are added up before they are tested, so that a noisy one does not count as zero.
+  ///
+  /// A loss that one group shows beyond doubt is not hidden by the noise of the others.
+  private static func losses(among measured: [Effect]) -> [Effect] {
+    let counts = measured.filter(\.measure.isLoss)
+    let sum: Double = counts.reduce(0) { $0 + $1.excess }
+    let variance: Double = counts.reduce(0) { $0 + $1.noise * $1.noise }
+    let least: Double = counts.reduce(0) { $0 + $1.measure.leastChange(from: $1.expected) }
+    return sum > (counts.contains(where: \.isSignificant) ? 0 : max(variance.squareRoot(), least)) ? counts : []
+  }
+
+  private static func significant(among measured: [Effect]) -> [Effect] {
+    let effects = measured.filter(\.isSignificant)
     // The wait for the back end is a part of the start-up time.
     guard effects.contains(where: { $0.measure.name == FailureMeasure.startup.name }) else { return effects }
     return effects.filter { $0.measure.name != FailureMeasure.backEndWait.name }
   }
 
   var hasEffect: Bool { !effects.isEmpty || isNoticed }
-  var isNoticed: Bool { effects.contains(where: \.measure.concernsViewers) || lostToLatePublication > 0 }
+  var isNoticed: Bool { effects.contains(where: \.measure.concernsViewers) || lost > 0 }
 
   /// Whether the run shows that viewers noticed nothing.
   var isUnnoticed: Bool { !isNoticed && obstacle == nil }
@@ -123,17 +150,15 @@ struct FailureOutcome {
   }
 
   /// The viewers who left or never played, beyond the usual ones.
-  var lost: Double {
-    effects.filter(\.measure.isCount).reduce(lostToLatePublication) { $0 + $1.observed - $1.expected }
-  }
+  var lost: Double { losses.reduce(lostToLatePublication) { $0 + $1.excess } }
 
   /// The viewers at the places where playback got worse; `nil` where the results do not say.
   var affected: Double? {
     let sum = [false, true].reduce(0) { sum, isAtReceivers in
-      let own = effects.filter { $0.isAtReceivers == isAtReceivers }
+      let own = effects.filter { $0.isAtReceivers == isAtReceivers && ($0.measure.isLoss || !$0.measure.isCount) }
       let (starts, others) = (own.filter(\.measure.concernsStart), own.filter { !$0.measure.concernsStart })
       let watching = others.map(\.viewers).max() ?? 0
-      let turnedAway = starts.filter(\.measure.isCount).reduce(0) { $0 + $1.observed - $1.expected }
+      let turnedAway = starts.filter(\.measure.isLoss).reduce(0) { $0 + $1.excess }
       return sum + (watching > 0 ? watching + turnedAway : starts.map(\.viewers).max() ?? 0)
     }
     return sum > 0 ? max(sum, lost) : nil
@@ -143,7 +168,11 @@ struct FailureOutcome {
 
   /// `12 sites failed for 20 min`.
   var event: String {
-    "\(name) \(remaining.map { "dropped to \(DisplayNumber.percent($0))" } ?? "failed") for "
+    let verbs: [(ClusterHappening.Action, String)] = [
+      (.freeze, "froze"), (.partition, "lost contact"), (.slowDown, "slowed down"),
+    ]
+    let verb = verbs.first { $0.0.failureName == kind }?.1 ?? "failed"
+    return "\(name) \(remaining.map { "dropped to \(DisplayNumber.percent($0))" } ?? verb) for "
       + DisplayNumber.duration(period.upperBound - period.lowerBound)
   }
 
@@ -154,15 +183,22 @@ struct FailureOutcome {
       let text = DisplayNumber.count(number.rounded(toDigits: 3))
       return text + (noun.isEmpty ? "" : " \(noun)\(text == "1" ? "" : "s")") + (text == "1" ? " was" : " were")
     }
-    if !effects.contains(where: \.measure.concernsViewers) { return "\(count(lost, "play")) lost to late publication" }
+    if losses.isEmpty, !effects.contains(where: \.measure.concernsViewers) {
+      return "\(count(lost, "play")) lost to late publication"
+    }
     if lost < 0.5, let unserved {
       return "\(unserved.share.values[1]) of the demand went unserved, or \(unserved.traffic.values[1])"
     }
+    let positions = effects.filter { $0.measure.isCount && !$0.measure.isLoss }.enumerated().map {
+      "\(count($1.excess, $0 == 0 ? "resume position" : "")) \($1.measure.words)"
+    }
+    if lost < 0.5, !positions.isEmpty { return positions.joined(separator: ", and ") }
     guard lost >= 0.5 else { return affected.map { "\(count($0, "viewer")) affected" } ?? "viewers noticed it" }
-    let halfWidth = effects.reduce(0) { $0 + $1.halfWidth * $1.halfWidth }.squareRoot()
+    let halfWidth = losses.reduce(0) { $0 + $1.halfWidth * $1.halfWidth }.squareRoot()
     let percent = (100 * halfWidth / lost).rounded()
     let interval = percent >= 1 ? " (+- \(DisplayNumber.count(percent)) %)" : ""
-    return "\(count(lost, "viewer")) lost\(interval)" + (affected.map { ", and \(count($0)) affected" } ?? "")
+    let rest = positions.isEmpty ? affected.map { ["\(count($0)) affected"] } ?? [] : positions
+    return (["\(count(lost, "viewer")) lost\(interval)"] + rest).joined(separator: ", and ")
   }
 
   /// `96 titles were late by 41 min on average, 34 fewer were published`; `nil` unless workers delayed titles.
@@ -182,15 +218,20 @@ struct FailureOutcome {
   /// The effects that `size` does not give.
   var changes: [Effect] { effects.filter { !$0.measure.isCount && !$0.measure.isExact } }
 
-  /// Before and during; where there are too many rows, it keeps those that viewers noticed.
+  /// Before and during; where there are too many rows, it keeps the largest of those that viewers noticed.
   func table(limit: Int = .max, indent: String = "") -> MarkedTable {
     let all = changes
-    func rank(_ index: Int) -> (Int, Int) {
-      (all[index].measure.concernsViewers ? 0 : all[index].measure.name == FailureMeasure.traffic.name ? 2 : 1, index)
+    func rank(_ index: Int) -> (Int, Double, Int) {
+      let measure = all[index].measure
+      return (
+        measure.concernsViewers ? 0 : measure.name == FailureMeasure.traffic.name ? 2 : 1, -all[index].size, index
+      )
     }
     let kept = all.indices.sorted { rank($0) < rank($1) }.prefix(limit).sorted().map { all[$0] }
     let phase = kept.contains { $0.isAfter } ? "during/after" : "during"
-    var table = MarkedTable([.init("", .text), .init("", .text), .init("before"), .init(phase)])
+    let cut = kept.count < all.count ? "\(kept.count) of \(all.count) effects" : ""
+    let heading = kept.contains { place(of: $0) != nil } || cut.isEmpty ? cut : indent + cut
+    var table = MarkedTable([.init("", .text), .init(heading, .text), .init("before"), .init(phase)])
     table.isNarrow = true
     var last: String?
     for effect in kept.filter({ !$0.isAtReceivers }) + kept.filter(\.isAtReceivers) {

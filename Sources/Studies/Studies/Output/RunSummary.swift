@@ -9,6 +9,7 @@ struct RunSummary {
   let figures: MetricSummary
   var backTest: RecordBackTest?
   var media: MediaDescription?
+  var placesNightly = false
 
   /// The sessions and their peak; `nil` without viewers.
   var audience: String? {
@@ -131,7 +132,9 @@ struct RunSummary {
     return phrases(
       [
         hasEdge
-          ? ("byte hit ratio {}", Metrics.edge.byteHitRatio)
+          ? (
+            "byte hit ratio {}" + (placesNightly ? " with nightly hot-title placement" : ""), Metrics.edge.byteHitRatio
+          )
           : ("byte hit ratio {} at the shield", Metrics.shield.byteHitRatio)
       ]
         + (wasFull ? [] : [("links at most {} full", Metrics.edgeLinks.peakUse)])

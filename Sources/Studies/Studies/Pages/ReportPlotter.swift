@@ -36,6 +36,7 @@ struct ReportPlotter {
 
   /// Lines of one figure; more are summed up.
   private static let lineLimit = 7
+  private static let linkCharts: [ReportChart] = [.edgeUtilisation, .regionalUtilisation]
   private static let barLimit = 24
   /// Times below this many seconds are shown in milliseconds.
   private static let longestInMilliseconds = 0.25
@@ -89,7 +90,7 @@ struct ReportPlotter {
       }
       if layout.form == .spread, ofGroup.count > Self.lineLimit {
         remark = "The solid line is the median of \(ofGroup.count) sites; the band spans minimum to maximum."
-        let isOfLinks = groups.count == 1 && layout.file == ReportChart.edgeUtilisation.rawValue
+        let isOfLinks = groups.count == 1 && Self.linkCharts.contains { $0.rawValue == layout.file }
         if isOfLinks { remark += " The other lines are the sites with the highest peaks." }
         let name = Self.joined(groups.count > 1 ? group.name : "", "median", or: "median")
         ofGroup = [Self.spread(ofGroup, name: name)] + (isOfLinks ? Self.highest(ofGroup, count: 4) : [])

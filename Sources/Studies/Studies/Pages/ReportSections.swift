@@ -121,6 +121,9 @@ enum ReportSections {
         .edgeUtilisation, "Utilisation of the edge links", axis: "share of link capacity", form: .spread,
         entities: .parts),
       FigureLayout(
+        .regionalUtilisation, "Utilisation of the regional links", axis: "share of link capacity", form: .spread,
+        entities: .parts),
+      FigureLayout(
         .sharedUtilisation, "Shared link utilisation", axis: "share of link capacity",
         entities: .parts),
       FigureLayout(.providerUtilisation, "Utilisation of the vendors", axis: "share of capacity", entities: .parts),
@@ -150,7 +153,9 @@ enum ReportSections {
     ])
 
   private static let cluster = SectionLayout(
-    "Session cluster", tables: ["cluster"], files: ["cluster_events.csv"],
+    "Session cluster",
+    "Where only some sites call the back end, MOVED, ASK, TRYAGAIN and map refreshes are those of that sample.",
+    tables: ["cluster"], files: ["cluster_events.csv"],
     marks: EventMarks(
       file: "cluster_events.csv", time: "time_s", place: "node",
       names: [("declared-failed", "declares a failure"), ("election-won", "is elected"), ("state-down", "is down")]),

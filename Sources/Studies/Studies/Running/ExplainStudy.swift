@@ -62,10 +62,15 @@ package struct ExplainStudy {
       value("cost", "all", "cost_hours").map { $0 * 3_600 }
       ?? (file.scenario.duration - file.scenario.warmup).seconds
     hasOtherViewers = run?.root["scenario"]?["viewers"].map { Self.differ($0, file.scenario.viewers) } ?? false
+    // Up to release 0.9.0, folders have the counts of the sampled back end, unscaled.
+    let isScaled = value("engine", "all", Metrics.engine.backEndScale.name) != nil
+    let missingScale = isScaled ? nil : BackEndScale(viewers: keptShare / toldShare, members: sites / toldSites)
     lines = rows.map { row in
-      let simulated = row.source?.simulated(
-        keptShare: keptShare, toldShare: toldShare, observedSeconds: observed,
-        value: value)
+      let simulated = row.source?.simulated(keptShare: keptShare, toldShare: toldShare, observedSeconds: observed) {
+        component, entity, metric in
+        let factor = missingScale?.factor(of: Metrics.metric(component, metric)) ?? 1
+        return value(component, entity, metric).map { $0 * factor }
+      }
       return Line(row: row, simulated: simulated)
     }
   }
