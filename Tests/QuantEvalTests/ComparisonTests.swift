@@ -84,7 +84,8 @@ struct ComparisonTests {
       $0.input = [3, 1]
       $0.otherInputs = [("b", [3, 1], 10), ("a", [3, 1], 10)]
     }
-    #expect(reordered.otherOutputs(Tensor(shape: [2, 3], values: [0, 5, 2, 0, 2049, 2048])).values == [3, 0])
+    let rows = Tensor(shape: [2, 3], values: [0, 5, 2, 0, 2049, 2048])
+    #expect(reordered.otherOutputs(reordered.original.network.scoredLayouts, of: rows)[0].values == [3, 0])
     let changes: [(String, (inout OnnxText) -> Void)] = [
       ("its inputs are", { $0.otherInputs.append(("c", [0, 1], 1)) }), ("its shape is", { $0.input = [0, 2] }),
       ("its outputs are", { $0.steps[0].output = "z" }), ("its type is int64", { $0.otherInputs[1].2 = 7 }),

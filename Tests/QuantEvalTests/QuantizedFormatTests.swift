@@ -39,7 +39,8 @@ struct QuantizedFormatTests {
     let expected = try NumpyArray.read("\(FormatFixtures.folder)onnxruntime.npz:\(name)").tensor
     let pair = try ModelPair(original: original, other: other, rows: 8, source: name)
     let loss = SignalComparison(Forward(original).outputs(rows), expected).signalToNoise_dB
-    #expect(SignalComparison(expected, pair.otherOutputs(rows)).signalToNoise_dB > loss + 15)
+    let found = pair.otherOutputs(pair.original.network.scoredLayouts, of: rows)[0]
+    #expect(SignalComparison(expected, found).signalToNoise_dB > loss + 15)
     for layer in pair.layerErrors(rows) where layer.hasWeights {
       #expect(layer.match?.isByName == true, "\(layer.layer)")
       #expect(layer.layerwise.signalToNoise_dB > (format.weightBits < 8 ? 5 : 25), "\(layer.layer)")

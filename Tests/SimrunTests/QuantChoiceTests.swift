@@ -5,6 +5,7 @@ import Testing
 struct QuantChoiceTests {
   private static let digits = "--data q/digits.csv --features p0:p63 --label label --scale 1/16"
   private static let text = "q/formats/text.onnx --data q/formats/text.npz"
+  private static let rare = "q/rare/model.onnx --data q/rare/x.npy"
   private let scratch: Scratch
 
   init() throws {
@@ -55,6 +56,34 @@ struct QuantChoiceTests {
     let command = "eval q/detector/float.onnx --data q/detector/images.npy --max-drop 1"
     #expect(try rows(command).allSatisfy { $0["recommended"] == "no" })
     #expect(try screen(command).contains("Try --layers-only"))
+  }
+
+  @Test("the background does not hide lost detections from eval, compare, prune or qat")
+  func rareAnswers() throws {
+    let model = "\(Self.rare) --output scores"
+    let grid = try rows("eval \(model) --bits 8,4:8 --int4 --weights per-tensor")
+    #expect(grid.map { $0["recommended"] } == ["no", "yes", "no"])
+    #expect(try #require(grid[2]["export_loss"].flatMap(Double.init)) < 0.01)
+    // These are onnxruntime's counts for the exported file.
+    let counts = "keeps 26 of 30 rare answers (4 lost, 9 new)"
+    #expect(try screen("eval \(model) --bits 4:8 --weights per-tensor --export-qdq out.onnx").contains(counts))
+    #expect(try screen("compare \(model) out.onnx").contains(counts))
+    #expect(try screen("prune \(model) --rate 0.1,0.3").contains("rare answers: pruning 10 %"))
+    _ = try rows("prune \(model) --max-drop 0.01 --apply pruned.onnx")
+    #expect(try ["0", "1", "2"].contains(rows("compare \(model) pruned.onnx")[0]["rare_lost"]))
+    #expect(try screen("qat \(model) --test q/rare/x.npy --bits 3 --epochs 0").contains("outside the dominant class"))
+  }
+
+  @Test(
+    "--fail-if tests each output to which its column applies",
+    arguments: [
+      ("'logit_sqnr_db < 20'", 3), ("'logit_sqnr_db < 20' --output scores", 0), ("'agree_with_fp32 < 0.9'", 0),
+      ("'rare_lost_share > 0.05'", 3), ("'rare_lost > 0' --output boxes", 2),
+    ])
+  func everyOutput(options: String, status: Int) throws {
+    let result = try scratch.shell(
+      "simrun quant eval \(Self.rare) --bits 4:8 --weights per-tensor --fail-if \(options)")
+    #expect(result.status == status, "\(result.errors)")
   }
 
   @Test("a transformer is also tried with dynamic ranges and with blocks, unless the options choose")

@@ -1,4 +1,4 @@
-package import TextFormats
+import TextFormats
 
 /// The accuracy of two models on the same labels, with a paired interval of the difference.
 package struct AccuracyLoss: Sendable {
@@ -54,7 +54,7 @@ package struct AccuracyLoss: Sendable {
   }
 
   /// Checks that there is one class for each row or token of an output, and returns the classes.
-  package static func labels(_ values: [Double], for output: Tensor, source: String) throws(InputError) -> [Int] {
+  static func labels(_ values: [Double], for output: Tensor, source: String) throws(InputError) -> [Int] {
     let place = InputPlace(source: source)
     let predictions = output.predictions
     let classes = output.vectors.rowCount

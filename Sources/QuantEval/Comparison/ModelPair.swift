@@ -81,19 +81,18 @@ package struct ModelPair {
     }
   }
 
-  /// The other model's scored output, in the layout of the original's.
-  package func otherOutputs(_ rows: Tensor) -> Tensor {
-    var parts: [Tensor] = []
+  /// Outputs of the other model, in the layouts of the original's.
+  func otherOutputs(_ layouts: [OutputLayout], of rows: Tensor) -> [Tensor] {
+    var outputs = layouts.map { _ in Tensor(shape: [0], values: []) }
     forEachBatch(rows) { batch, count in
       runOther(batch) { name, tensor in
-        guard name == original.network.outputName else { return tensor }
-        var output = original.rows(tensor)
-        original.clearPadding(&output, batch)
-        parts.append(output.rows(0..<count))
+        if let index = layouts.firstIndex(where: { $0.name == name }) {
+          original.append(tensor, layouts[index], of: batch, count: count, to: &outputs[index])
+        }
         return tensor
       }
     }
-    return Rearrangement.concatenate(parts, axis: 0)
+    return outputs
   }
 }
 

@@ -18,6 +18,7 @@ extension Network {
     guard (1...2).contains(extents.count) else { return .values }
     let lowercased = outputName.lowercased()
     if ["embed", "hidden", "pooler", "pooled"].contains(where: { lowercased.contains($0) }) { return .embeddings }
+    if Self.namesCoordinates(lowercased) { return .values }
     for index in producers(leadingTo: outputName) {
       let node = nodes[index]
       if let axis = node.operation.as(Softmax.self)?.axis {
@@ -25,10 +26,28 @@ extension Network {
       }
       if isNormalization(node) { return .embeddings }
       if node.operation.own is Extremum { return .values }
+      // One probability for each anchor of a detector.
+      if node.operation.as(Pointwise.self) == .sigmoid, shape.count == 2, shape[1] == 1 { return .values }
       if node.operation.isDense { return weight(of: index).shape[0] == extents.last ? .classes : .values }
       if node.operation.isQuantizable || node.operation.own is MatrixMultiplication { break }
     }
     return extents.count == 1 || lowercased.contains("logit") ? .classes : .values
+  }
+
+  /// Whether the output is that of a convolution or dense layer, at most rearranged.
+  var endsInLayer: Bool {
+    let last = producers(leadingTo: outputName).lazy.map { nodes[$0].operation }.first { operation in
+      guard case .sharedRange = operation.quantization else { return true }
+      return operation.limits != nil
+    }
+    return last?.isQuantizable == true
+  }
+
+  /// Whether a name is usual for the boxes or landmarks of a detector, which have the shape of class scores.
+  private static func namesCoordinates(_ name: String) -> Bool {
+    func has(_ words: String...) -> Bool { words.contains { name.contains($0) } }
+    return (has("box", "landmark", "keypoint", "kps", "coord", "offset") || name == "loc")
+      && !has("score", "logit", "prob", "conf", "cls", "class")
   }
 
   /// The nodes before a tensor, nearest first, following the first computed input of each.

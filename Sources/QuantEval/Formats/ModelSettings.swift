@@ -4,7 +4,7 @@ public struct ModelSettings: Sendable {
   public var shapes: [String: [Int?]] = [:]
   /// Inputs that are fixed to a number.
   public var values: [String: Float] = [:]
-  /// The output that is scored; the first by default.
+  /// The only output that is scored; by default all are, and the first has the labels.
   public var output: String?
   /// The shapes of the data by input, the name empty for a single array: extents that nothing else fixes are taken from them.
   public var dataShapes: [String: [Int]] = [:]

@@ -98,6 +98,7 @@ public struct OnnxReader {
       name: graph.name, inputName: inputs.name, inputShape: inputs.rowShape, fixedBatch: inputs.fixedBatch,
       outputName: scored(outputs), outputNames: outputs, nodes: nodes, parameters: parameters, source: source)
     network.storedFormat = format
+    network.isOutputSelected = settings.output != nil
     return (network, inputs)
   }
 

@@ -63,7 +63,7 @@ public struct ParameterTable: Sendable {
 
 /// A feed-forward network: rows in, rows out.
 ///
-/// Where a model has several inputs a row holds them one after the other. One of the outputs is what is scored. Nodes stand in execution order, every tensor that a node reads is the input, a parameter, or the output of an earlier
+/// Where a model has several inputs a row holds them one after the other. Nodes stand in execution order, every tensor that a node reads is the input, a parameter, or the output of an earlier
 /// node, and the shapes fit: ``init(name:inputName:inputShape:fixedBatch:outputName:outputNames:nodes:parameters:source:)`` checks it.
 public struct Network: Sendable {
   /// The name of the model.
@@ -74,12 +74,14 @@ public struct Network: Sendable {
   public var inputShape: [Int]
   /// The batch that the model insists on, if it does.
   public var fixedBatch: Int?
-  /// Name of the output that is scored.
+  /// Name of the selected or first output, which has the labels and is trained.
   public var outputName: String
   /// Names of all outputs, in the order of the file.
   public var outputNames: [String]
   /// The axis of the scored output that is the batch; `nil` where it has none because the batch is 1.
-  private(set) var outputBatchAxis: Int? = 0
+  var outputBatchAxis: Int? = 0
+  /// Whether the other outputs are left out of its scores.
+  var isOutputSelected = false
   /// The steps in execution order.
   public var nodes: [Node]
   /// The parameters.

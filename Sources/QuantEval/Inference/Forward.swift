@@ -32,25 +32,41 @@ public struct Forward: Sendable {
   public func outputs(
     _ rows: Tensor, layer: ((Int, Tensor) -> Tensor)? = nil, round: ((String, Tensor) -> Tensor)? = nil
   ) -> Tensor {
-    var values: [Float] = []
-    var shape: [Int] = []
+    outputs([network.outputLayout], of: rows, layer: layer, round: round)[0]
+  }
+
+  /// Several outputs of rows, from one pass.
+  func outputs(
+    _ layouts: [OutputLayout], of rows: Tensor, layer: ((Int, Tensor) -> Tensor)? = nil,
+    round: ((String, Tensor) -> Tensor)? = nil
+  ) -> [Tensor] {
+    var outputs = layouts.map { _ in Tensor(shape: [0], values: []) }
     forEachBatch(rows) { batch, count in
-      var y = run(batch, layer: layer, round: round)
-      clearPadding(&y, batch)
-      shape = y.shape
-      values.append(contentsOf: y.values.prefix(count * y.rowCount))
+      _ = run(
+        batch, layer: layer,
+        round: { name, computed in
+          let tensor = round?(name, computed) ?? computed
+          if let index = layouts.firstIndex(where: { $0.name == name }) {
+            append(tensor, layouts[index], of: batch, count: count, to: &outputs[index])
+          }
+          return tensor
+        })
     }
-    if shape.isEmpty { shape = [0] } else { shape[0] = rows.shape[0] }
-    return Tensor(shape: shape, values: values)
+    return outputs
+  }
+
+  /// Appends the first rows of the output of a batch, with its padding cleared.
+  func append(_ output: Tensor, _ layout: OutputLayout, of batch: Tensor, count: Int, to all: inout Tensor) {
+    var rows = layout.rows(output, batch: batch.shape[0])
+    clearPadding(&rows, batch)
+    all.values.append(contentsOf: rows.values.prefix(count * rows.rowCount))
+    all.shape = [all.shape[0] + count] + rows.shape.dropFirst()
   }
 
   /// Makes the outputs of places zero that only fill up a text, where the model is told them by an `attention_mask`: nobody reads
   /// them, and they would be most of what a comparison sees.
   func clearPadding(_ y: inout Tensor, _ batch: Tensor) {
-    guard y.shape.count > 2,
-      let mask = network.nodes.first(where: { $0.output == "attention_mask" })?.operation.as(InputPart.self),
-      mask.batchAxis == 0, mask.rowShape == [y.shape[1]], y.shape[0] == batch.shape[0]
-    else { return }
+    guard let mask = network.paddingMask(for: y), y.shape[0] == batch.shape[0] else { return }
     let (width, length) = (y.shape.dropFirst(2).reduce(1, *), y.shape[1])
     for row in 0..<y.shape[0] {
       for place in 0..<length where batch.values[row * batch.rowCount + mask.offset + place] == 0 {
@@ -90,7 +106,7 @@ public struct Forward: Sendable {
     observe(-1, input)
     run(network.nodes.indices, on: &tensors, layer: layer, round: round, observe: observe)
     guard let output = tensors[network.outputName] else { preconditionFailure("the network was checked") }
-    return rows(output)
+    return network.outputLayout.batchFirst(output)
   }
 
   /// Computes a range of nodes.
@@ -120,13 +136,6 @@ public struct Forward: Sendable {
       observe(index, result)
       tensors[node.output] = result
     }
-  }
-
-  /// The scored output with the batch in front.
-  func rows(_ output: Tensor) -> Tensor {
-    guard let axis = network.outputBatchAxis else { return Tensor(shape: [1] + output.shape, values: output.values) }
-    guard axis > 0 else { return output }
-    return Rearrangement.transpose(output, [axis] + output.shape.indices.filter { $0 != axis })
   }
 
   /// What a node computes.

@@ -35,11 +35,11 @@ struct PartialRun {
   func outputs(layer: ((Int, Tensor) -> Tensor)? = nil) -> Tensor {
     var rest = self
     rest.advance(to: forward.network.nodes.count, layer: layer)
-    let parts = rest.batches.compactMap { batch -> Tensor? in
-      guard var output = batch.tensors[forward.network.outputName].map(forward.rows) else { return nil }
-      forward.clearPadding(&output, batch.input)
-      return output.rows(0..<batch.count)
+    var outputs = Tensor(shape: [0], values: [])
+    for batch in rest.batches {
+      guard let output = batch.tensors[forward.network.outputName] else { continue }
+      forward.append(output, forward.network.outputLayout, of: batch.input, count: batch.count, to: &outputs)
     }
-    return Rearrangement.concatenate(parts, axis: 0)
+    return outputs
   }
 }

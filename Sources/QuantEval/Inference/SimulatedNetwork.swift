@@ -68,6 +68,10 @@ public struct SimulatedNetwork: Sendable {
   /// The outputs of rows.
   public func outputs(_ rows: Tensor) -> Tensor { forward.outputs(rows, layer: layer) }
 
+  func outputs(_ layouts: [OutputLayout], of rows: Tensor) -> [Tensor] {
+    forward.outputs(layouts, of: rows, layer: layer)
+  }
+
   /// Shows the output of every node for every batch.
   public func observe(_ rows: Tensor, _ body: (_ node: Int, _ output: Tensor) -> Void) {
     forward.forEachBatch(rows) { batch, count in

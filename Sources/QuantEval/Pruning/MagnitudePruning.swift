@@ -58,10 +58,18 @@ public enum MagnitudePruning {
   public static func search(
     _ network: Network, scope: Scope, rows: DataRows, atLeast correct: Int, tune: (Network) throws -> Network = { $0 }
   ) rethrows -> Search {
-    func right(_ network: Network) -> Int {
-      zip(Forward(network).outputs(rows.inputs).rowMaxima, rows.labels).count { $0 == $1 }
+    let reference = ReferenceOutputs(network, rows: rows)
+    return try search(network, scope: scope, rows: rows.inputs, reference: reference, tune: tune) {
+      $0.correct >= correct
     }
-    var best = Search(rate: 0, threshold: 0, network: network, correct: right(network))
+  }
+
+  /// The same search, for any condition on the score.
+  package static func search(
+    _ network: Network, scope: Scope, rows: Tensor, reference: ReferenceOutputs, tune: (Network) throws -> Network,
+    accepts: (ModelScore) -> Bool
+  ) rethrows -> Search {
+    var best = Search(rate: 0, threshold: 0, network: network, correct: reference.ownScore.correct)
     var step = 1.0 / 32
     while step >= 1.0 / 1024 {
       let rate = best.rate + step
@@ -70,9 +78,9 @@ public enum MagnitudePruning {
         continue
       }
       let candidate = try tune(pruned(network, rate: rate, scope: scope))
-      let found = right(candidate)
-      if found >= correct {
-        best = Search(rate: rate, threshold: threshold(network, candidate), network: candidate, correct: found)
+      let score = reference.score(SimulatedNetwork(candidate, plan: [:]), rows: rows)
+      if accepts(score) {
+        best = Search(rate: rate, threshold: threshold(network, candidate), network: candidate, correct: score.correct)
       } else {
         step /= 2
       }

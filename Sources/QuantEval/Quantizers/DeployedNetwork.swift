@@ -147,6 +147,10 @@ public struct DeployedNetwork: Sendable {
   /// The outputs of rows.
   public func outputs(_ rows: Tensor) -> Tensor { forward.outputs(rows, layer: layer, round: round) }
 
+  func outputs(_ layouts: [OutputLayout], of rows: Tensor) -> [Tensor] {
+    forward.outputs(layouts, of: rows, layer: layer, round: round)
+  }
+
   private func layer(_ index: Int, _ input: Tensor) -> Tensor {
     forward.compute(network.nodes[index], [layerInputs[index]?.quantized(input) ?? input])
   }

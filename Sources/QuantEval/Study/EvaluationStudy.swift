@@ -84,15 +84,20 @@ public struct EvaluationStudy: Sendable {
   /// What calibration found.
   public let calibration: Calibration
   /// The float model's outputs.
-  public internal(set) var logits: Tensor
+  package internal(set) var reference: ReferenceOutputs
+  /// Its selected or first output.
+  public var logits: Tensor { reference.outputs[0].values }
   /// Whether biases are corrected after quantization.
   public var correctsBias = false
   /// The settings of EasyQuant's search.
   public var easyQuant = EasyQuant()
   /// Names of layers that stay in float.
   public var floatLayers: Set<String> = []
-  /// What the scored output means.
-  package var outputKind: OutputKind
+  /// What the selected or first output means.
+  package var outputKind: OutputKind {
+    get { reference.outputs[0].kind }
+    set { reference.outputs[0].kind = newValue }
+  }
 
   /// Prepares a study: float outputs and calibration.
   /// - Throws: `InputError` for empty rows.
@@ -102,7 +107,6 @@ public struct EvaluationStudy: Sendable {
   ) throws {
     guard rows.count > 0 else { throw InputError(InputPlace(source: "data"), "there are no rows") }
     original = network
-    outputKind = network.outputKind(hasLabels: !rows.labels.isEmpty)
     var prepared = network.foldingBatchNormalization()
     if equalizes { prepared = CrossLayerEqualization.equalized(prepared).network }
     self.network = prepared
@@ -116,13 +120,13 @@ public struct EvaluationStudy: Sendable {
     let keeps = methods.contains { if case .range(.percentile) = $0 { true } else { false } }
     calibration = try Calibration(
       prepared, rows: calibrationRows, tensors: inputs, binnings: binnings, keepsMagnitudes: keeps)
-    logits = Forward(network).outputs(rows.inputs)
+    reference = ReferenceOutputs(network, rows: rows)
     if let index = logits.values.firstIndex(where: { !$0.isFinite }) {
       throw InputError(
         InputPlace(source: "data", path: "row \(index / max(1, logits.rowCount))"),
         "the float model's output for it is \(logits.values[index])")
     }
-    try rows.checkLabels(classes: logits.rowCount, source: "labels")
+    try rows.checkLabels(classes: logits.classCount, source: "labels")
   }
 
   /// A quantized model.
@@ -144,10 +148,9 @@ public struct EvaluationStudy: Sendable {
     if correctsBias {
       quantized = BiasCorrection.corrected(network, plan: plan, rows: calibrationRows).network
     }
-    let found = SimulatedNetwork(quantized, plan: plan).outputs(rows.inputs)
     return Outcome(
       configuration: configuration, network: quantized, plan: plan,
-      score: ModelScore(found, float: logits, labels: rows.labels, kind: outputKind))
+      score: reference.score(SimulatedNetwork(quantized, plan: plan), rows: rows.inputs))
   }
 
   private func plan(_ configuration: EvaluationConfiguration) -> QuantizationPlan {
@@ -202,11 +205,24 @@ public struct EvaluationStudy: Sendable {
       if case .range(let own) = outcome.configuration.method { method = own }
       deployed = try DeployedNetwork(outcome.network, plan: outcome.plan, method: method, rows: calibrationRows)
     }
-    return (deployed, ModelScore(deployed.outputs(rows.inputs), float: logits, labels: rows.labels, kind: outputKind))
+    return (deployed, reference.score(deployed.outputs(reference.layouts, of: rows.inputs)))
+  }
+
+  /// The values of each scored output of a quantized model.
+  package func outputs(of outcome: Outcome) -> [Tensor] {
+    SimulatedNetwork(outcome.network, plan: outcome.plan).outputs(reference.layouts, of: rows.inputs)
+  }
+
+  /// What each layer of a quantized model does to one output, by default the first.
+  package func layerReports(_ outcome: Outcome, output name: String?) -> [LayerReport] {
+    let output = reference.outputs.first { $0.name == name } ?? reference.outputs[0]
+    return LayerReport.reports(
+      outcome.network.selecting(output.layout), plan: outcome.plan, rows: DataRows(inputs: rows.inputs),
+      logits: output.values)
   }
 
   /// The float model's own score.
-  public var floatScore: ModelScore { ModelScore(logits, float: logits, labels: rows.labels, kind: outputKind) }
+  public var floatScore: ModelScore { reference.ownScore }
 
   /// What to be careful of: layers that stay in float, few-valued and all-zero inputs, depthwise layers with one scale,
   /// outlier channels.

@@ -58,9 +58,10 @@ public struct LayerReport: Sendable {
           if let output = outputs[index] { graphwise[index].add(valid(output), valid(tensor)) }
         })
     }
+    let binary = logits.rowCount == 1 ? BinaryScore(network, outputs: logits) : nil
     return layers.map { index in
       let only = SimulatedNetwork(network, plan: plan.filter { $0.key == index }).outputs(rows.inputs)
-      let score = ModelScore(only, float: logits, labels: rows.labels)
+      let score = ModelScore(only, float: logits, labels: rows.labels, kind: .classes, binary: binary)
       let scales: [Float]? = plan[index]?.blocks?.scales ?? plan[index]?.weight?.map(\.scale)
       return LayerReport(
         layer: network.nodes[index].name, node: index, graphwise: graphwise[index], layerwise: layerwise[index],

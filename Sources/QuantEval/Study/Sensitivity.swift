@@ -37,10 +37,10 @@ extension EvaluationStudy {
     score(SimulatedNetwork(network, plan: plan))
   }
 
-  /// Scores one of many trials, without the costly neighbour search for embeddings.
+  /// Scores one of many trials by its first output, without the costly neighbour search for embeddings.
   func score(_ simulated: SimulatedNetwork) -> ModelScore {
     ModelScore(
       simulated.outputs(rows.inputs), float: logits, labels: rows.labels,
-      kind: outputKind == .classes ? .classes : .values)
+      kind: outputKind == .classes ? .classes : .values, binary: reference.binary)
   }
 }

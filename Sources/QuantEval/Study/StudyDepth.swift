@@ -31,7 +31,7 @@ extension EvaluationStudy {
     guard count < rows.count else { return self }
     var limited = self
     limited.rows = rows.rows(Array(0..<count))
-    limited.logits = logits.rows(0..<count)
+    limited.reference.limit(to: count)
     return limited
   }
 }

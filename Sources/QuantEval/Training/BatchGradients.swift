@@ -14,7 +14,7 @@ extension Network {
       let part = Array(rows[start..<min(rows.count, start + size)])
       let batch = inputs.rows((0..<size).map { part[min($0, part.count - 1)] })
       let tape = GradientTape(self, batch, change: change)
-      var output = forward.rows(tape.output)
+      var output = outputLayout.rows(tape.output, batch: size)
       forward.clearPadding(&output, batch)
       let result = objective.value(output.rows(0..<part.count), rows: part)
       let share = Double(part.count) / Double(rows.count)

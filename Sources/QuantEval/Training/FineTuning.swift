@@ -8,14 +8,18 @@ package struct FineTuning {
   private let original: Network
   private let inputs: Tensor
   private let objective: TrainingObjective
-  private let heldBack: HeldBackRows
+  private var heldBack: HeldBackRows
 
   /// Rows without labels are trained towards the outputs of the original.
   /// - Throws: `InputError` for an operator without a derivative.
-  package init(original: Network, train: DataRows, heldBack: DataRows, epochs: Int, seed: UInt64) throws(InputError) {
+  package init(
+    original: Network, train: DataRows, heldBack: DataRows, epochs: Int, seed: UInt64, kind: OutputKind? = nil,
+    limit: LossLimit = .standard
+  ) throws(InputError) {
     try GradientTape.check(original)
     self.original = original
-    self.heldBack = HeldBackRows(heldBack, original: original)
+    self.heldBack = HeldBackRows(heldBack, original: original, kind: kind)
+    self.heldBack.limit = limit
     inputs = train.inputs
     objective = TrainingObjective(train, teacher: original)
     training.epochs = epochs

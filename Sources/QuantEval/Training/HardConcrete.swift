@@ -77,7 +77,7 @@ public struct GateTraining: Sendable {
     for layer in layers {
       logAlphas[layer] = [Float](repeating: settings.logAlpha, count: network.weight(of: layer).shape[1])
     }
-    let objective = TrainingObjective(.classes(rows.labels))
+    let objective = TrainingObjective(labelsOf: rows, for: start)
     let rate =
       settings.choosesRate
       ? LearningRate.largest(upTo: settings.rate, changing: start, by: 0.25, inputs: rows.inputs, objective: objective)

@@ -68,6 +68,8 @@ public struct QuantizationAwareTraining: Sendable {
   public internal(set) var passes = 0
   /// The learning rate of the last run.
   package var rate: Float { settings.rate * optimizer.share }
+  /// What the selected or first output means; `nil` infers it.
+  package var outputKind: OutputKind?
   private let settings: Settings
   /// The network before any training.
   private let original: Network
@@ -105,7 +107,7 @@ public struct QuantizationAwareTraining: Sendable {
   package mutating func train(
     _ train: DataRows, calibration: Tensor, test: DataRows, progress: (Epoch) -> Void, save: (Self) throws -> Void
   ) throws -> (network: Network, plan: QuantizationPlan, epochs: [Epoch]) {
-    let classes = Forward(network).outputs(test.inputs.rows(0..<min(1, test.count))).rowCount
+    let classes = Forward(network).outputs(test.inputs.rows(0..<min(1, test.count))).classCount
     try train.checkLabels(classes: classes, source: "training labels")
     try test.checkLabels(classes: classes, source: "test labels")
     guard [0, train.count].contains(train.labels.count), train.count > 0 else {
@@ -116,8 +118,9 @@ public struct QuantizationAwareTraining: Sendable {
     let learnsLabels = settings.floatEpochs > 0 && !train.labels.isEmpty
     let objective =
       learnsLabels
-      ? TrainingObjective(.classes(train.labels)) : TrainingObjective(train, teacher: original, temperature: 3)
-    let heldBack = HeldBackRows(test, original: original)
+      ? TrainingObjective(labelsOf: train, for: original) : TrainingObjective(train, teacher: original, temperature: 3)
+    var heldBack = HeldBackRows(test, original: original, kind: outputKind)
+    if learnsLabels { heldBack.limit = nil }
     var epochs: [Epoch] = []
     func note(_ number: Int, _ stage: String, _ loss: Double, _ score: HeldBackScore) {
       epochs.append(

@@ -6,8 +6,18 @@ struct TrainingObjective {
   /// A teacher's outputs, and their weight against the labels.
   private var teacher: (outputs: Tensor, weight: Float)?
   private var temperature: Float = 1
+  /// Present if the output is a single number that stands for two classes.
+  private var binary: BinaryScore?
 
   init(_ targets: NetworkTraining.Targets) { self.targets = targets }
+
+  /// The labels alone.
+  init(labelsOf rows: DataRows, for network: Network) {
+    targets = .classes(rows.labels)
+    let forward = Forward(network)
+    guard rows.count > 0, forward.outputs(rows.inputs.rows(0..<1)).rowCount == 1 else { return }
+    binary = BinaryScore(network, outputs: forward.outputs(rows.inputs))
+  }
 
   /// Distillation from the model as it was before quantization or pruning.
   ///
@@ -22,12 +32,20 @@ struct TrainingObjective {
       return
     }
     targets = .classes(rows.labels)
-    let correct = zip(outputs.rowMaxima, rows.labels).count { $0 == $1 }
-    teacher = (outputs, Float(correct) / Float(rows.count))
+    if outputs.rowCount == 1 { binary = BinaryScore(network, outputs: outputs) }
+    let logits = binary?.logits(outputs) ?? outputs
+    let correct = zip(logits.rowMaxima, rows.labels).count { $0 == $1 }
+    teacher = (logits, Float(correct) / Float(rows.count))
   }
 
   /// The mean loss of the outputs for some rows, and its gradient.
   func value(_ outputs: Tensor, rows: [Int]) -> (loss: Double, gradient: Tensor) {
+    guard let binary else { return loss(outputs, rows: rows) }
+    let result = loss(binary.logits(outputs), rows: rows)
+    return (result.loss, binary.gradient(result.gradient, at: outputs))
+  }
+
+  private func loss(_ outputs: Tensor, rows: [Int]) -> (loss: Double, gradient: Tensor) {
     switch targets {
     case .values(let values): return Loss.squaredError(targets: values.rows(rows)).value(outputs)
     case .costs(let costs, let smoothing):

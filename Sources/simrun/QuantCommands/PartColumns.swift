@@ -16,15 +16,18 @@ enum PartColumns {
     ]
   }
 
-  /// Says which parts a model has lost; `nil` if the overall SQNR hides none.
-  static func warning(_ score: ModelScore, of model: String) -> String? {
+  /// Says which parts a model has lost in the output that has lost most; `nil` if the overall SQNR hides none.
+  static func warning(_ whole: ModelScore, of model: String) -> String? {
+    let score = whole.outputs.max { $0.parts.lost.count < $1.parts.lost.count } ?? whole
+    let output = score.name.map { "output '\($0)'" } ?? "output"
     let lost = score.parts.lost
     guard let axis = lost.first?.axis, let best = lost.map(\.signalToNoise_dB).max() else { return nil }
     func decibels(_ value: Double) -> String { "\(DisplayNumber.fixed(value, decimals: 1)) dB" }
     let subject =
       lost.count == 1
       ? "index \(lost[0].index) of axis \(axis) has" : "indices \(list(lost.map(\.index))) of axis \(axis) have at most"
-    return "\(model) loses \(lost.count) of \(score.parts.extent) parts of its output: \(subject) \(decibels(best)), "
+    return
+      "\(model) loses \(lost.count) of \(score.parts.extent) parts of its \(output): \(subject) \(decibels(best)), "
       + "which the overall \(decibels(score.logits.signalToNoise_dB)) hides. If large and small values share one scale, "
       + "keep the output and the operators that join them in float"
   }

@@ -5,19 +5,29 @@ import TextFormats
 /// Scores pruned networks, and reports them: in a verdict on a terminal, and otherwise on standard error.
 final class PruningJudge {
   private let rows: DataRows?
-  private let outputs: Tensor?
-  private let kind: OutputKind
+  let reference: ReferenceOutputs?
+  let kind: OutputKind
   private let original: Network
   private let hasVerdict: Bool
+  private let comparesRates: Bool
   var summary = PruningSummary()
 
   /// Runs the whole network; nothing without rows.
   init(_ network: Network, _ rows: DataRows?, _ invocation: Invocation) throws {
-    kind = try QuantData.outputKind(invocation, network, hasLabels: rows?.labels.isEmpty == false)
+    let kind = try QuantData.outputKind(invocation, network, hasLabels: rows?.labels.isEmpty == false)
+    self.kind = kind
     self.rows = rows
     original = network
+    comparesRates = invocation.list("rate").count > 1
     hasVerdict = TerminalSummary.isWanted(invocation)
-    outputs = rows.map { Forward(network).outputs($0.inputs) }
+    reference = rows.map { ReferenceOutputs(network, rows: $0, kind: kind) }
+    summary.warnings = reference?.warnings ?? []
+    summary.maxDrop = try invocation.number("max-drop", in: 0...1)
+  }
+
+  /// `nil` without rows.
+  func score(_ pruned: Network) -> ModelScore? {
+    rows.flatMap { reference?.score(SimulatedNetwork(pruned, plan: [:]), rows: $0.inputs) }
   }
 
   /// Prints a detail, unless a verdict replaces it.
@@ -36,8 +46,7 @@ final class PruningJudge {
   /// Prints the verdict or the table, and then the warnings.
   func show(_ table: Table, _ invocation: Invocation) throws {
     if hasVerdict {
-      let score = outputs.map { ModelScore($0, float: $0, labels: rows?.labels ?? [], kind: kind) }
-      TerminalSummary.show(summary.screen(original: score))
+      TerminalSummary.show(summary.screen(original: reference?.ownScore))
     } else {
       try OutputFormat.show(table, invocation)
     }
@@ -48,10 +57,7 @@ final class PruningJudge {
   func accuracy(_ pruned: Network, rate: Double, of parts: String, layers: [(name: String, share: Double)])
     -> Table.Cell
   {
-    var score: ModelScore?
-    if let rows, let outputs {
-      score = ModelScore(Forward(pruned).outputs(rows.inputs), float: outputs, labels: rows.labels, kind: kind)
-    }
+    let score = score(pruned)
     let name = "\(DisplayNumber.percent(rate)) of the \(parts)"
     summary.candidates.append(.init(name: name, score: score, layers: layers, rate: rate))
     guard let score else { return .empty }
@@ -67,6 +73,11 @@ final class PruningJudge {
     note(
       "simrun: without \(what) the outputs have a cosine of \(short(score.logits.cosine)) with those of the whole "
         + "network (\(short(score.logits.signalToNoise_dB)) dB)" + detail)
+    if score.canHideLoss { note("simrun: pruning \(name) \(QuantSummary.loss(score, limit: summary.limit))") }
+    // A verdict on several rates already applies the limit.
+    if !hasVerdict || !comparesRates, let warning = summary.limit.warning(score, of: "pruning \(name)") {
+      summary.warnings.append(warning)
+    }
     return score.total == 0 ? .empty : .number(score.accuracy)
   }
 }

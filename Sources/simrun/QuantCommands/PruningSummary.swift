@@ -22,6 +22,8 @@ struct PruningSummary {
   /// The limit that a search kept to.
   var maxDrop: Double?
 
+  var limit: LossLimit { maxDrop.map(LossLimit.init) ?? .standard }
+
   private static let mostRows = 10
 
   /// - Parameter original: The score of the unpruned network; `nil` without data.
@@ -31,14 +33,13 @@ struct PruningSummary {
     guard var chosen = ordered.first else { return screen }
     var others: [Fact] = []
     if let original {
-      let limit = LossLimit(maximum: maxDrop ?? LossLimit.standard, original: original)
       let allowed = maxDrop == nil ? ordered.last { $0.score.map(limit.allows) ?? false } : chosen
       chosen = allowed ?? chosen
-      let rule = allowed == nil ? "None is within \(limit.words)" : "The most within \(limit.words)"
+      let rule = "\(allowed == nil ? "None is" : "The most") within \(limit.words(for: original))"
       let lead = ordered.count > 1 || maxDrop != nil ? "\(rule): pruning" : "Pruning"
-      screen.paragraph("\(lead) \(Self.result(chosen, original))", hanging: 2)
+      screen.paragraph("\(lead) \(result(chosen, original))", hanging: 2)
       others = ordered.filter { $0.rate != chosen.rate }.enumerated().map {
-        Fact($0 == 0 ? "Other rates" : "", Self.result($1, original))
+        Fact($0 == 0 ? "Other rates" : "", result($1, original))
       }
     } else {
       screen.paragraph("Pruning \(chosen.name) has an unknown loss: give --data to measure it", hanging: 2)
@@ -55,9 +56,9 @@ struct PruningSummary {
     return screen
   }
 
-  private static func result(_ candidate: Candidate, _ original: ModelScore) -> String {
+  private func result(_ candidate: Candidate, _ original: ModelScore) -> String {
     let score = candidate.score ?? original
-    let loss = QuantSummary.loss(score, lost: original.correct - score.correct, of: original.total)
+    let loss = QuantSummary.loss(score, limit: limit)
     let counts = original.total > 0 ? " (\(score.correct) of \(original.total) correct)" : ""
     return "\(candidate.name) \(loss)\(counts)"
   }

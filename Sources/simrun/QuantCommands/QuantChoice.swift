@@ -17,6 +17,7 @@ struct QuantChoice {
   }
 
   let limit: LossLimit
+  let original: ModelScore
   let originalBytes: Int
   private(set) var variants: [Variant] = []
   /// The index of the smallest variant within the limit, or else of the most accurate one.
@@ -26,12 +27,14 @@ struct QuantChoice {
   private let packsInt4: Bool
 
   var chosen: Variant { variants[index] }
+  var limitWords: String { limit.words(for: original) }
   var isWithinLimit: Bool { limit.allows(chosen.score) }
 
   init(_ study: EvaluationStudy, _ outcomes: [EvaluationStudy.Outcome], maxDrop: Double, _ invocation: Invocation)
     throws
   {
-    limit = LossLimit(maximum: maxDrop, original: study.floatScore)
+    limit = LossLimit(maximum: maxDrop)
+    original = study.floatScore
     originalBytes = study.original.fileBytes
     packsInt4 = invocation.flag("int4")
     for outcome in outcomes {
@@ -57,14 +60,14 @@ struct QuantChoice {
   /// What stands before the name of the chosen variant.
   var lead: String {
     guard variants.count > 1 else { return "" }
-    return isWithinLimit ? "Smallest within \(limit.words): " : "None is within \(limit.words). Closest: "
+    return isWithinLimit ? "Smallest within \(limitWords): " : "None is within \(limitWords). Closest: "
   }
 
   /// The limit, and options that would give a better file.
   var facts: [Fact] {
     var facts: [Fact] = []
     if variants.count == 1 {
-      facts.append(Fact("Limit", "it is \(isWithinLimit ? "" : "not ")within \(limit.words) (--max-drop)"))
+      facts.append(Fact("Limit", "it is \(isWithinLimit ? "" : "not ")within \(limitWords) (--max-drop)"))
     }
     if !isWithinLimit, variants.contains(where: { limit.allows($0.outcome.score) }) {
       facts.append(Fact("Try", "--layers-only, which keeps the other tensors in float and meets the limit"))
@@ -76,6 +79,15 @@ struct QuantChoice {
       facts.append(Fact("Try", "--int4; without it, a weight of 4 bits or fewer takes a whole byte"))
     }
     return facts
+  }
+
+  /// Names a hidden loss of the chosen variant, or else of the smallest one that is rejected only for such a loss.
+  var warnings: [String] {
+    let seeminglyFine = variants.filter { limit.allows(loss: $0.score.loss) }.sorted { $0.bytes < $1.bytes }
+    let all = ([chosen] + seeminglyFine).compactMap {
+      limit.warning($0.score, of: "the export of \($0.outcome.configuration.name)")
+    }
+    return Array(all.prefix(1))
   }
 
   private func prefers(_ one: Variant, to other: Variant) -> Bool {

@@ -1,4 +1,5 @@
 import Advice
+import QuantEval
 import Reporting
 import TextFormats
 
@@ -34,38 +35,52 @@ struct QuantCondition {
     self.limit = limit
   }
 
-  /// Refuses a condition on a column that is empty for the original, the first row, because it could never fail.
-  func checkApplies(to table: Table, _ invocation: Invocation) throws {
-    guard values(in: table).first == .some(nil) else { return }
+  /// Refuses a condition on a column that is empty in every output of the original, because it could never fail.
+  func checkApplies(to original: OutputTables, _ invocation: Invocation) throws {
+    guard !original.tables.contains(where: { applies(to: $0.table) }) else { return }
     let requirement =
       switch column {
       case "agreement", "agree_with_fp32": "an output of class scores (see --output-kind)"
       case "pooled_cosine": "an output of embeddings (see --output-kind)"
       case "neighbour_overlap": "an output of embeddings (see --output-kind) and at least four rows"
       case "worst_part_sqnr_db", "lost_parts": PartColumns.requirement
+      case _ where OutputTables.numbers.contains(column):
+        "class scores (see --output-kind) in which one class has over \(DisplayNumber.percent(RareAnswers.dominance)) of the answers"
       default: "labels"
       }
     throw invocation.error("fail-if", "\(column) needs \(requirement)")
   }
 
-  /// A message for each row that meets the condition.
+  /// A message for each model that meets the condition in an output to which the column applies.
   ///
-  /// A value that overflow has left undefined meets every condition.
-  ///
-  /// - Parameter names: Those of the last rows of the table, which are the ones that are tested.
-  func failures(in table: Table, names: [String]) -> [String] {
-    zip(names, values(in: table).suffix(names.count)).compactMap { name, value in
-      guard let value else { return "threshold met: \(text) (\(name): undefined)" }
-      let isMet =
-        switch comparison {
-        case .less: value < limit
-        case .atMost: value <= limit
-        case .more: value > limit
-        case .atLeast: value >= limit
-        }
-      return isMet ? "threshold met: \(text) (\(name): \(DisplayNumber.significant(value)))" : nil
+  /// - Parameter names: Those of the rows after the original, which are the ones that are tested.
+  func failures(in outputs: OutputTables, names: [String]) -> [String] {
+    // Only the first output has labels to count.
+    let tables = outputs.tables.prefix(column == "total" ? 1 : .max)
+    let tested = tables.filter { applies(to: $0.table) }.map { (name: $0.output, values: values(in: $0.table)) }
+    return zip(1..., names).compactMap { row, name in
+      let met = tested.filter { isMet(by: $0.values[row]) }
+      guard let first = met.first else { return nil }
+      func text(_ value: Double?) -> String { value.map { DisplayNumber.significant($0) } ?? "undefined" }
+      let isSameInAll = met.count { $0.values[row] == first.values[row] } == outputs.tables.count
+      let found = isSameInAll ? [text(first.values[row])] : met.map { "\(text($0.values[row])) in '\($0.name)'" }
+      return "threshold met: \(self.text) (\(name): \(found.joined(separator: ", ")))"
     }
   }
+
+  /// A value that overflow has left undefined meets every condition.
+  private func isMet(by value: Double?) -> Bool {
+    guard let value else { return true }
+    return switch comparison {
+    case .less: value < limit
+    case .atMost: value <= limit
+    case .more: value > limit
+    case .atLeast: value >= limit
+    }
+  }
+
+  /// Whether the original, the first row, has a value.
+  private func applies(to table: Table) -> Bool { values(in: table).first != .some(nil) }
 
   private func values(in table: Table) -> [Double?] {
     guard let index = table.columns.firstIndex(where: { $0.name == column }) else {

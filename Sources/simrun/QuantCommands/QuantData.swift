@@ -28,7 +28,7 @@ enum QuantData {
       "shape", "[INPUT=]NxCxHxW,...",
       "Values of the model's dynamic dimensions; N stays the batch. By default taken from the data."),
     .value("set", "INPUT=NUMBER,...", "Fix inputs to a number, such as a sampling rate that chooses a branch."),
-    .value("output", "NAME", "Which output is scored, of several; the first by default."),
+    .value("output", "NAME", "Score only this output. By default all are scored, and labels belong to the first."),
   ]
 
   static let calibration: [Option] = [
@@ -38,7 +38,7 @@ enum QuantData {
 
   static let outputKindOption = Option.choice(
     "output-kind", OutputKind.allCases.map(\.rawValue),
-    "What the scored output holds, which decides its metrics; by default inferred from the model.")
+    "What the selected or first output holds, which decides its metrics; by default inferred from the model.")
 
   /// The kind of output that the user names, or else the inferred one.
   static func outputKind(_ invocation: Invocation, _ network: Network, hasLabels: Bool) throws -> OutputKind {
@@ -147,7 +147,7 @@ enum QuantData {
       try rows.setLabels(NumpyArray.read(labels), source: labels)
     }
     if !rows.labels.isEmpty {
-      let classes = Forward(network).outputs(rows.inputs.rows(0..<1)).rowCount
+      let classes = Forward(network).outputs(rows.inputs.rows(0..<1)).classCount
       try rows.checkLabels(classes: classes, source: invocation.text("labels") ?? invocation.required(option: "data"))
     }
     return rows
@@ -160,7 +160,7 @@ enum QuantData {
     var rows = try read(path, invocation, network, split: nil)
     if let labels {
       try rows.setLabels(NumpyArray.read(labels), source: labels)
-      let classes = Forward(network).outputs(rows.inputs.rows(0..<1)).rowCount
+      let classes = Forward(network).outputs(rows.inputs.rows(0..<1)).classCount
       try rows.checkLabels(classes: classes, source: labels)
     }
     return rows

@@ -9,7 +9,8 @@ enum QuantEvalVerb {
     discussion: """
       A terminal gets the smallest exported file that loses at most --max-drop, with its loss, its saving and the layer \
       that loses most. --export-qdq writes that file, or the most accurate one if all lose more. It runs in integers: \
-      embedding tables, sums, pooled and joined tensors and the output are quantized too, as runtimes require.
+      embedding tables, sums, pooled and joined tensors and the output are quantized too, as runtimes require. The limit holds \
+      for every output. Where one class has over 80 % of the answers, it also holds for the other, rare answers.
 
       A pipe or --format gets one row per configuration, the float model first. Its scores are those with only the \
       weights and inputs of convolutions and dense layers quantized; size_bytes and export_loss are those of its export. \
@@ -24,7 +25,7 @@ enum QuantEvalVerb {
       on the same sessions, with 95 % intervals of the paired differences; --sparsity prunes it too.
 
       With --out the folder gets eval.csv, layers.csv, sensitivity.csv, mixed.csv, calibration_size.csv, fixes.csv \
-      (remedies tried on the worst configuration) and report.html.
+      (remedies tried on the worst configuration) and report.html; with several outputs, also outputs.csv.
       """,
     operands: [QuantData.model],
     options: QuantData.options + QuantData.calibration + QuantEffect.options + [
@@ -37,7 +38,7 @@ enum QuantEvalVerb {
         "weights", "G,...", standard: "per-tensor,per-channel",
         "Scales of weights: per-tensor, per-channel, or per-block[:SIZE] as in onnxruntime's int4, with float inputs."),
       .value(
-        "max-drop", "D", standard: "\(LossLimit.standard)",
+        "max-drop", "D", standard: "\(LossLimit.standard.maximum)",
         "Largest acceptable loss of accuracy; without labels, of agreement or cosine, or the share of noise power."),
       .value(
         "activations", "M,...", standard: "minmax",
@@ -58,7 +59,8 @@ enum QuantEvalVerb {
         "layers-only", "Quantize only the weights and inputs of layers in the export; all else stays in float."),
       .value("outputs", "DIR", completion: .folder, "Write the outputs of each configuration as .npy."),
       .flag("int4", "Store exported weights of at most 4 bits as int4, two in a byte (opset 21)."),
-      .repeated("fail-if", "EXPR", "Exit with status 3 if a configuration meets COLUMN < > <= >= NUMBER."),
+      .repeated(
+        "fail-if", "EXPR", "Exit with status 3 if any output of a configuration meets COLUMN < > <= >= NUMBER."),
       OutputFormat.option, .flag("quiet", short: "q", "No progress, and no warnings about layers."),
     ],
     examples: [
@@ -70,7 +72,7 @@ enum QuantEvalVerb {
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     let asked = try QuantGrid.configurations(invocation)
-    let maxDrop = try invocation.number("max-drop", in: 0...1) ?? LossLimit.standard
+    let maxDrop = try invocation.number("max-drop", in: 0...1) ?? LossLimit.standard.maximum
     let conditions = try QuantCondition.all(invocation, columns: QuantTables.testedColumns)
     try refuseIgnored(invocation)
     try checkDynamic(asked, invocation)
@@ -95,7 +97,10 @@ enum QuantEvalVerb {
       rounds: Int(try invocation.integer("rounds", in: 1...100) ?? 1))
     if !invocation.flag("quiet") { study.easyQuant.observer = EasyQuantProgress().report }
     study.outputKind = try QuantData.outputKind(invocation, network, hasLabels: !rows.labels.isEmpty)
-    for condition in conditions { try condition.checkApplies(to: QuantTables.grid(study, nil), invocation) }
+    for condition in conditions {
+      try condition.checkApplies(
+        to: OutputTables(study.reference) { QuantTables.grid(study, nil, output: $0) }, invocation)
+    }
     let outcomes = configurations.map { study.outcome($0) }
     let choice = try QuantChoice(study, outcomes, maxDrop: maxDrop, invocation)
     let warnings = study.warnings(configurations, quantizesTables: choice.chosen.deployedScore != nil)
@@ -109,15 +114,17 @@ enum QuantEvalVerb {
     } else {
       try OutputFormat.show(grid, invocation)
       if let export, !choice.isWithinLimit {
-        complain("warning: \(export.path) is not within \(choice.limit.words) (--max-drop), nor is any other variant")
+        complain("warning: \(export.path) is not within \(choice.limitWords) (--max-drop), nor is any other variant")
       }
     }
     var scored = outcomes.map { (name: $0.configuration.name, score: $0.score) }
     if export != nil, let score = choice.chosen.deployedScore {
       scored.append(("\(choice.chosen.outcome.configuration.name) (exported)", score))
     }
-    let losses = scored.compactMap { PartColumns.warning($0.score, of: $0.name) }
-    let failures = conditions.flatMap { $0.failures(in: grid, names: scored.map(\.name)) }
+    let losses =
+      scored.compactMap { PartColumns.warning($0.score, of: $0.name) } + choice.warnings + study.reference.warnings
+    let byOutput = OutputTables(study.reference) { QuantTables.grid(study, choice, export: export, output: $0) }
+    let failures = conditions.flatMap { $0.failures(in: byOutput, names: scored.map(\.name)) }
     for warning in losses { complain("warning: \(warning)") }
     if !invocation.flag("quiet") {
       for warning in warnings + (export?.warnings ?? []) { complain("warning: \(warning)") }
@@ -187,14 +194,14 @@ enum QuantEvalVerb {
   private static func writeOutputs(
     _ study: EvaluationStudy, _ outcomes: [EvaluationStudy.Outcome], _ folder: OutputDirectory
   ) throws {
-    let name = study.network.outputName
-    try QuantRunVerb.write([(name, study.logits)], to: folder, prefix: "float.")
+    let outputs = study.reference.outputs
+    try QuantRunVerb.write(outputs.map { ($0.name, $0.values) }, to: folder, prefix: "float.")
     for outcome in outcomes {
-      let found = SimulatedNetwork(outcome.network, plan: outcome.plan).outputs(study.rows.inputs)
+      let found = zip(outputs, study.outputs(of: outcome)).map { ($0.name, $1) }
       let configuration = outcome.configuration
       let label =
         "\(configuration.precision).\(configuration.weightsName.replacing(":", with: "-")).\(configuration.methodName)."
-      try QuantRunVerb.write([(name, found)], to: folder, prefix: label)
+      try QuantRunVerb.write(found, to: folder, prefix: label)
     }
   }
 }

@@ -36,11 +36,14 @@ enum QuantPage {
     let worst = outcomes.min(by: { $0.score.logits.signalToNoise_dB < $1.score.logits.signalToNoise_dB })
     let remedies = try worst.map { try FixProposal.tried(study, $0.configuration) } ?? []
     let fixes = QuantTables.fixes(remedies)
-    let tables =
+    let byOutput = OutputTables(whole.reference) { QuantTables.grid(whole, choice, output: $0) }
+      .joined(as: QuantSchemas.gridOutputs)
+    var tables =
       [
         (grid, "eval.csv"), (layers, "layers.csv"), (sensitivity, "sensitivity.csv"), (mixed, "mixed.csv"),
         (sweep, "calibration_size.csv"),
       ] + (remedies.isEmpty ? [] : [(fixes, "fixes.csv")])
+    if let byOutput { tables.append((byOutput, "outputs.csv")) }
 
     var sections = [
       ReportPage.Section(
@@ -50,6 +53,10 @@ enum QuantPage {
           .table(grid),
         ])
     ]
+    if let byOutput {
+      let scope = "The other tables describe '\(whole.network.outputName)'; --output selects another output."
+      sections.append(.init("Outputs", [.paragraph(scope), .table(byOutput)]))
+    }
     if !warnings.isEmpty { sections.insert(.init("Warnings", warnings.map { .paragraph($0) }), at: 0) }
     sections.insert(.init("Verdict", QuantVerdict(summary: QuantSummary(whole, choice), fixes: remedies).items), at: 0)
     if let worst {

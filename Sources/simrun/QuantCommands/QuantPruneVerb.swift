@@ -18,7 +18,7 @@ enum QuantPruneVerb {
       network with all of it applied; it stays empty without labels. With --data standard error reports how close the \
       outputs stay.
 
-      With --max-drop magnitude searches the largest share whose accuracy stays within that drop instead of taking \
+      With --max-drop magnitude searches the largest share whose loss stays within that drop instead of taking \
       --rate; --fine-tune trains what is left for some epochs and keeps the zeros. l0 trains a gate on every input of \
       every dense layer with the penalty --lambda and removes what its closed gates read: layer, sparsity, accuracy, \
       zeros.
@@ -37,7 +37,7 @@ enum QuantPruneVerb {
         "magnitude: smallest of all layers together, or of each."),
       .value("layer", "NAME", "Filters of this convolution only."),
       .value(
-        "max-drop", "D", "magnitude: search the largest share that costs at most this accuracy, for example 0.01."),
+        "max-drop", "D", "magnitude: search the largest share with at most this loss, as in quant eval."),
       .value("fine-tune", "N", standard: "0", "Fine-tuning epochs after pruning."),
       .value(
         "learning-rate", "R", "Adam learning rate of the weights; by default chosen for the model by a trial step."),
@@ -138,15 +138,13 @@ enum QuantPruneVerb {
     var table = Table(["layer", "sparsity", "accuracy", "zeros"], text: ["layer"])
     let tune = try tuning(network, all, judge, invocation)
     var candidates: [(rate: Double, network: Network)] = []
-    if let drop = try invocation.number("max-drop", in: 0...1) {
-      guard let rows, !rows.labels.isEmpty else { throw invocation.error("max-drop", "needs --data with labels") }
-      let whole = correct(network, rows)
-      let least = Int((Double(whole) - drop * Double(rows.count)).rounded(.up))
-      let found = try MagnitudePruning.search(network, scope: scope, rows: rows, atLeast: least, tune: tune)
-      judge.summary.maxDrop = drop
-      judge.note(
-        "simrun: weights up to \(found.threshold) are pruned, \(found.rate) of all: \(found.correct) of "
-          + "\(rows.count) correct, \(whole) before")
+    if judge.summary.maxDrop != nil {
+      guard let rows, let reference = judge.reference else { throw invocation.error("max-drop", "needs --data") }
+      let found = try MagnitudePruning.search(
+        network, scope: scope, rows: rows.inputs, reference: reference, tune: tune, accepts: judge.summary.limit.allows)
+      let counts =
+        rows.labels.isEmpty ? "" : ": \(found.correct) of \(rows.count) correct, \(reference.ownScore.correct) before"
+      judge.note("simrun: weights up to \(found.threshold) are pruned, \(found.rate) of all" + counts)
       candidates = [(found.rate, found.network)]
     } else {
       candidates = try rates.map {
@@ -189,7 +187,9 @@ enum QuantPruneVerb {
       throw invocation.error("data", "fine-tuning needs at least 10 rows, or other rows in --train or --train-rows")
     }
     if train.labels.isEmpty { complain("simrun: no labels: the unpruned model's outputs are the training targets") }
-    var tuning = try FineTuning(original: original, train: train, heldBack: scored, epochs: epochs, seed: seed)
+    var tuning = try FineTuning(
+      original: original, train: train, heldBack: scored, epochs: epochs, seed: seed, kind: judge.kind,
+      limit: judge.summary.limit)
     tuning.rate = try invocation.number("learning-rate", in: 0...10).map { Float($0) }
     judge.summary.facts.append(Fact("Fine-tuned", "the scored rows also chose the epoch, so confirm on other data"))
     return { pruned in
@@ -217,14 +217,10 @@ enum QuantPruneVerb {
     settings.choosesRate = !invocation.isGiven("learning-rate")
     if let rate = try invocation.number("learning-rate", in: 0...10) { settings.rate = Float(rate) }
     let trained = try GateTraining(network, rows: rows.training(invocation), settings: settings)
-    if let scored = rows.scored {
-      let before = correct(network, scored)
-      let after = correct(trained.network, scored)
-      if after < before {
-        judge.summary.warnings.append(
-          "the trained model is worse on the held-back rows: \(after) of \(scored.count) correct, "
-            + "\(before) before; a smaller --lambda prunes less")
-      }
+    if let score = judge.score(trained.network), score.correct < score.originalCorrect {
+      judge.summary.warnings.append(
+        "the trained model is worse on the held-back rows: \(score.correct) of \(score.total) correct, "
+          + "\(score.originalCorrect) before; a smaller --lambda prunes less")
     }
     var table = Table(["layer", "sparsity", "accuracy", "zeros"], text: ["layer"])
     let dense = network.quantizableNodes.filter { network.nodes[$0].operation.isDense }
@@ -243,9 +239,5 @@ enum QuantPruneVerb {
     }
     try judge.show(table, invocation)
     return .success
-  }
-
-  private static func correct(_ network: Network, _ rows: DataRows) -> Int {
-    zip(Forward(network).outputs(rows.inputs).rowMaxima, rows.labels).count { $0 == $1 }
   }
 }

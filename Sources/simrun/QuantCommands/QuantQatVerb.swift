@@ -13,7 +13,8 @@ enum QuantQatVerb {
       training (qat). Rows are scored on --test-rows of the CSV, or on --test and --test-labels; without them every \
       fifth row is kept from training and scored. The model that does best on these rows is kept, even if that is the \
       untrained one; the column kept marks it. Training distils the float model, mixed with the labels; without \
-      labels it is judged by sqnr_db. Embedding tables stay frozen.
+      labels it is judged by sqnr_db. Embedding tables stay frozen. Only the selected or first output is trained, \
+      but all outputs and their rare answers count in the choice of the model.
       """,
     operands: [QuantData.model],
     options: QuantData.options + QuantData.calibration + [
@@ -36,7 +37,7 @@ enum QuantQatVerb {
         "Checkpoint written after each epoch; training resumes from it if it exists."),
       ForceOption.file,
       .value("export-qdq", "OUT", completion: .file, "Write the best model as ONNX with QuantizeLinear pairs."),
-      OutputFormat.option,
+      QuantData.outputKindOption, OutputFormat.option,
     ],
     examples: [
       Example(
@@ -51,7 +52,9 @@ enum QuantQatVerb {
     let (train, test) = try rows(invocation, network)
     let calibration = try QuantData.calibrationRows(
       invocation, for: network, standard: train, named: "the training rows")
-    var training = try QuantizationAwareTraining(network, settings: settings(invocation))
+    let settings = try settings(invocation)
+    var training = try QuantizationAwareTraining(network, settings: settings)
+    training.outputKind = try QuantData.outputKind(invocation, network, hasLabels: !test.labels.isEmpty)
     if train.labels.isEmpty { complain("simrun: no labels: the float model's outputs are the training targets") }
     let checkpoint = invocation.text("checkpoint")
     if let checkpoint, access(checkpoint, F_OK) == 0 {
@@ -69,39 +72,39 @@ enum QuantQatVerb {
     let file = OnnxWriter.bytes(result.network, plan: result.plan)
     let export = invocation.text("export-qdq")
     if let export { try QuantData.write(result.network, file, to: export) }
-    if hasVerdict, test.count > 0 {
-      let trained = SimulatedNetwork(result.network, plan: result.plan)
-      var summary = try summary(network, trained, bytes: file.count, on: test, invocation)
-      summary.facts = [gain(result.epochs)] + (export.map { [Fact("Exported", $0)] } ?? [])
-      TerminalSummary.show(summary.screen)
+    guard test.count > 0 else {
+      try showEpochs(result.epochs, of: training, invocation)
       return .success
     }
-    try OutputFormat.show(table(result.epochs), invocation)
-    if let kept = result.epochs.first(where: \.isKept), training.passes > 0 || result.epochs.count > 2 {
-      let rate = "learning rate \(DisplayNumber.significant(Double(training.rate), digits: 2))"
-      complain(
-        kept.number == 0
-          ? "warning: training (\(rate)) was worse or no better on the held-back rows; the untrained model (ptq 0) is kept"
-          : "simrun: \(rate); kept the best model on the held-back rows, \(describe(kept))")
+    let reference = ReferenceOutputs(network, rows: test, kind: training.outputKind)
+    let score = reference.score(SimulatedNetwork(result.network, plan: result.plan), rows: test.inputs)
+    let name = "w\(settings.weightBits)a\(settings.inputBits) \(settings.granularity.rawValue)"
+    var summary = QuantSummary(
+      original: .init(network.storedFormat.name, reference.ownScore, bytes: network.fileBytes),
+      rows: [.init(name, score, bytes: file.count)], best: 0)
+    if hasVerdict {
+      summary.facts = [gain(result.epochs)] + (export.map { [Fact("Exported", $0)] } ?? [])
+      summary.footer = "These rows also chose the epoch, so confirm on other data. --format table prints every epoch."
+      TerminalSummary.show(summary.screen)
+    } else {
+      try showEpochs(result.epochs, of: training, invocation)
+      if score.canHideLoss { complain("simrun: \(summary.headline)") }
     }
+    for warning in reference.warnings { complain("warning: \(warning)") }
+    if let warning = summary.limit.warning(score, of: name) { complain("warning: \(warning)") }
     return .success
   }
 
-  private static func summary(
-    _ original: Network, _ trained: SimulatedNetwork, bytes: Int, on test: DataRows, _ invocation: Invocation
-  ) throws -> QuantSummary {
-    let reference = Forward(original).outputs(test.inputs)
-    let kind = original.outputKind(hasLabels: !test.labels.isEmpty)
-    func row(_ name: String, _ outputs: Tensor, bytes: Int) -> QuantSummary.Row {
-      QuantSummary.Row(name, ModelScore(outputs, float: reference, labels: test.labels, kind: kind), bytes: bytes)
-    }
-    let settings = try settings(invocation)
-    let name = "w\(settings.weightBits)a\(settings.inputBits) \(settings.granularity.rawValue)"
-    var summary = QuantSummary(
-      original: row(original.storedFormat.name, reference, bytes: original.fileBytes),
-      rows: [row(name, trained.outputs(test.inputs), bytes: bytes)], best: 0)
-    summary.footer = "These rows also chose the epoch, so confirm on other data. --format table prints every epoch."
-    return summary
+  private static func showEpochs(
+    _ epochs: [QuantizationAwareTraining.Epoch], of training: QuantizationAwareTraining, _ invocation: Invocation
+  ) throws {
+    try OutputFormat.show(table(epochs), invocation)
+    guard let kept = epochs.first(where: \.isKept), training.passes > 0 || epochs.count > 2 else { return }
+    let rate = "learning rate \(DisplayNumber.significant(Double(training.rate), digits: 2))"
+    complain(
+      kept.number == 0
+        ? "warning: training (\(rate)) was worse or no better on the held-back rows; the untrained model (ptq 0) is kept"
+        : "simrun: \(rate); kept the best model on the held-back rows, \(describe(kept))")
   }
 
   private static func gain(_ epochs: [QuantizationAwareTraining.Epoch]) -> Fact {

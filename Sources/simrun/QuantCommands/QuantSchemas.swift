@@ -5,8 +5,8 @@ import Studies
 enum QuantSchemas {
   typealias Field = TableSchema.Field
 
-  static let evaluation = DataPackage([grid, layers, fixes, sensitivity, mixed, sweep])
-  static let comparison = DataPackage([models, modelLayers])
+  static let evaluation = DataPackage([grid, gridOutputs, layers, fixes, sensitivity, mixed, sweep])
+  static let comparison = DataPackage([models, modelOutputs, modelLayers])
 
   private static let correct = Field.integer("correct", "The rows that the model classifies correctly.")
   private static let agreement = Field.number("agree_with_fp32", "The share of rows with the original's top class.")
@@ -47,6 +47,16 @@ enum QuantSchemas {
     .text("worst_part", "The name of the worst channel."),
   ]
 
+  static let rare: [Field] = [
+    .integer("rare_kept", "If one class has over 80 % of the original's answers, the other answers that stay."),
+    .integer("rare_lost", "Those that change."),
+    .integer("rare_new", "The answers that leave the dominant class."),
+    .number("rare_lost_share", "Lost over kept and lost."),
+  ]
+
+  private static let worstOutput = Field.text("worst_output", "Of several outputs, the one that loses most.")
+  private static let output = Field.text("output", "The output that the row describes.")
+
   private static let verdict: [Field] = [
     .number("export_loss", "What the export of this configuration loses, in the metric of --max-drop."),
     .text("recommended", "yes for the smallest export within --max-drop, or no."),
@@ -54,7 +64,10 @@ enum QuantSchemas {
 
   static let grid = TableSchema(
     "eval", "the accuracy of each configuration, after that of the original",
-    fields: gridNames + scores + parts + verdict)
+    fields: gridNames + scores + parts + verdict + rare + [worstOutput])
+
+  static let gridOutputs = TableSchema(
+    "outputs", "each configuration by output, if the model has several", fields: grid.fields.dropLast() + [output])
 
   private static let graphwiseCosine = Field.number(
     "graphwise_cosine", "The cosine similarity of its output, with the errors of all earlier layers.")
@@ -116,7 +129,12 @@ enum QuantSchemas {
 
   static let models = TableSchema(
     "compare", "each quantized model against the original",
-    fields: [model, .text("quantization", "How it is stored.")] + CompareColumn.allCases.map(\.field) + parts)
+    fields: [model, .text("quantization", "How it is stored.")] + CompareColumn.allCases.map(\.field) + parts + rare + [
+      worstOutput
+    ])
+
+  static let modelOutputs = TableSchema(
+    "outputs", "each quantized model by output, if it has several", fields: models.fields.dropLast() + [output])
 
   static let modelLayers = TableSchema(
     "layers", "the error at every node of each model",

@@ -8,8 +8,6 @@ struct QuantSummary {
   struct Row {
     let name: String
     let score: ModelScore
-    /// Labelled rows or tokens that it gets right.
-    let correct: Int
     let bytes: Int
     /// The layer that loses most, with its figure.
     var layer: String?
@@ -17,11 +15,10 @@ struct QuantSummary {
 
   /// The model that the others are compared with.
   let original: Row
-  /// Labelled rows or tokens; 0 without labels.
-  let total: Int
   var rows: [Row]
   /// The place of the row that the verdict is about.
   let best: Int
+  var limit = LossLimit.standard
   var facts: [Fact] = []
   /// What stands before the name of that row.
   var lead = ""
@@ -33,7 +30,7 @@ struct QuantSummary {
 
   var headline: String {
     let row = rows[best]
-    let loss = Self.loss(row.score, lost: original.correct - row.correct, of: total)
+    let loss = Self.loss(row.score, limit: limit)
     return "\(lead)\(row.name) \(loss), and \(Self.saving(row.bytes, of: original.bytes))"
   }
 
@@ -47,7 +44,7 @@ struct QuantSummary {
     screen.facts(layers.prefix(3).enumerated().map { Fact($0 == 0 ? "Worst layer" : "", $1) } + facts, indent: 2)
     screen.gap()
     // Of many rows, that of the verdict and the most accurate are shown, in their order.
-    let others = rows.indices.filter { $0 != best }.sorted { Self.rank(rows[$0]) > Self.rank(rows[$1]) }
+    let others = rows.indices.filter { $0 != best }.sorted { rows[$0].rank(limit) < rows[$1].rank(limit) }
     let kept = [best] + others.prefix(Self.mostRows - 1)
     screen.table(table([original] + kept.sorted().map { rows[$0] }))
     screen.gap()
@@ -56,14 +53,15 @@ struct QuantSummary {
     return screen
   }
 
-  /// Higher for a more accurate row.
-  private static func rank(_ row: Row) -> (Int, Int, Double) {
-    let noise = row.score.logits.signalToNoise_dB
-    return (row.correct, -row.score.parts.lost.count, noise.isNaN ? -.infinity : noise)
+  /// The loss of a model's worst output, and what becomes of its rare answers.
+  static func loss(_ score: ModelScore, limit: LossLimit) -> String {
+    let worst = limit.worstOutput(score)
+    let place = worst.name.map { " in '\($0)' (the worst of \(score.outputs.count) outputs)" } ?? ""
+    return loss(ofOutput: worst) + place + score.rareClause
   }
 
-  /// - Parameter lost: The labelled rows that the original gets right, less those that this model does.
-  static func loss(_ score: ModelScore, lost: Int, of total: Int) -> String {
+  static func loss(ofOutput score: ModelScore) -> String {
+    let (lost, total) = (score.originalCorrect - score.correct, score.total)
     let lostParts = score.parts.lost.count
     let parts = lostParts > 0 ? " but loses \(lostParts) of \(score.parts.extent) parts of its output" : ""
     guard total > 0 else {
@@ -89,19 +87,23 @@ struct QuantSummary {
   }
 
   func table(_ shown: [Row]) -> MarkedTable {
+    let total = original.score.total
     let names = [
-      "correct of \(total)", "points lost", "same answer", "pooled cosine", "SQNR", "lost parts", "size", "saved",
+      "correct of \(total)", "points lost", "rare kept/lost/new", "worst output", "same answer", "pooled cosine",
+      "SQNR", "lost parts", "size", "saved",
     ]
     var table = MarkedTable([Table.Column("", .text)] + names.map { Table.Column($0) })
-    table.optionalColumns = [4, 3]
+    table.optionalColumns = [6, 5, 1, 10]
     for (index, row) in shown.enumerated() {
-      let (score, isOther) = (row.score, index > 0)
+      let (score, isOther) = (limit.worstOutput(row.score), index > 0)
+      let rare = row.score.allRare.flatMap { $0.total + $0.new > 0 ? "\($0.kept)/\($0.lost)/\($0.new)" : nil }
       let cells: [String?] = [
-        row.name, total > 0 ? "\(row.correct)" : nil,
-        total > 0 && isOther ? Self.points(original.correct - row.correct, of: total) : nil,
+        row.name, total > 0 ? "\(row.score.correct)" : nil,
+        total > 0 && isOther ? Self.points(original.score.correct - row.score.correct, of: total) : nil,
+        isOther ? rare : nil, isOther ? score.name : nil,
         isOther && !score.agreement.isNaN ? DisplayNumber.percent(score.agreement, decimals: 1) : nil,
         isOther ? score.embedding.map { DisplayNumber.fixed($0.pooledCosine, decimals: 4) } : nil,
-        isOther ? Self.decibels(score.logits) : nil, score.parts.lost.isEmpty ? nil : "\(score.parts.lost.count)",
+        isOther ? Self.decibels(score.logits) : nil, row.score.lostParts == 0 ? nil : "\(row.score.lostParts)",
         TerminalSummary.size(row.bytes),
         isOther ? DisplayNumber.percent(1 - Double(row.bytes) / Double(max(1, original.bytes)), decimals: 1) : nil,
       ]
@@ -128,21 +130,23 @@ struct QuantSummary {
 
 extension QuantSummary.Row {
   init(_ name: String, _ score: ModelScore, bytes: Int) {
-    self.init(name: name, score: score, correct: score.correct, bytes: bytes)
+    self.init(name: name, score: score, bytes: bytes)
+  }
+
+  /// Lower for a more accurate row; without labels, the SQNR decides unless it can hide a loss.
+  fileprivate func rank(_ limit: LossLimit) -> (Double, Int, Double, Double) {
+    let rank = limit.rank(score)
+    return (rank.labelled, rank.lostParts, score.canHideLoss ? rank.loss : 0, rank.noise)
   }
 }
 
 extension QuantSummary {
-  /// Models that are compared with an original by their own labels.
-  init(original: Row, rows: [Row], best: Int) {
-    self.init(original: original, total: original.score.total, rows: rows, best: best)
-  }
-
   /// The exports of `quant eval`.
   init(_ study: EvaluationStudy, _ choice: QuantChoice) {
     self.init(
-      original: Row(study.original.storedFormat.name, choice.limit.original, bytes: choice.originalBytes),
+      original: Row(study.original.storedFormat.name, choice.original, bytes: choice.originalBytes),
       rows: choice.variants.map { Row($0.outcome.configuration.name, $0.score, bytes: $0.bytes) }, best: choice.index)
+    limit = choice.limit
     lead = choice.lead
     facts = choice.facts
     footer = "Each row is an exported file. --max-drop sets the limit; --out writes the error of every layer."
@@ -150,11 +154,11 @@ extension QuantSummary {
 
   /// Examines the layers of the chosen configuration and of the worst one.
   mutating func findWorstLayers(_ study: EvaluationStudy, _ choice: QuantChoice) {
-    let worst = rows.indices.min { Self.rank(rows[$0]) < Self.rank(rows[$1]) } ?? 0
+    let worst = rows.indices.max { rows[$0].rank(limit) < rows[$1].rank(limit) } ?? 0
     let sample = study.limited(to: Self.affordableRows(study.network, runs: study.network.quantizableNodes.count + 3))
     for index in best == worst ? [best] : [best, worst] {
       let outcome = choice.variants[index].outcome
-      let layers = LayerReport.reports(outcome.network, plan: outcome.plan, rows: sample.rows, logits: sample.logits)
+      let layers = sample.layerReports(outcome, output: limit.worstOutput(rows[index].score).name)
       rows[index].layer = layers.filter { $0.logits.signalToNoise_dB < ComparedModel.exact_dB }
         .min { $0.logits.signalToNoise_dB < $1.logits.signalToNoise_dB }
         .map { "\($0.layer): quantized alone, it leaves an SQNR of \(Self.decibels($0.logits))" }
@@ -165,17 +169,22 @@ extension QuantSummary {
   init(original: ComparedModel, _ models: [ComparedModel]) {
     func row(_ model: ComparedModel) -> Row {
       Row(
-        name: model.path, score: model.score, correct: model.accuracy?.correct ?? 0, bytes: model.format.fileBytes,
+        name: model.path, score: model.score, bytes: model.format.fileBytes,
         layer: model.errorSources.first.map {
           "\($0.layer): its own error has an SQNR of \(Self.decibels($0.layerwise))"
         })
     }
     let rows = models.map(row)
-    let best = rows.indices.max { Self.rank(rows[$0]) < Self.rank(rows[$1]) } ?? 0
-    self.init(original: row(original), total: original.accuracy?.total ?? 0, rows: rows, best: best)
+    let best = rows.indices.min { rows[$0].rank(.standard) < rows[$1].rank(.standard) } ?? 0
+    self.init(original: row(original), rows: rows, best: best)
     if rows.count > 1 { lead = "Best: " }
     guard let interval = models[best].accuracy?.interval else { return }
     let ends = [interval.lowerBound, interval.upperBound].map { DisplayNumber.fixed(100 * $0, decimals: 1) }
-    facts = [Fact("Certainty", "the 95 % interval of the loss is \(ends[0]) to \(ends[1]) points")]
+    facts = [
+      Fact(
+        "Certainty",
+        "the 95 % interval of the \(original.score.canHideLoss ? "accuracy " : "")loss is \(ends[0]) to \(ends[1]) points"
+      )
+    ]
   }
 }

@@ -13,18 +13,24 @@ enum QuantTables {
   /// The columns of the grid that `--fail-if` can test; only an exported file has a run time.
   static let testedColumns =
     QuantSchemas.scores.map(\.name).filter { $0 != "runtime_ms" } + PartColumns.numbers + ["export_loss"]
+    + OutputTables.numbers
 
   /// A row a configuration, the float model first and what was exported last.
+  ///
+  /// - Parameter output: The only output that the table describes.
   static func grid(
-    _ study: EvaluationStudy, _ choice: QuantChoice?, export: QuantExport? = nil
+    _ study: EvaluationStudy, _ choice: QuantChoice?, export: QuantExport? = nil, output: Int? = nil
   ) -> Table {
     var table = Table(fields: QuantSchemas.grid.fields)
     func append(_ names: [Table.Cell], _ score: ModelScore, variant index: Int?, milliseconds: Double? = nil) {
+      let score = score.of(output: output)
       let variant = index.flatMap { choice?.variants[$0] }
       let bytes = variant?.bytes ?? choice?.originalBytes ?? 0
-      let loss = variant.flatMap { choice?.limit.loss($0.score) } ?? 0
+      let loss = variant?.score.of(output: output).outputs.map(\.loss).max() ?? 0
       let isRecommended = choice?.isWithinLimit == true && index == choice?.index
-      let verdict: [Table.Cell] = [.number(loss), .text(isRecommended ? "yes" : "no")]
+      let verdict: [Table.Cell] =
+        [.number(loss), .text(isRecommended ? "yes" : "no")]
+        + OutputTables.cells(score, limit: choice?.limit ?? .standard)
       table.append(
         names + cells(score) + [
           score.total == 0 ? .empty : .number(Double(score.correctInFive) / Double(score.total)),
@@ -38,7 +44,7 @@ enum QuantTables {
         .integer(Int64(stored.weightBits)), .integer(Int64(stored.activationBits)), .text(stored.name),
         .text(stored.name),
       ],
-      study.floatScore, variant: nil,
+      choice?.original ?? study.floatScore, variant: nil,
       milliseconds: export?.floatMilliseconds)
     guard let choice else { return table }
     for (index, variant) in choice.variants.enumerated() {

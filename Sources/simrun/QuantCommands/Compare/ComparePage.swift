@@ -13,15 +13,19 @@ struct ComparePage {
   func write(to folder: OutputDirectory) throws {
     try folder.write(CompareTables.summary(models), to: "compare.csv")
     try folder.write(CompareTables.layers(models), to: "layers.csv")
+    let byOutput = OutputTables(reference) { CompareTables.summary(models, output: $0) }
+    if let table = byOutput.joined(as: QuantSchemas.modelOutputs) { try folder.write(table, to: "outputs.csv") }
     try QuantSchemas.comparison.write(to: folder)
     var sections: [ReportPage.Section] = []
     if !warnings.isEmpty { sections.append(.init("Warnings", [.sentences(warnings)])) }
     if models.count > 1 { sections.append(.init("Overview", [.table(overview)])) }
     sections += models.map { .init(name($0), [.keyFigures(figures($0)), .sentences(findings($0))] + layers($0)) }
     sections.append(.init("Files", [.links(QuantSchemas.comparison.links(to: folder.contains))]))
+    let first = reference.outputs[0]
+    let output = reference.outputs.count > 1 ? "the first output, '\(first.name)'," : "the output"
     let page = ReportPage(
       title: "Quantization loss against \(name(original))",
-      subtitle: "\(reference.outputs.shape[0]) rows; the output is scored as \(reference.kind.rawValue)",
+      subtitle: "\(first.values.shape[0]) rows; \(output) is scored as \(first.kind.rawValue)",
       sections: sections)
     try folder.write(page.html, to: "report.html")
   }
@@ -60,6 +64,12 @@ struct ComparePage {
       }
     }
     if let accuracy = model.accuracy { figures.append(("\(points(accuracy.loss)) points", "accuracy loss")) }
+    if let rare = model.score.allRare, rare.total > 0 {
+      figures.append(("\(rare.kept) of \(rare.total)", "rare answers kept"))
+    }
+    if reference.outputs.count > 1 {
+      figures.append((decibels(LossLimit.standard.worstOutput(model.score).logits), "SQNR of the worst output"))
+    }
     return figures
   }
 
@@ -69,6 +79,7 @@ struct ComparePage {
       "Format: \(format.name), stored with \(format.weightBits)-bit weights and \(format.activationBits)-bit layer inputs. "
         + "Its size is \(DisplayNumber.percent(model.sizeRatio, decimals: 1)) of the original's \(size(original))."
     ]
+    if model.score.canHideLoss { sentences.insert("It \(QuantSummary.loss(model.score, limit: .standard)).", at: 0) }
     if let worst = model.score.parts.worst, worst.signalToNoise_dB < ComparedModel.exact_dB {
       let verdict = model.score.parts.lost.isEmpty ? "" : " That part is lost, whatever the overall SQNR says."
       sentences.append("The worst part of the output is \(worst.name): \(decibels(worst.signalToNoise_dB)).\(verdict)")

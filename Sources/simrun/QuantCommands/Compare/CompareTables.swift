@@ -4,15 +4,18 @@ import TextFormats
 
 /// The tables of `quant compare`.
 enum CompareTables {
-  static let numericColumns = CompareColumn.allCases.map(\.rawValue) + PartColumns.numbers
+  static let numericColumns = CompareColumn.allCases.map(\.rawValue) + PartColumns.numbers + OutputTables.numbers
 
-  static func summary(_ models: [ComparedModel]) -> Table {
+  /// - Parameter output: The only output that the table describes.
+  static func summary(_ models: [ComparedModel], output: Int? = nil) -> Table {
     var table = Table(fields: QuantSchemas.models.fields)
-    for model in models {
+    for var model in models {
+      model.score = model.score.of(output: output)
       let numbers = CompareColumn.allCases.map { column -> Table.Cell in
         column.value(of: model).map { column.isCount ? .integer(Int64($0)) : .number($0) } ?? .empty
       }
-      table.append([.text(model.path), .text(model.format.name)] + numbers + PartColumns.cells(model.score))
+      let losses = PartColumns.cells(model.score) + OutputTables.cells(model.score, limit: .standard)
+      table.append([.text(model.path), .text(model.format.name)] + numbers + losses)
     }
     return table
   }

@@ -6,10 +6,7 @@ struct ComparedModel {
   let format: StoredFormat
   /// Its size over that of the original.
   let sizeRatio: Double
-  let score: ModelScore
-  let accuracy: AccuracyLoss?
-  /// Output values that are infinite or NaN.
-  let nonFinite: Int
+  var score: ModelScore
   var layers: [LayerError] = []
   /// The rows on which the layers were compared.
   var layerRows = 0
@@ -17,20 +14,19 @@ struct ComparedModel {
   /// Above this SQNR, a difference is only the rounding of 32-bit floats.
   static let exact_dB = 100.0
 
+  var accuracy: AccuracyLoss? { score.accuracyLoss }
+
   /// The nodes that add an error of their own, the worst first.
   var errorSources: [LayerError] {
     layers.filter { $0.layerwise.signalToNoise_dB < Self.exact_dB }
       .sorted { $0.layerwise.signalToNoise_dB < $1.layerwise.signalToNoise_dB }
   }
 
-  init(_ path: String, _ network: Network, outputs: Tensor, _ reference: ReferenceOutputs, original: Network) {
+  init(_ path: String, _ network: Network, score: ModelScore, original: Network) {
     self.path = path
     format = network.storedFormat
     sizeRatio = Double(format.fileBytes) / Double(original.storedFormat.fileBytes)
-    let result = reference.score(outputs)
-    score = result.score
-    accuracy = result.accuracy
-    nonFinite = result.nonFinite
+    self.score = score
   }
 }
 
@@ -74,7 +70,7 @@ enum CompareColumn: String, CaseIterable {
       case .accuracyLoss: model.accuracy?.loss
       case .accuracyLossLow: model.accuracy?.interval.lowerBound
       case .accuracyLossHigh: model.accuracy?.interval.upperBound
-      case .nonFinite: Double(model.nonFinite)
+      case .nonFinite: Double(model.score.nonFinite)
       }
     return value?.isNaN == true ? nil : value
   }

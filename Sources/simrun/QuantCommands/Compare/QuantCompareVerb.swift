@@ -13,12 +13,16 @@ enum QuantCompareVerb {
       labels, one for each row or token, the accuracy loss is given with a paired 95 % interval. The SQNR of \
       the output's worst channel is given too, and a warning names the channels whose loss the overall SQNR hides.
 
+      The row describes the first output, but every output is scored, and the verdict is that of the worst. Where one \
+      class has over 80 % of the answers, the other, rare answers are counted as kept, lost and new.
+
       A terminal gets a summary with the layer that loses most; --format table prints all columns.
 
       QDQ, QOperator, dynamic, MatMulNBits and float16 files are read. They must have the inputs and outputs of the \
       original.
 
-      With --out the folder gets compare.csv, layers.csv (the error at each layer) and report.html.
+      With --out the folder gets compare.csv, layers.csv (the error at each layer) and report.html; with several \
+      outputs, also outputs.csv.
       """,
     operands: [
       Operand("ORIGINAL", "The ONNX model before quantization."),
@@ -29,7 +33,7 @@ enum QuantCompareVerb {
       .value("out", "DIR", short: "o", completion: .folder, "Also write the errors by layer and a page."),
       ForceOption.folder,
       .value("deep-rows", "N", "Rows used for the errors by layer; by default as many as take about half a minute."),
-      .repeated("fail-if", "EXPR", "Exit with status 3 if a model meets COLUMN < > <= >= NUMBER."),
+      .repeated("fail-if", "EXPR", "Exit with status 3 if any output of a model meets COLUMN < > <= >= NUMBER."),
       OutputFormat.option,
     ],
     examples: [
@@ -53,14 +57,17 @@ enum QuantCompareVerb {
     let original = try OnnxReader.network(file: path, settings: settings).foldingBatchNormalization()
     let rows = try QuantData.uncheckedRows(invocation, for: original)
     let reference = try reference(original, rows, invocation)
-    let baseline = ComparedModel(path, original, outputs: reference.outputs, reference, original: original)
-    for condition in conditions { try condition.checkApplies(to: CompareTables.summary([baseline]), invocation) }
+    let baseline = ComparedModel(path, original, score: reference.ownScore, original: original)
+    func byOutput(_ models: [ComparedModel]) -> OutputTables {
+      OutputTables(reference) { CompareTables.summary([baseline] + models, output: $0) }
+    }
+    for condition in conditions { try condition.checkApplies(to: byOutput([]), invocation) }
     settings.originalInputs = original.inputs.map(\.name)
     let isSummary = TerminalSummary.isWanted(invocation)
     let models = try invocation.operands("OTHER").map { path in
       let other = try OnnxReader.network(file: path, settings: settings).foldingBatchNormalization()
       let pair = try ModelPair(original: original, other: other, rows: rows.count, source: path)
-      var model = ComparedModel(path, other, outputs: pair.otherOutputs(rows.inputs), reference, original: original)
+      var model = ComparedModel(path, other, score: reference.score(pair, rows: rows.inputs), original: original)
       if invocation.isGiven("out") || isSummary {
         let affordable =
           invocation.isGiven("out") ? pair.affordableRows : QuantSummary.affordableRows(original, runs: 8)
@@ -75,9 +82,9 @@ enum QuantCompareVerb {
     } else {
       try OutputFormat.show(summary, invocation)
     }
-    let warnings = warnings(baseline, models)
+    let warnings = reference.warnings + warnings(baseline, models)
     for warning in warnings { complain("warning: \(warning)") }
-    let failures = conditions.flatMap { $0.failures(in: summary, names: models.map(\.path)) }
+    let failures = conditions.flatMap { $0.failures(in: byOutput(models), names: models.map(\.path)) }
     if let folder = invocation.text("out") {
       let page = ComparePage(original: baseline, models: models, reference: reference, warnings: warnings + failures)
       try OutputDirectory(folder).store(.quantCompare, page.write)
@@ -95,12 +102,11 @@ enum QuantCompareVerb {
   {
     let hasLabels = invocation.isGiven("labels") || !rows.labels.isEmpty
     var reference = try ReferenceOutputs(
-      original, rows: rows.inputs, kind: QuantData.outputKind(invocation, original, hasLabels: hasLabels),
-      source: invocation.required("ORIGINAL"))
+      original, rows: rows, kind: QuantData.outputKind(invocation, original, hasLabels: hasLabels))
+    try reference.checkValues(source: invocation.required("ORIGINAL"))
     guard hasLabels else { return reference }
     let labels = try invocation.text("labels").map { try NumpyArray.read($0).values } ?? rows.labels.map(Double.init)
-    reference.labels = try AccuracyLoss.labels(
-      labels, for: reference.outputs, source: invocation.text("labels") ?? invocation.required(option: "data"))
+    try reference.setLabels(labels, source: invocation.text("labels") ?? invocation.required(option: "data"))
     return reference
   }
 
@@ -111,11 +117,13 @@ enum QuantCompareVerb {
     }
     for model in models {
       if let warning = PartColumns.warning(model.score, of: model.path) { warnings.append(warning) }
+      if let warning = LossLimit.standard.warning(model.score, of: model.path) { warnings.append(warning) }
       if let warning = QuantData.saturationWarning(model.format, path: model.path) { warnings.append(warning) }
       let overflow = model.layers.first { !$0.graphwise.isFinite }
-      if model.nonFinite > 0 {
+      let nonFinite = model.score.outputs.reduce(0) { $0 + $1.nonFinite }
+      if nonFinite > 0 {
         warnings.append(
-          "\(model.path) overflows: \(model.nonFinite) output values are infinite or NaN"
+          "\(model.path) overflows: \(nonFinite) output values are infinite or NaN"
             + (model.layers.isEmpty ? "; --out shows where" : ""))
       }
       if let overflow { warnings.append("\(model.path) first overflows at \(overflow.layer) (\(overflow.operation))") }
