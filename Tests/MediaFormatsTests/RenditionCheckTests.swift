@@ -135,6 +135,89 @@ struct RenditionCheckTests {
     #expect(try hls([playlist([2], tags: "#EXT-X-BYTERANGE:1880@1600")], bytes: noise + Self.packets).findings == [])
   }
 
+  @Test("the variant with another target duration is named, also if it is the first")
+  func targetDurations() throws {
+    let usual = playlist([2, 2])
+    let check = try hls([usual.replacing("DURATION:4", with: "DURATION:8"), usual, usual])
+    #expect(kinds(check) == ["warning manifest 0.m3u8"])
+    #expect(check.findings.first?.message.hasPrefix("EXT-X-TARGETDURATION is 8, but 4 in 1.m3u8") == true)
+  }
+
+  @Test("discontinuities must match in time and number, except in different live windows")
+  func discontinuities() throws {
+    func cut(before cut: Int?, tags: String = "", end: String = Self.ended) -> String {
+      let segments = (0..<4).map { ($0 == cut ? "#EXT-X-DISCONTINUITY\n" : "") + "#EXTINF:2,\ns.ts\n" }
+      return playlist([], tags: tags, end: segments.joined() + end)
+    }
+    let usual = cut(before: 2)
+    #expect(try hls([usual, usual]).findings == [])
+    for other in [nil, 1, 3] { #expect(try kinds(hls([usual, cut(before: other)])) == ["error manifest 1.m3u8"]) }
+    let renumbered = cut(before: 2, tags: "#EXT-X-DISCONTINUITY-SEQUENCE:3")
+    #expect(try kinds(hls([usual, renumbered])) == ["warning manifest 1.m3u8"])
+    for first in [0, 70] {
+      let windows = [0, 1].map { cut(before: 2 - $0, tags: "#EXT-X-MEDIA-SEQUENCE:\(first + $0)", end: "") }
+      #expect(try hls(windows).findings == [])
+    }
+  }
+
+  @Test(
+    "first timestamps of MPEG-TS may differ by a few frames, also across their wrap",
+    arguments: [(9_000, ""), (8_589_930_000, ""), (45_000, "warning"), (900_000, "error")])
+  func transportTimestamps(ticks: Int, severity: String) throws {
+    func segment(_ ticks: Int) -> [UInt8] {
+      let marked = [29, 22, 14, 7, -1].map { UInt8(truncatingIfNeeded: ticks >> $0) }
+      let timestamp = zip(marked, [0x21, 0, 1, 0, 1] as [UInt8]).map { $0 | $1 }
+      let header: [UInt8] = [0x47, 0x41, 0, 0x30, 1, 0, 0, 0, 1, 0xE0, 0, 0, 0x80, 0x80, 5] + timestamp
+      return header + Self.packets.dropFirst(header.count)
+    }
+    let playlists = [0, 1880].map { playlist([2], tags: "#EXT-X-BYTERANGE:1880@\($0)") }
+    let expected = severity.isEmpty ? [] : ["\(severity) start 1.m3u8"]
+    #expect(try kinds(hls(playlists, bytes: segment(0) + segment(ticks))) == expected)
+  }
+
+  @Test("first timestamps of MP4 are compared")
+  func fragmentTimestamps() throws {
+    let variants = [1, 2].map { "#EXT-X-STREAM-INF:BANDWIDTH=9000000\n\($0).m3u8\n" }
+    let folder = try ScratchFolder(["m.m3u8": "#EXTM3U\n" + variants.joined()])
+    try folder.copy("init-0.mp4", "seg-0-001.m4s", "seg-0-002.m4s")
+    for number in [1, 2] {
+      let text = playlist([4], tags: #"#EXT-X-MAP:URI="init-0.mp4""#, file: "seg-0-00\(number).m4s")
+      try folder.write("\(number).m3u8", Array(text.utf8))
+    }
+    #expect(try kinds(MediaCheck(manifest: folder.path + "m.m3u8")) == ["error start 2.m3u8"])
+  }
+
+  @Test("an I-frame is a part of a segment, but must lie within its file", arguments: ["s.ts", "seg-0-001.m4s"])
+  func iFrames(file: String) throws {
+    let folder = try ScratchFolder()
+    try folder.copy("init-0.mp4", "seg-0-001.m4s")
+    try folder.write("s.ts", Self.packets)
+    let map = file == "s.ts" ? "" : #"#EXT-X-MAP:URI="init-0.mp4""#
+    for (length, expected) in [(1_000, []), (9_000_000, ["error media i.m3u8"])] {
+      let text = playlist([4], tags: "#EXT-X-I-FRAMES-ONLY\n\(map)\n#EXT-X-BYTERANGE:\(length)@0", file: file)
+      try folder.write("i.m3u8", Array(text.utf8))
+      #expect(try kinds(MediaCheck(manifest: folder.path + "i.m3u8")) == expected)
+    }
+  }
+
+  @Test("encrypted DASH segments and indexed WebM are skipped, and the verdict says so")
+  func unreadDASH() throws {
+    let encrypted = set(#"<ContentProtection schemeIdUri="urn:mpeg:dash:sea:2012"/>"#, rendition("a", count: 6))
+    let webm = """
+      <AdaptationSet mimeType="audio/webm"><Representation id="b" bandwidth="8000"><BaseURL>b.webm</BaseURL>
+      <SegmentBase indexRange="100-199"><Initialization range="0-99"/></SegmentBase></Representation></AdaptationSet>
+      """
+    let folder = try ScratchFolder(["m.mpd": "<MPD>\(period(encrypted.replacing("mp2t", with: "mp4"), webm))</MPD>"])
+    let noise = [UInt8](repeating: 7, count: 1600)
+    let header: [UInt8] = [0x1A, 0x45, 0xDF, 0xA3]
+    try folder.write("s.ts", noise)
+    try folder.write("b.webm", header + noise)
+    let check = try MediaCheck(manifest: folder.path + "m.mpd")
+    #expect(check.findings == [] && check.unchecked.count == 2)
+    try folder.write("b.webm", header + noise.prefix(150))
+    #expect(try kinds(MediaCheck(manifest: folder.path + "m.mpd")) == ["error media b"])
+  }
+
   @Test("the rate of MPEG-TS comes from its file sizes")
   func transportStreamRate() throws {
     let check = try hls([playlist([2, 2])], bandwidth: 6000)

@@ -5,6 +5,7 @@ struct CheckCoverage {
     case transportStream = "MPEG-TS"
     case encrypted
     case image = "thumbnail"
+    case iFrame = "I-frame"
     case other = "non-MP4"
   }
 

@@ -16,6 +16,8 @@ public struct MediaCheck {
   package private(set) var checked = (renditions: 0, segments: 0)
   var coverage = CheckCoverage()
   let folder: LocalResources
+  /// The media playlists of HLS, by representation.
+  var playlists: [String: HLSMediaPlaylist] = [:]
   private var boxStarts: [String: Set<UInt64>] = [:]
 
   /// The parts of this presentation that were not checked, as phrases.
@@ -39,16 +41,16 @@ public struct MediaCheck {
   /// - Throws: `FileError` or `InputError` if the manifest itself, its playlists or its indexes cannot be read.
   public init(manifest path: String) throws {
     folder = LocalResources(manifest: path)
-    let presentation = try Presentation(manifest: path)
+    let presentation = try Presentation(manifest: path, skipsOpaqueIndexes: true)
     checkPlaylists(presentation, manifest: path)
-    var playlists: Set<String> = []
+    var seen: Set<String> = []
     var compared: [[RenditionTimeline]] = []
     for track in presentation.tracks where track.kind != .subtitles {
-      let timelines = track.representations.map { checkRepresentation($0, track, presentation) }
+      let timelines = track.representations.compactMap { checkRepresentation($0, track, presentation) }
       guard track.kind == .video || track.kind == .audio else { continue }
       guard presentation.format != .hls else {
         // A master playlist may name one media playlist several times.
-        compared.append(timelines.filter { playlists.insert($0.representation.id).inserted })
+        compared.append(timelines.filter { seen.insert($0.representation.id).inserted })
         continue
       }
       let regular = timelines.filter { $0.representation.exclusion == nil }
@@ -58,7 +60,8 @@ public struct MediaCheck {
     compareRenditions(byTrack: compared, format: presentation.format, isLive: presentation.isLive)
     if presentation.tracks.contains(where: { $0.kind == .subtitles }) { coverage.skip("subtitles") }
     if presentation.hasAuxiliaryPlaylists { coverage.skip("I-frame and image playlists") }
-    if findings.isEmpty, presentation.tracks.allSatisfy({ $0.representations.allSatisfy(\.segments.isEmpty) }) {
+    let representations = presentation.tracks.flatMap(\.representations)
+    if findings.isEmpty, representations.allSatisfy({ $0.segments.isEmpty && !$0.hasOpaqueIndex }) {
       report(.warning, .manifest, Representation(id: "", bandwidth: 0), nil, path, "the manifest lists no segments")
     }
   }
@@ -73,17 +76,24 @@ public struct MediaCheck {
         message: message))
   }
 
+  /// - Returns: its times; `nil` if they cannot be compared with those of other renditions.
   private mutating func checkRepresentation(
     _ representation: Representation, _ track: PresentationTrack, _ presentation: Presentation
-  ) -> RenditionTimeline {
-    if representation.unlisted != nil { coverage.skip("live segments that the manifest does not list") }
+  ) -> RenditionTimeline? {
     checked.renditions += 1
+    guard !representation.hasOpaqueIndex else {
+      checkOpaqueIndex(representation)
+      return nil
+    }
+    if representation.unlisted != nil { coverage.skip("live segments that the manifest does not list") }
     checked.segments += representation.segments.count
     var measured: [MeasuredSegment] = []
     var sizes: [(bytes: Int, seconds: Double)] = []
     var initializations: [ResourceRange: MediaFile?] = [:]
     for (index, segment) in representation.segments.enumerated() where !segment.isGap {
-      if let bytes = try? folder.map(segment.resource.url), bytes.isOpaque(segment, of: representation) {
+      if let bytes = try? folder.map(segment.resource.url),
+        isIFramesOnly(representation) || bytes.isOpaque(segment, of: representation)
+      {
         if let size = checkOpaque(segment, index, representation, in: bytes), !representation.isImage {
           sizes.append((size, segment.duration.seconds))
         }
@@ -115,7 +125,7 @@ public struct MediaCheck {
     compareBandwidth(sizes, representation, presentation)
     let timeline = RenditionTimeline(representation, of: track, measured: measured)
     compareMuxedAudio(measured, timeline)
-    return timeline
+    return isIFramesOnly(representation) ? nil : timeline
   }
 
   // MARK: Initialisation
@@ -269,6 +279,10 @@ public struct MediaCheck {
   }
 }
 
+extension Representation {
+  fileprivate var hasOpaqueIndex: Bool { index != nil && unlisted != nil }
+}
+
 /// A segment with what was measured in it.
 struct MeasuredSegment {
   let index: Int
@@ -285,6 +299,12 @@ struct MeasuredSegment {
   var sampleDuration: RationalTime {
     let longest = track.samples.timeRuns.map(\.duration).max() ?? 0
     return RationalTime(ticks: Int64(longest), timescale: Int64(max(1, track.timescale ?? 1)))
+  }
+
+  /// When the first sample is presented, if the fragment states its time.
+  var presentationTime: RationalTime? {
+    guard start != nil, let first = track.samples.samples.first(where: { _ in true }) else { return nil }
+    return EditTimeline(track, movieTimescale: media.movie?.timescale ?? 0)?.timestamp(of: first)
   }
 
   /// Decode time of the first sample where the fragment states it: by `tfdt`, or by Smooth Streaming's `tfxd`.

@@ -1,5 +1,5 @@
-// The part of the cross-check for segments whose samples are not read: MPEG-TS, packed audio, WebM, images, and
-// segments encrypted as a whole.
+// The part of the cross-check for segments whose samples are not read: MPEG-TS, packed audio, WebM, images,
+// I-frames, and segments encrypted as a whole.
 
 extension MediaCheck {
   /// Checks that a segment and its initialisation segment exist, and that MPEG-TS consists of packets.
@@ -16,7 +16,7 @@ extension MediaCheck {
         _ = try folder.extent(of: header, in: folder.map(header.url))
       }
       let head = bytes.copy(extent.prefix(Self.headBytes))
-      let kind = Self.kind(of: segment, representation, head: head)
+      let kind = isIFramesOnly(representation) ? .iFrame : Self.kind(of: segment, representation, head: head)
       coverage.count(kind)
       guard let fault = Self.fault(of: kind, head: head, size: extent.count) else { return extent.count }
       report(.error, .media, representation, index, folder.display(segment.resource), fault)
@@ -24,6 +24,18 @@ extension MediaCheck {
       reportUnreadable(error, representation, index, folder.display(resource))
     }
     return nil
+  }
+
+  /// Checks that a file whose index is not read contains that index and its initialisation segment.
+  mutating func checkOpaqueIndex(_ representation: Representation) {
+    coverage.skip("the segments, rates and lengths of indexed WebM or encrypted files")
+    for case let resource? in [representation.initialization, representation.index] {
+      do {
+        _ = try folder.extent(of: resource, in: folder.map(resource.url))
+      } catch {
+        reportUnreadable(error, representation, nil, folder.display(resource))
+      }
+    }
   }
 
   /// Enough for ten packets.
@@ -48,10 +60,7 @@ extension MediaCheck {
     let text = String(decoding: head.drop { $0 <= 0x20 }.prefix(16), as: UTF8.self).lowercased()
     let isPage = text.hasPrefix("<html") || text.hasPrefix("<!doctype html")
     guard kind == .transportStream else { return isPage ? "the segment is an HTML page" : nil }
-    let layouts = ContainerSniffer.transportPackets.filter { layout in
-      let positions = stride(from: layout.syncOffset, to: head.count, by: layout.size)
-      return head.count > layout.syncOffset && positions.allSatisfy { head[$0] == 0x47 }
-    }
+    let layouts = TransportStream.layouts(of: head)
     guard let packet = layouts.first?.size else {
       return "the segment does not begin with MPEG-TS sync bytes" + (isPage ? "; it is an HTML page" : "")
     }

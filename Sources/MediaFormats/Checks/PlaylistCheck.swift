@@ -9,10 +9,12 @@ extension MediaCheck {
       let children = presentation.tracks.flatMap { track in
         track.kind == .subtitles ? [] : track.representations.compactMap { $0.playlist?.uri }
       }
-      if children.isEmpty { checkTargetDuration(path, HLSVariables()) }
+      if children.isEmpty, let only = presentation.tracks.first?.representations.first {
+        readPlaylist(path, of: only.id, HLSVariables())
+      }
       for uri in children {
         guard let path = try? folder.path(uri) else { continue }
-        checkTargetDuration(path, HLSVariables(importing: presentation.variables, uri: uri))
+        readPlaylist(path, of: uri, HLSVariables(importing: presentation.variables, uri: uri))
       }
     case .smooth: checkChunkCounts(presentation, path)
     case .dash:
@@ -22,12 +24,15 @@ extension MediaCheck {
     }
   }
 
-  /// No segment, rounded to whole seconds, may last longer than the target (RFC 8216 section 4.3.3.1).
-  private mutating func checkTargetDuration(_ path: String, _ variables: HLSVariables) {
+  func isIFramesOnly(_ representation: Representation) -> Bool { playlists[representation.id]?.isIFramesOnly == true }
+
+  private mutating func readPlaylist(_ path: String, of representation: String, _ variables: HLSVariables) {
     var variables = variables
     guard let lines = try? HLSLine.lines(Presentation.text(ofManifest: path), source: path, variables: &variables),
       let playlist = try? HLSMediaPlaylist(lines: lines, source: path)
     else { return }
+    playlists[representation] = playlist
+    // No segment, rounded to whole seconds, may last longer than the target (RFC 8216 section 4.3.3.1).
     for (index, segment) in playlist.segments.enumerated()
     where HLSWriter.rounded(segment.duration) > playlist.targetDuration {
       report(

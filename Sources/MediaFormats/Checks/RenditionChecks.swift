@@ -13,6 +13,7 @@ extension MediaCheck {
     } else if all.count > 1 {
       coverage.skip("the lengths of live renditions")
     }
+    if format == .hls { compareVariants(all) }
     for renditions in tracks where renditions.count > 1 {
       switch format {
       case .dash:
@@ -84,7 +85,7 @@ extension MediaCheck {
     }
   }
 
-  private static func text(_ seconds: Double) -> String {
+  static func text(_ seconds: Double) -> String {
     let rounded = (seconds * 1000).rounded() / 1000
     return Int(exactly: rounded).map { "\($0) s" } ?? "\(rounded) s"
   }

@@ -12,6 +12,8 @@ struct RenditionTimeline {
   let end: Double
   let longestSegment: Double
   let longestSample: Double
+  /// The presentation time of the first sample, if the first segment is MP4.
+  let firstSampleTime: Double?
 
   init(_ representation: Representation, of track: PresentationTrack, measured: [MeasuredSegment]) {
     self.representation = representation
@@ -33,6 +35,7 @@ struct RenditionTimeline {
     let longestDeclared = segments.lazy.map(\.duration.seconds).max() ?? 0
     longestSegment = representation.isWholeFile ? Self.wholeFileSegmentSeconds : longestDeclared
     longestSample = measured.map(\.sampleDuration.seconds).max() ?? Self.unreadSampleSeconds
+    firstSampleTime = measured.first.flatMap { $0.index == 0 ? $0.presentationTime?.seconds : nil }
   }
 
   /// The playing time, without media that lies outside the period.

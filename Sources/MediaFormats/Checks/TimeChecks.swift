@@ -16,6 +16,9 @@ extension MediaCheck {
   /// Times off by more than this stall a player or make it seek to the wrong place.
   private static let graveDifference = RationalTime(ticks: 1, timescale: 4)
 
+  /// A start that is off by more seconds than this makes a player load the wrong segment.
+  static func graveOffset(segmentSeconds: Double) -> Double { max(0.5, segmentSeconds / 2) }
+
   /// Declared against real duration.
   mutating func compareTimes(_ measured: MeasuredSegment, _ representation: Representation, isLast: Bool) {
     let declared = measured.declared.duration
@@ -44,7 +47,8 @@ extension MediaCheck {
         Self.magnitude(drift) > max(segment.sampleDuration, first.sampleDuration).doubled
       {
         // Numbered segments may start up to half a segment off (ISO/IEC 23009-1 section 5.3.9.5.3).
-        let isGrave = Self.magnitude(drift).seconds > max(0.5, segment.declared.duration.seconds / 2)
+        let isGrave =
+          Self.magnitude(drift).seconds > Self.graveOffset(segmentSeconds: segment.declared.duration.seconds)
         report(
           isGrave ? .error : .warning, .start, representation, segment.index, segment.place,
           "declared start \(Self.seconds(segment.declared.start)) s, the media is off by \(Self.seconds(drift)) s")

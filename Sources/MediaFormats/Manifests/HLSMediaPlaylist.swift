@@ -21,6 +21,9 @@ public struct HLSMediaPlaylist: Sendable {
   /// Places of the segments' URI lines, in the same order; empty for playlists that were made.
   public private(set) var places: [InputPlace] = []
 
+  /// EXT-X-I-FRAMES-ONLY: each segment is one key frame, cut from a regular segment.
+  var isIFramesOnly = false
+
   /// True if the playlist still grows.
   var isLive: Bool { !isEnded && playlistType != "VOD" }
 
@@ -75,6 +78,7 @@ public struct HLSMediaPlaylist: Sendable {
       case "EXT-X-DISCONTINUITY-SEQUENCE": playlist.discontinuitySequence = try Self.integer(value, line)
       case "EXT-X-PLAYLIST-TYPE": playlist.playlistType = value.trimmed
       case "EXT-X-INDEPENDENT-SEGMENTS": playlist.hasIndependentSegments = true
+      case "EXT-X-I-FRAMES-ONLY": playlist.isIFramesOnly = true
       case "EXT-X-ENDLIST": playlist.isEnded = true
       case "EXT-X-DISCONTINUITY": isDiscontinuity = true
       case "EXT-X-GAP": isGap = true

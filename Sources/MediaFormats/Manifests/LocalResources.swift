@@ -79,7 +79,7 @@ extension MediaBytes {
   /// Bytes of no known kind where the manifest promises MP4 are not opaque: reading them reports what is wrong.
   func isOpaque(_ segment: Segment, of representation: Representation) -> Bool {
     if count == 0 || startsWithBox(at: Int(clamping: segment.resource.range?.lowerBound ?? 0)) { return false }
-    if segment.isEncrypted || representation.isImage { return true }
+    if segment.isEncrypted || representation.hasEncryptedSegments || representation.isImage { return true }
     let type = representation.mimeType
     let hasHeader = segment.initialization ?? representation.initialization != nil || representation.smooth != nil
     guard type.isEmpty ? hasHeader : type.hasSuffix("/mp4") else { return true }

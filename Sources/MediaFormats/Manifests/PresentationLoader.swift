@@ -5,12 +5,16 @@ extension Presentation {
   ///
   /// - Throws: `FileError` for files that cannot be read, `InputError` with line and column, or byte offset and box
   ///   path, for ones that cannot be understood.
-  public init(manifest path: String) throws {
+  public init(manifest path: String) throws { try self.init(manifest: path, skipsOpaqueIndexes: false) }
+
+  /// - Parameter skipsOpaqueIndexes: whether an indexed file that is not MP4 stays without segments, instead of failing.
+  init(manifest path: String, skipsOpaqueIndexes: Bool) throws {
     self = try Presentation(text: Self.text(ofManifest: path), source: path)
     var loader = SegmentLoader(self, manifest: path)
     // Subtitle playlists stay unread.
     for track in tracks.indices where format != .hls || tracks[track].kind != .subtitles {
       for row in tracks[track].representations.indices {
+        if skipsOpaqueIndexes, try loader.skipOpaqueIndex(&tracks[track].representations[row]) { continue }
         try loader.load(&tracks[track].representations[row])
         if format == .hls, let last = tracks[track].representations[row].segments.last {
           duration = max(duration ?? .zero, last.start.plus(last.duration))

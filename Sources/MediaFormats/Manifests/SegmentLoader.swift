@@ -47,16 +47,23 @@ struct SegmentLoader {
   /// The same, but a list that is not at hand leaves the representation without segments and with the reason.
   mutating func loadIfPresent(_ representation: inout Representation) throws {
     guard let url = representation.playlist?.uri ?? representation.index?.url else { return }
-    guard let bytes = try folder.mapIfPresent(url) else {
+    guard try folder.mapIfPresent(url) != nil else {
       representation.unlisted =
         representation.index == nil ? "the media playlist is not on disk" : "the segment index is not on disk"
       return
     }
-    if representation.index != nil, !bytes.startsWithBox(at: 0), ContainerSniffer.container(bytes) != nil {
-      representation.unlisted = "only the segment indexes of MP4 files are read"
-      return
-    }
-    try load(&representation)
+    if try !skipOpaqueIndex(&representation) { try load(&representation) }
+  }
+
+  /// Marks a representation as unlisted if its index is in a file that is encrypted or not MP4, such as WebM.
+  ///
+  /// - Returns: whether it did.
+  func skipOpaqueIndex(_ representation: inout Representation) throws -> Bool {
+    guard let index = representation.index, let bytes = try folder.mapIfPresent(index.url), !bytes.startsWithBox(at: 0),
+      representation.hasEncryptedSegments || ContainerSniffer.container(bytes) != nil
+    else { return false }
+    representation.unlisted = "only the segment indexes of MP4 files are read"
+    return true
   }
 
   /// Segments that a `sidx` in the file lists, indexes of indexes included, in media time.
