@@ -3,6 +3,7 @@ import Reporting
 import Scenarios
 import SimEngine
 import Testing
+import TextFormats
 @testable import Advice
 @testable import Findings
 
@@ -105,6 +106,20 @@ struct ChoiceTests {
     #expect(text.contains("1 s is the smallest cluster node timeout tested"))
     #expect(text.contains(#/unavailability +against baseline\n1  1s +2.00 s +-88.2 %\n2  15s/#), "\(text)")
     #expect(results(hasViewers: true).rankedMetrics == [Metrics.playback.rebufferRatio])
+  }
+
+  @Test("a comparison of players shows what viewers see, even where it is equal", arguments: [80, 100])
+  func players(width: Int) {
+    func choices(_ names: String...) -> RankedChoices {
+      RankedChoices(
+        results(names, cost: [[10], [11]], quality: [[4], [4]]) { _, _ in [(Metrics.startupDelays.mean, 1.5)] })
+    }
+    let players = choices("player.abr=bola", "player.abr=throughput")
+    let text = players.screen(name: "x", width: width).text
+    #expect(text.contains(#/MOS +rebuffering +start-up\n.* 1\.50* s\n/#), "\(text)")
+    #expect(!players.file.columns.map(\.name).contains("startup_mean_s"))
+    let mixed = choices("player.abr=bola cdn.edge.disk=1TB", "player.abr=throughput cdn.edge.disk=2TB")
+    #expect(!mixed.columns.contains(Metrics.startupDelays.mean))
   }
 
   @Test("objections that do not fit the table follow below it, whole", arguments: [80, 84])

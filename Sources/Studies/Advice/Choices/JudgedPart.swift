@@ -109,6 +109,13 @@ extension ComparisonResults {
     return [cluster.unavailable, cluster.lostWrites, cluster.failedCommands, cluster.reshardTime]
   }
 
+  /// What viewers see, if all choices are settings of the player.
+  var playerOutcomes: [Metric] {
+    let paths = decidingPaths
+    guard !paths.isEmpty, paths.allSatisfy({ $0 == "player" || $0.hasPrefix("player.") }) else { return [] }
+    return [Metrics.playback.opinion, Metrics.playback.rebufferRatio, Metrics.startupDelays.mean].filter(contains)
+  }
+
   /// What the varied parts are for, and what viewers see of them.
   var outcomeColumns: [Metric] {
     let ofViewers = variesServices ? JudgedPart.viewerMetrics : []

@@ -29,6 +29,7 @@ extension RankedChoices {
     }
     var optional: [(rank: Int, column: Int)] = []
     var shown: [[String]] = []
+    let ofPlayers = results.playerOutcomes
     for (index, metric) in columns.enumerated() where index == 0 || isShown(metric) {
       let values = rows.map { $0.figures[index] }
       let text = format(metric, values)
@@ -36,11 +37,12 @@ extension RankedChoices {
       let hasBounds = metric == Metrics.edge.byteHitRatio && !bounds.isEmpty
       // A column is left out if it is the same for all designs, or repeats another one.
       // A wait says little without the failures, even if there are none.
-      let isKept = index == 0 || hasOwnColumns || hasBounds || JudgedPart.viewerMetrics.contains(metric)
+      let isRequired = index == 0 || hasBounds || ofPlayers.contains(metric)
+      let isKept = isRequired || hasOwnColumns || JudgedPart.viewerMetrics.contains(metric)
       guard isKept || Set(texts).count > 1 && !shown.contains(texts) else { continue }
       shown.append(texts)
       let isOutcome = results.outcomeColumns.contains(metric) || clusterImportance(of: metric) ?? 0 >= 2
-      if index > 0, !hasBounds, !(keepsOutcomes && isOutcome) {
+      if !isRequired, !(keepsOutcomes && isOutcome) {
         optional.append((importance(of: metric), headings.count))
       }
       let hasUpgrades = index == 0 && rows.contains { $0.score > $0.figures[0] }
@@ -115,7 +117,8 @@ extension RankedChoices {
       Metrics.monthlyCost.total: "cost a month", Metrics.edge.byteHitRatio: "byte hit ratio",
       Metrics.regional.byteHitRatio: "regional hits", Metrics.bounds.closedShare: "gap closed",
       Metrics.origin.bytes: "origin", Metrics.upstream.bytes: "upstream", Metrics.playback.opinion: "MOS",
-      Metrics.playback.rebufferRatio: "rebuffering", Metrics.playback.pictureQuality: "quality",
+      Metrics.playback.rebufferRatio: "rebuffering", Metrics.playback.pictureQuality: "est. quality",
+      Metrics.startupDelays.mean: "start-up",
     ]
     let measured = results.values(of: Metrics.cost.hours).joined().first(where: \.isFinite).map {
       DisplayNumber.duration($0 * 3_600)

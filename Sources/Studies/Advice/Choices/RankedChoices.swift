@@ -59,7 +59,7 @@ package struct RankedChoices {
     let ofParts = results.partCriterion
     var columns = fileColumns
     if metrics.isEmpty, let first = (asked == nil ? ofParts : nil) ?? columns.first {
-      columns = ([first] + results.outcomeColumns + columns).withoutRepeats
+      columns = ([first] + results.outcomeColumns + results.playerOutcomes + columns).withoutRepeats
     }
     let showsBill = ofParts == nil || (metrics + columns.prefix(1)).contains { $0.unit.hasPrefix("$") }
     self.showsBill = showsBill

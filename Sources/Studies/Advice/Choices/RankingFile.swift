@@ -17,7 +17,8 @@ extension RankedChoices {
     func field(_ metric: Metric) -> TableSchema.Field {
       .number(Metrics.all.count { $0.name == metric.name } > 1 ? metric.fullName : metric.name, metric.phrase)
     }
-    let outcomes = columns.filter { !fileColumns.contains($0) }
+    // The outcomes of players are in compare.csv; here they would move the columns of the settings.
+    let outcomes = columns.filter { !(fileColumns + results.playerOutcomes).contains($0) }
     var fields = TableSchema.ranking.fields + outcomes.map(field)
     fields.insert(
       contentsOf: fileColumns.map(field), at: TableSchema.ranking.names.firstIndex(of: "cure_per_month") ?? 0)
