@@ -37,12 +37,12 @@ struct DeclaredRateTests {
 
   @Test(
     "each preset chooses by the rate of its real player",
-    arguments: [(AbrName.hlsJs, 4000), (.shaka, 4000), (.media3, 2000), (.stagefright, 2000)])
+    arguments: [(AbrName.hlsJs, 4000), (.shaka, 2000), (.media3, 2000), (.stagefright, 2000)])
   func rate(abr: AbrName, kbps: Int) throws {
     #expect(try finalKbps(play(peaked, abr)) == kbps)
   }
 
-  @Test("each preset has its own top rung", arguments: [(AbrName.hlsJs, 700), (.shaka, 750), (.media3, 300)])
+  @Test("each preset has its own top rung", arguments: [(AbrName.hlsJs, 700), (.shaka, 300), (.media3, 300)])
   func order(abr: AbrName, kbps: Int) throws {
     #expect(try finalKbps(play(inverted, abr)) == kbps)
   }
@@ -64,7 +64,9 @@ struct DeclaredRateTests {
 
   @Test("a live stream keeps the averages and the order")
   func live() throws {
-    #expect(try play(peaked, .shaka, live: LiveOptions()).segments.last?[1] == "2")
+    #expect(try play(peaked, .shaka, live: LiveOptions()).segments.last?[1] == "1")
+    let highPeak: [Rung] = [(360, 1200, 800), (1080, 8000, 2000)]
+    #expect(try play(highPeak, .hlsJs, live: LiveOptions()).segments.contains { $0[1] == "1" })
     let session = try #require(try play(inverted, .hlsJs, live: LiveOptions()).quality)
     #expect(abs(session.meanBitrateKbps - 1600) < 1e-6)
   }
@@ -74,6 +76,13 @@ struct DeclaredRateTests {
     let report = try play([(720, 3000, 1500)], .shaka)
     #expect(report.quality?.meanBitrateKbps == 3000)
     #expect(report.measuredShare == 0.5)
+  }
+
+  @Test("video quality is the estimate for the measured rate, not for the peak")
+  func quality() throws {
+    let title = try PlayTitle(text: master([(1080, 6000, 3100)]), path: "master.m3u8")
+    let played = P1203Session.VideoSegment(durationSeconds: 6, kbps: 6000, pixels: 1, framesPerSecond: 25)
+    #expect(abs(title.pictureQuality(of: [played]) - 90.909) < 0.001)
   }
 
   @Test("a missing or zero average is the peak")

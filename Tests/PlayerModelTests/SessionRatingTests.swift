@@ -46,13 +46,19 @@ struct SessionRatingTests {
         stalls = stalls.dropFirst()
       }
       seconds += segment.durationSeconds
-      score += PictureScore.expected(kbps: segment.kbps, pixels: segment.pixels) * segment.durationSeconds
+      score += standardScore(segment) * segment.durationSeconds
       media += segment.durationSeconds
       if number % slice == slice - 1 { flush() }
     }
     flush()
     return rating.score(
       startup: session.stalls[0].lengthSeconds, audio: P1203Curves.audio(.aaclc, kbps: 128))
+  }
+
+  private func standardScore(_ segment: P1203Session.VideoSegment) -> Double {
+    P1203Curves.video(
+      kbps: segment.kbps, pixels: segment.pixels, displayPixels: PictureScore.displayPixels,
+      framesPerSecond: segment.framesPerSecond)
   }
 
   @Test("running sums score a session as the whole of P.1203 does, segment by segment or minute by minute")
@@ -82,7 +88,7 @@ struct SessionRatingTests {
         stalls: [.init(positionSeconds: 0, lengthSeconds: 1.5)], displayPixels: PictureScore.displayPixels,
         isHandheld: false)
       var rating = SessionRating()
-      let score = PictureScore.expected(kbps: 3_000, pixels: 921_600)
+      let score = standardScore(session.video[0])
       for _ in 0..<seconds { rating.played(seconds: 1, score: score) }
       let exact = try #require(session.scored()).scoreWithoutForest
       #expect(abs(try #require(rating.score(startup: 1.5, audio: 5)) - exact) < 5e-4)

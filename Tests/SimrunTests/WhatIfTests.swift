@@ -146,7 +146,7 @@ struct WhatIfTests {
   @Test("the headline names a loss of video quality that is not tolerated", arguments: [1, 50])
   func qualityLoss(tolerated: Int) throws {
     let answer = try ask("--top-rung 1.5Mbps --set live=[] --set viewers.tolerated_quality_loss=\(tolerated)").unwrapped
-    #expect(answer.contains("video quality falls from") == (tolerated == 1), "\(answer)")
+    #expect(answer.contains("estimated video quality falls from") == (tolerated == 1), "\(answer)")
   }
 
   @Test("a region keeps its own shares")

@@ -24,14 +24,13 @@ extension PlayTitle {
 
   /// The title with its HLS variants in the order of a player, in which `bitratesKbps` need not ascend.
   ///
-  /// hls.js sorts in controller/level-controller.ts, and Shaka in abr/simple_abr_manager.js.
+  /// hls.js sorts in controller/level-controller.ts.
   package func ordered(for abr: AbrName) -> PlayTitle {
     guard variants.count == bitratesKbps.count else { return self }
     func rank(_ quality: Int) -> (height: Int, frameRate: Double, average: Double, peak: Double) {
       let variant = variants[quality]
       return switch abr {
       case .hlsJs: (variant.height, variant.frameRate, variant.averageKbps, bitratesKbps[quality])
-      case .shaka: (0, 0, variant.averageKbps, bitratesKbps[quality])
       default: (0, 0, 0, bitratesKbps[quality])
       }
     }

@@ -56,10 +56,26 @@ public struct PlayTitle: Sendable {
   /// The measured mean rate of each quality in kbit/s, with the audio if `bitratesKbps` include it.
   var measuredKbps: [Double] {
     bitratesKbps.indices.map { quality in
-      let bits = stride(from: quality, to: sizesBits.count, by: bitratesKbps.count).reduce(0.0) { $0 + sizesBits[$1] }
       let audio = variantAudioKbps.indices.contains(quality) ? variantAudioKbps[quality] : audioKbps
-      return bits / 1000 / lengthSeconds + (ratesIncludeAudio ? audio : 0)
+      return videoKbps(quality) + (ratesIncludeAudio ? audio : 0)
     }
+  }
+
+  private func videoKbps(_ quality: Int) -> Double {
+    let bits = stride(from: quality, to: sizesBits.count, by: bitratesKbps.count).reduce(0.0) { $0 + sizesBits[$1] }
+    return bits / 1000 / lengthSeconds
+  }
+
+  /// The mean estimated VMAF of what a session played, from the measured rates as in a catalog.
+  func pictureQuality(of played: [P1203Session.VideoSegment]) -> Double {
+    let scores = bitratesKbps.indices.map { PictureScore.expected(kbps: videoKbps($0), pixels: knownPixels($0)) }
+    var (sum, seconds) = (0.0, 0.0)
+    for segment in played {
+      let score = bitratesKbps.firstIndex(of: segment.kbps).map { scores[$0] }
+      sum += segment.durationSeconds * (score ?? PictureScore.expected(kbps: segment.kbps))
+      seconds += segment.durationSeconds
+    }
+    return PictureScore.quality(opinion: sum / seconds)
   }
 
   /// Number of segments up to the one that reaches a playing time in seconds; the table repeats.
@@ -72,10 +88,11 @@ public struct PlayTitle: Sendable {
 
   /// Pixels of a picture at one of the bitrates; what is usual where the title does not tell.
   func pixels(kbps: Double) -> Double {
-    guard let quality = bitratesKbps.firstIndex(of: kbps), pixels.indices.contains(quality), pixels[quality] > 0 else {
-      return PictureScore.usualPixels(kbps: kbps)
-    }
-    return pixels[quality]
+    bitratesKbps.firstIndex(of: kbps).flatMap(knownPixels) ?? PictureScore.usualPixels(kbps: kbps)
+  }
+
+  private func knownPixels(_ quality: Int) -> Double? {
+    pixels.indices.contains(quality) && pixels[quality] > 0 ? pixels[quality] : nil
   }
 
   /// The ladder of the title.

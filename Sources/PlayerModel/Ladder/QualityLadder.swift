@@ -47,7 +47,7 @@ public final class QualityLadder: Sendable {
   /// A ladder with all rates that a manifest declares.
   ///
   /// - Parameters:
-  ///   - bitratesKbps: the peaks. They must ascend, except for the rules of hls.js and Shaka.
+  ///   - bitratesKbps: the peaks. They must ascend, except for the rule of hls.js.
   ///   - averagesKbps: the averages; empty if they equal the peaks.
   ///   - audioKbps: the rate of an audio track that the other rates do not include.
   package init(

@@ -21,6 +21,8 @@ struct PlayedSession {
   let live: LivePlaces?
   /// What the viewer will think of it (P.1203); `nil` if less than a second was seen.
   let opinion: P1203Result?
+  /// The estimated VMAF of what was seen; `nil` likewise.
+  let pictureQuality: Double?
 
   /// Plays a title.
   init(title: PlayTitle, trace: NetworkTrace, options: PlayOptions) {
@@ -29,7 +31,8 @@ struct PlayedSession {
     let network = options.network(trace)
     abr = options.abr.name
     live = nil
-    (qoe, requests, requestsBeforeSeek, receivedBytes, end, opinion) = title.withView(
+    let seen: P1203Session
+    (qoe, requests, requestsBeforeSeek, receivedBytes, end, seen) = title.withView(
       segments: segments, audioKbps: options.audioKbps
     ) {
       view in
@@ -43,9 +46,11 @@ struct PlayedSession {
         player.statistics.receivedBytes, end,
         P1203Session(
           session.log, pixels: { title.pixels(kbps: $0) }, audioKbps: options.audioKbps ?? title.audioKbps
-        ).scored()
+        )
       )
     }
+    opinion = seen.scored()
+    pictureQuality = opinion == nil ? nil : title.pictureQuality(of: seen.video)
   }
 
   /// A session that has been played.
@@ -60,6 +65,7 @@ struct PlayedSession {
     self.end = end
     self.live = live
     opinion = nil
+    pictureQuality = nil
   }
 
   /// Positions of the requests before and after the seek.
@@ -141,7 +147,7 @@ extension PlayedSession {
       number(qoe.seekTime.seconds), number(qoe.meanBitrateKbps), "\(qoe.switches)", "\(receivedBytes)",
       number(end.seconds), number(qoe.score(.linear)), number(qoe.score(.logarithmic)), number(qoe.score(.hd)),
       number(loss), opinion.map { number(min(max($0.scoreWithoutForest, 1), 5)) } ?? "",
-      opinion.map { number(PictureScore.quality(opinion: $0.video.reduce(0, +) / Double($0.video.count))) } ?? "",
+      pictureQuality.map(number) ?? "",
       qoe.outcome.rawValue, QualityDigits.text(qualities.map { UInt8($0) }),
     ]
   }

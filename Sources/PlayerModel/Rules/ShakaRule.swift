@@ -6,7 +6,7 @@
 /// while a segment loads too. A new choice cuts the running request if its own segment would be there before the buffer
 /// is empty, or has fewer bytes than are left. The numbers are those of `Shaka`. State: 6 bytes.
 ///
-/// Its rates are the declared averages, where a manifest has them (hls/hls_parser.js).
+/// Its rates are the declared peaks: unlike 4.16, it takes BANDWIDTH from a master playlist (hls/hls_parser.js).
 public struct ShakaRule: AdaptationRule {
   private var sinceChoiceMs = Float.infinity
   /// The quality chosen last; -1 before the first choice.
@@ -22,7 +22,7 @@ public struct ShakaRule: AdaptationRule {
     if sinceChoiceMs >= Shaka.switchIntervalMs {
       // Shaka chooses among variants, whose rates include the audio.
       let budgetKbps = Shaka.share * context.throughputKbps - context.ladder.audioKbps
-      current = Int8(clamping: context.ladder.averages.highestQuality(atMostKbps: budgetKbps))
+      current = Int8(clamping: context.ladder.highestQuality(atMostKbps: budgetKbps))
       // What comes before the first measurement is no choice.
       if hasMeasured { sinceChoiceMs = 0 }
     }
@@ -37,7 +37,7 @@ public struct ShakaRule: AdaptationRule {
     guard Double(sinceChoiceMs) + progress.elapsedMs >= Double(Shaka.switchIntervalMs), transferMs > 0,
       hasMeasured || progress.receivedBits >= Double(Shaka.trustedAfterBytes) * 8
     else { return nil }
-    let ladder = progress.ladder.averages
+    let ladder = progress.ladder
     let kbps = progress.receivedBits / transferMs
     let choice = ladder.highestQuality(atMostKbps: Shaka.share * kbps - ladder.audioKbps)
     let bits =

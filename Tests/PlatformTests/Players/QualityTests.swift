@@ -33,6 +33,15 @@ struct QualityTests {
     #expect(good.value("mean_bitrate_kbps") == poor.value("mean_bitrate_kbps"))
   }
 
+  @Test(
+    "half the rate lowers an estimated and a stated quality, at the same picture size",
+    arguments: [("null", 90.634), ("94", 88.679)])
+  func rateFactor(stated: String, expected: Double) throws {
+    let rungs = #"catalog.rungs=["500kbit/s", "1500kbit/s", { "rate": "6Mbit/s", "quality": \#(stated) }]"#
+    let results = try TestPlatform.run(fixed + [rungs, "catalog.rate_factor=0.5", "catalog.heights=[360,720,1080]"])
+    #expect(abs(results.value("picture_quality") - expected) < 0.01)
+  }
+
   @Test("the mean opinion score is that of the sessions, those that still go on among them")
   func sessions() throws {
     let results = try TestPlatform.run(["warmup=0s", "output.session_sample=1", "network.edge_link=150Mbit/s"])

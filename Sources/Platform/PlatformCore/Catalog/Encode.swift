@@ -89,9 +89,11 @@ package final class Encode: Sendable {
 
     // Other codecs look the same: `codecs` gives the bit rates at which they do.
     let scores = means.indices.map { rung -> Double in
-      if !rungs.isEmpty, let quality = settings.rungs[rung].quality { return PictureScore.opinion(quality: quality) }
-      return PictureScore.expected(
-        kbps: means[rung] / 1_000, pixels: pictures[rung].height > 0 ? pictures[rung].megapixels * 1e6 : nil)
+      let quality = PictureScore.quality(
+        kbps: (rungs.isEmpty ? ownRates[rung] : Double(rungs[rung])) / 1_000,
+        pixels: pictures[rung].height > 0 ? pictures[rung].megapixels * 1e6 : nil,
+        stated: rungs.isEmpty ? nil : settings.rungs[rung].quality, rateFactor: settings.rateFactor)
+      return PictureScore.opinion(quality: quality)
     }
     let ratesIncludeAudio = !isSeparate || media.packaging == .hls && rungs.isEmpty
     ladder = QualityLadder(

@@ -54,7 +54,7 @@ package struct RepresentationShares {
   /// The share of the players that choose a rendition by its declared average, and not by its peak.
   private static func shareChoosingByAverage(_ player: Scenarios.PlayerSettings) -> Double {
     let shares = player.mix.isEmpty ? [1] : player.mix.map(\.share)
-    let chosen = zip(player.models, shares).filter { $0.0.abr == .hlsJs || $0.0.abr == .shaka }
+    let chosen = zip(player.models, shares).filter { $0.0.abr == .hlsJs }
     return chosen.reduce(0) { $0 + $1.1 } / max(.leastNormalMagnitude, shares.reduce(0, +))
   }
 

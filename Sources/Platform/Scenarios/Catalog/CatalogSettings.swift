@@ -112,7 +112,7 @@ public struct CatalogSettings: SettingsGroup, Equatable {
       .marked(.choice)
       .number(
         "rate_factor", \.rateFactor, 0.05...10,
-        "Factor on the video bit rates of every title and live channel. Heights and stated qualities stay."
+        "Factor on the video bit rates of every title and live channel. Heights stay, and qualities move with it."
       )
       .marked(.choice, .called("bit rate factor"))
       .value(
@@ -161,7 +161,7 @@ public struct CatalogSettings: SettingsGroup, Equatable {
 public struct RungSettings: SettingsGroup, Equatable {
   /// Mean bit rate in H.264; other codecs need less or more for the same picture, as `catalog.codecs` says.
   public var bitsPerSecond: Int64 = 1_000_000
-  /// How good it looks, from 0 to 100 as VMAF has it; `nil` for what P.1203 expects of bit rate and resolution.
+  /// How good it looks, from 0 to 100 as VMAF has it; `nil` for an estimate from bit rate and resolution.
   public var quality: Double?
 
   /// 1 Mbit/s.
@@ -175,8 +175,8 @@ public struct RungSettings: SettingsGroup, Equatable {
       .value("rate", \.bitsPerSecond, rate, "Mean bit rate in H.264.")
       .value(
         "quality", \.quality, .optional(.number(0...100), initial: 80),
-        "Video quality on the VMAF scale (20 bad, 60 fair, 100 excellent), for every codec; if omitted, estimated "
-          + "by ITU-T P.1203.1."
+        "Measured VMAF at this rate (20 bad, 60 fair, 100 excellent), for every codec; if omitted, estimated from "
+          + "the rate and the height."
       )
       .marked(.assumption)
       .required("rate")

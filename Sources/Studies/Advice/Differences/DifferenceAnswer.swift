@@ -41,7 +41,7 @@ package struct DifferenceAnswer {
     let extra = month.bill.changed - month.bill.today
     let amount = "\(month.bill.text(abs(extra))) \(extra > 0 ? "more" : "less")"
     let cost = "the month costs " + (abs(extra) > 0.000_5 * month.bill.today ? amount : "the same")
-    return "With \(subject), \(Purchase.list([viewerClause, loadClause, cost].compactMap(\.self)))."
+    return "With \(subject), \(Purchase.list([viewerClause, qualityClause, loadClause, cost].compactMap(\.self)))."
   }
 
   private var addsOutage: Bool { scenarios[1].failures.count > scenarios[0].failures.count }
@@ -58,10 +58,10 @@ package struct DifferenceAnswer {
     }
     guard let played else {
       let held = month.throttled
-      guard held.changed > held.today + 0.01 else { return qualityClause }
+      guard held.changed > held.today + 0.01 else { return nil }
       return "full links lower the bit rate by \(held.text(held.changed))"
     }
-    guard let row = played.viewerRows.first else { return qualityClause ?? "viewers see no difference" }
+    guard let row = played.viewerRows.first else { return qualityClause == nil ? "viewers see no difference" : nil }
     return "the viewers' \(row.label) \(row.changed > row.today ? "rises" : "falls") to \(row.text(row.changed))"
   }
 
@@ -69,7 +69,7 @@ package struct DifferenceAnswer {
   private var qualityClause: String? {
     let row = month.quality
     guard row.today - row.changed > scenarios[0].viewers.toleratedQualityLoss else { return nil }
-    return "video quality falls from \(row.text(row.today)) to \(row.text(row.changed))"
+    return "estimated video quality falls from \(row.text(row.today)) to \(row.text(row.changed))"
   }
 
   /// The first of these that is new: an overloaded link, a vendor in use, another overload, or another hit ratio.

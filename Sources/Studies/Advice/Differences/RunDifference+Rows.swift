@@ -51,7 +51,7 @@ extension RunDifference {
 
   var bill: Row { row("Bill a month", Metrics.monthlyCost.total, .essential) }
   var hitRatio: Row { row("Byte hit ratio", Metrics.monthCaches.byteHitRatio) }
-  var quality: Row { row("Video quality (VMAF)", Metrics.playback.pictureQuality) }
+  var quality: Row { row("Video quality (estimate)", Metrics.playback.pictureQuality) }
   var throttled: Row { row("Held back by full links", Metrics.unserved.throttledShare, absent: 0) }
 
   var unserved: Row {
