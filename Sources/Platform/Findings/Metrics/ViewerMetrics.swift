@@ -133,9 +133,10 @@ package struct PlaybackMetrics: MetricGroup {
   ) { $0.scores / Double($0.ratedSessions) }
   /// On the scale of VMAF, on which the scenario gives it.
   package let pictureQuality = Measure<DeviceCounters>(
-    "picture_quality", "video quality on the VMAF scale", better: .more,
+    "picture_quality", "estimated video quality (VMAF)", better: .more,
     in: [.summary, .series, .eachSummary, .devices],
-    .comparison, .comparedOverTime, .line(.quality, "video quality {}/100"), .chart(.pictureQuality), .samplingError,
+    .comparison, .comparedOverTime, .line(.quality, "estimated video quality {}/100"), .chart(.pictureQuality),
+    .samplingError,
     .cacheRuns
   ) { PictureScore.quality(opinion: $0.playedScore / (Double($0.playNs) / 1e9)) }
   package let hoursPlayed = Measure<DeviceCounters>(

@@ -157,9 +157,10 @@ package struct Recommendation {
         && decision.objections[$0]?.harm != nil
     }
     let clauses = [
-      ViewerHarm.differ([points[best], points[reference]]) ? "video quality is \(change(best))" : nil,
+      ViewerHarm.differ([points[best], points[reference]]) ? "estimated video quality is \(change(best))" : nil,
       cheaper.min { costs[$0] < costs[$1] }.map {
-        "\(decision.words($0)) would save \(currency.text(12 * (costs[best] - costs[$0]))) a year more, but is \(change($0)), "
+        "\(decision.words($0)) would save \(currency.text(12 * (costs[best] - costs[$0]))) a year more, "
+          + "but is an estimated \(change($0)), "
           + "and viewers.tolerated_quality_loss is \(DisplayNumber.significant(tolerated))"
       },
     ].compactMap(\.self)

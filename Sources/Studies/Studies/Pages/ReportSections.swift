@@ -26,7 +26,7 @@ enum ReportSections {
       FigureLayout(.startup, "Start-up time", axis: "time to first frame"),
       FigureLayout(.rebuffering, "Rebuffering", axis: "share of viewing time"),
       FigureLayout(
-        .pictureQuality, "Video quality (VMAF scale)", axis: "from 20 (bad) to 100 (excellent)", of: "points",
+        .pictureQuality, "Estimated video quality (VMAF)", axis: "from 20 (bad) to 100 (excellent)", of: "points",
         includesZero: false),
       FigureLayout(.bitrate, "Played bit rate", axis: "nominal bit rate", includesZero: false),
       FigureLayout(
