@@ -87,6 +87,14 @@ run: build
 	@echo "The report is reports/peak/report.html, with the CSV files beside it."
 	@echo "One region of ten:       .build/release/simrun scenarios/peak.json --set scale.fraction=0.1"
 	@echo "Compare cache policies:  .build/release/simrun compare scenarios/national.json"
+	@echo
+	@echo "Quantization of scenarios/quant/cnn.onnx, with all figures in reports/quant-eval.csv:"
+	@# A pipe gets the table and a terminal the verdict, so script lends the second call a terminal.
+	@quant=".build/release/simrun quant eval scenarios/quant/cnn.onnx --data scenarios/quant/digits.csv \
+	  --features p0:p63 --label label --scale 1/16 --rows test --calibration-rows calib \
+	  --bits 8,4:8 --int4 --weights per-channel" && \
+	  $$quant > reports/quant-eval.csv && verdict=$$(SHELL=/bin/sh script -qec "$$quant" /dev/null < /dev/null) && \
+	  echo "$$verdict" | tr -d '\r' | sed '/^$$/,$$d'
 
 build: dependencies
 	$(BUILD) --product simrun
