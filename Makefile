@@ -1,4 +1,4 @@
-# make run    install what is missing, build, simulate scenarios/peak.json
+# make run    install what is missing, build, simulate scenarios/peak.json, and quantize a small model
 # make test   the same set-up, then the tests of every module
 # make test-slow   the long statistical and fidelity studies: test functions whose names begin with `slowTier`
 # make test-release   the sweeps over many seeds, keys or policies, whose names begin with `releaseTier`
@@ -77,6 +77,8 @@ export SIMRUN_ONLY = simrun
 endif
 
 PREFIX ?= /usr/local
+QUANT_EXAMPLE = .build/release/simrun quant eval scenarios/quant/cnn.onnx --data scenarios/quant/digits.csv \
+  --features p0:p63 --label label --scale 1/16 --rows test --calibration-rows calib --bits 8,4:8 --int4 --weights per-channel
 
 .PHONY: run build test test-slow test-release test-build api-check lint format bench clean dependencies static install deb wheel image example
 .PHONY: test-debug reference pictures release-check
@@ -89,12 +91,8 @@ run: build
 	@echo "Compare cache policies:  .build/release/simrun compare scenarios/national.json"
 	@echo
 	@echo "Quantization of scenarios/quant/cnn.onnx, with all figures in reports/quant-eval.csv:"
-	@# A pipe gets the table and a terminal the verdict, so script lends the second call a terminal.
-	@quant=".build/release/simrun quant eval scenarios/quant/cnn.onnx --data scenarios/quant/digits.csv \
-	  --features p0:p63 --label label --scale 1/16 --rows test --calibration-rows calib \
-	  --bits 8,4:8 --int4 --weights per-channel" && \
-	  $$quant > reports/quant-eval.csv && verdict=$$(SHELL=/bin/sh script -qec "$$quant" /dev/null < /dev/null) && \
-	  echo "$$verdict" | tr -d '\r' | sed '/^$$/,$$d'
+	@$(QUANT_EXAMPLE) > reports/quant-eval.csv
+	@$(QUANT_EXAMPLE) --format summary | sed '/^$$/,$$d'
 
 build: dependencies
 	$(BUILD) --product simrun

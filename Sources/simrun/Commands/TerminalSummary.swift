@@ -1,10 +1,18 @@
 import Reporting
+import TextFormats
 
 /// The result of a command for people, which takes the place of its table on a terminal.
 enum TerminalSummary {
-  /// Whether the output is a terminal, and `--format` does not ask for the table.
+  private static let formatName = "summary"
+
+  /// `--format`, with a value that asks for the summary in a pipe too.
+  static let formatOption = Option.choice(
+    "format", TableFormat.allCases.map(\.rawValue) + [formatName], short: "f",
+    "Output format; by default the summary on a terminal and CSV in a pipe.")
+
+  /// Whether `--format` asks for it, or else whether the output is a terminal.
   static func isWanted(_ invocation: Invocation) -> Bool {
-    Screen.terminalWidth() != nil && !invocation.isGiven("format")
+    invocation.isGiven("format") ? invocation.text("format") == formatName : Screen.terminalWidth() != nil
   }
 
   static func show(_ screen: Screen) { printData(screen.text, terminator: "") }

@@ -61,7 +61,7 @@ enum QuantEvalVerb {
       .flag("int4", "Store exported weights of at most 4 bits as int4, two in a byte (opset 21)."),
       .repeated(
         "fail-if", "EXPR", "Exit with status 3 if any output of a configuration meets COLUMN < > <= >= NUMBER."),
-      OutputFormat.option, .flag("quiet", short: "q", "No progress, and no warnings about layers."),
+      TerminalSummary.formatOption, .flag("quiet", short: "q", "No progress, and no warnings about layers."),
     ],
     examples: [
       Example(
