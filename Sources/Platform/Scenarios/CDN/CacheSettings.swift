@@ -214,8 +214,11 @@ public struct CacheSettings: SettingsGroup, Equatable {
 
   /// The empty cache of one server.
   package func makeCache(for load: CacheLoad = CacheLoad(), seed: UInt64) throws(PolicyFailure) -> EdgeCache {
-    try EdgeCache(
-      EdgePolicy(policy, admission: admission), capacityBytes: diskBytes / Int64(servers),
+    var policy = try EdgePolicy(policy, admission: admission)
+    // Without a disk there is nothing to evict, and some policies refuse that size.
+    if case .replacement = policy, diskBytes == 0 { policy = .lru }
+    return try EdgeCache(
+      policy, capacityBytes: diskBytes / Int64(servers),
       prefixShare: prefixSegments > 0 ? prefixShare : 0, load: load, seed: seed)
   }
 
