@@ -85,13 +85,14 @@ extension FieldTest {
       role: .cache,
       evidence: "\(place(field)): " + (first.hasRepeats ? misses : "too few repeated requests for a test")
         + others(all.filter { $0.field != field && ($0.isWord || first.hasRepeats) }.map { ($0.field, $0.first.text) }))
-    // A server whose cache key has each session's token or CMCD never hits.
-    let missesByKey = first.later > 0.98 && sample.withVariants * 10 > sample.requests.count * 9
+    // A server whose cache key has each session's token or CMCD never hits, nor does one that stores nothing.
+    let storesNothing = chosen.isWord && first.firstHits + first.laterHits == 0
+    let neverHits = storesNothing || first.later > 0.98 && sample.withVariants * 10 > sample.requests.count * 9
     if let rival {
       finding.doubt = (
         "both \(place(field)) and \(place(rival)) could be the cache status", option("cache", [field, rival])
       )
-    } else if first.hasRepeats && !first.isConsistent && !missesByKey
+    } else if first.hasRepeats && !first.isConsistent && !neverHits
       && (first.isMixed || format.sources[field].isGuess && first.contrast <= 0)
     {
       finding.doubt = ("\(misses), so \(place(field)) is probably not this cache's status", option("cache", []))
