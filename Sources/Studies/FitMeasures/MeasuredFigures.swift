@@ -75,7 +75,7 @@ package struct MeasuredFigures: Sendable {
     offsetS = hours.lowerBound * 3600
     let count = max(1, Int(((hours.upperBound - hours.lowerBound) * 3600 / Self.windowS).rounded(.up)))
     var windows = [[Window]](repeating: [Window](repeating: Window(), count: count), count: log.sites.count)
-    tellsHits = log.requests.contains { $0.answer == .hit }
+    tellsHits = log.requests.contains { $0.answer != .unknown }
     let first = start + Int64(offsetS * 1e6)
     for request in log.requests where request.begin >= first - (offsetS == 0 ? Self.ragged : 0) {
       let number = max(0, Int(Double(request.begin - first) / 1e6 / Self.windowS))

@@ -2,7 +2,7 @@ package import AccessLogs
 import Reporting
 package import TextFormats
 
-/// The misses of a log that no eviction policy causes: expired copies, and cache keys that differ between sessions.
+/// The misses of a log that no eviction policy causes: a cache that stores nothing, expiry, and keys of sessions.
 package struct MissCauses: Sendable {
   private enum Cause: String, CaseIterable {
     case token = "tokens in the cache key"
@@ -21,15 +21,22 @@ package struct MissCauses: Sendable {
 
   /// The log as the eviction policy saw it: an expired copy is a hit, and `cacheKey` is the server's.
   package private(set) var stored: ViewingLog.Content
+  /// The sites that never had a copy of a segment, although its very URL was repeated; `stored` has no status for them.
+  package private(set) var sitesStoringNothing: [String] = []
+  /// Whether many requests hit with a token in their key, which the scenario cannot express.
+  package private(set) var sharesTokens = false
   private var keyShares: [Cause: Double] = [:]
   private var missedBytes: [Cause: Double] = [:]
   private var expiry: (seconds: Int64, revalidates: Bool)?
 
   /// Fewer requests than this show nothing.
   private static let leastRequests = 30
+  /// Retries and seeks may repeat one URL in so many.
+  private static let requestsPerRetry = 20
 
   package init(_ log: ViewingLog.Content) {
     stored = log
+    findSitesStoringNothing()
     guard log.requests.contains(where: { $0.wasExpired || $0.variant.bits != 0 }) else { return }
     removeCommonTokens()
     let repeats = findRepeats()
@@ -50,7 +57,25 @@ package struct MissCauses: Sendable {
       stored.requests[index].variant = KeyVariant(token: isUnique ? UInt32(truncatingIfNeeded: index + 1) : token)
     }
     fitExpiry()
-    for index in log.requests.indices where log.requests[index].wasExpired { stored.requests[index].answer = .hit }
+    for index in log.requests.indices where stored.requests[index].wasExpired { stored.requests[index].answer = .hit }
+    let tokenHits = stored.requests.count { $0.answer == .hit && $0.variant.token != 0 }
+    sharesTokens = tokenHits * Self.requestsPerRetry > repeats.count
+  }
+
+  private mutating func findSitesStoringNothing() {
+    var stores = stored.sites.map { _ in false }
+    for request in stored.requests where isCachedSegment(request) && (request.answer == .hit || request.wasExpired) {
+      stores[Int(request.site)] = true
+    }
+    var urls = stored.sites.map { _ in [UInt64]() }
+    for request in stored.requests where !stores[Int(request.site)] && isCachedSegment(request) {
+      if !request.variant.hasCMCD { urls[Int(request.site)].append(request.cacheKey) }
+    }
+    let isFound = urls.map { $0.count - Set($0).count >= max(Self.leastRequests, $0.count / Self.requestsPerRetry) }
+    sitesStoringNothing = zip(stored.sites, isFound).filter(\.1).map(\.0)
+    for index in stored.requests.indices where isFound[Int(stored.requests[index].site)] {
+      (stored.requests[index].answer, stored.requests[index].wasExpired) = (.unknown, false)
+    }
   }
 
   private func isCachedSegment(_ request: ViewingLog.Request) -> Bool {
@@ -64,11 +89,14 @@ package struct MissCauses: Sendable {
     }
   }
 
-  /// A value that a tenth of the requests have, such as the key of an app, does not keep them from hitting.
+  /// A value that a tenth of the requests have, from the first tenth of the log to the last, is like the key of an app.
   private mutating func removeCommonTokens() {
     let sample = stride(from: 0, to: stored.requests.count, by: 1 + stored.requests.count / 10_000)
       .map { (stored.requests[$0].variant.token, 1) }
-    let common = Dictionary(sample, uniquingKeysWith: +).filter { 10 * $0.value > sample.count }
+    let ends = [sample.prefix(1 + sample.count / 10), sample.suffix(1 + sample.count / 10)]
+    let common = Dictionary(sample, uniquingKeysWith: +).filter { token, count in
+      10 * count > sample.count && ends.allSatisfy { $0.contains { $0.0 == token } }
+    }
     for index in stored.requests.indices where common[stored.requests[index].variant.token] != nil {
       stored.requests[index].variant.removeToken()
     }
@@ -150,6 +178,15 @@ package struct MissCauses: Sendable {
       lines.append("cache key   \(share) of the traffic never hits, because its key has \(name) (see proxy_cache_key)")
     }
     return lines
+  }
+
+  package func warn() {
+    guard !sitesStoringNothing.isEmpty else { return }
+    InputWarnings.post(
+      InputPlace(source: sitesStoringNothing.joined(separator: ", ").shortened(to: 100)),
+      "no repeated request for a segment hits, so the cache stores nothing, and its size in sites.csv is 0",
+      suggestion:
+        "look for Set-Cookie, Cache-Control: private or a missing lifetime, which may be meant to protect content")
   }
 
   package func addKeys(to edge: inout JSONValue) {

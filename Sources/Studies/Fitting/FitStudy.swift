@@ -49,6 +49,8 @@ package struct FitStudy: Sendable {
   /// Windows of the measured figures begin with whole ones of the clock, in microseconds.
   private static let window: Int64 = 300_000_000
 
+  /// By so much, even a busy log may differ from whole days.
+  private static let slackS = 900.0
   private static let mostHours = 2 * 366 * 24.0
 
   /// The hours of the logs that are fitted.
@@ -112,6 +114,7 @@ package struct FitStudy: Sendable {
         }
     }
     let (scenario, totals) = try fitLogs(first: first?.input, name: output.name)
+    scenario.causes.warn()
     if !scenario.isAllLive { scenario.disks.policy.warn() }
     let lines = scenario.findings
     let page =
@@ -170,10 +173,16 @@ package struct FitStudy: Sendable {
         InputPlace(source: "--disk \(disk.site)"), "there is no site '\(disk.site)'",
         suggestion: "the logs have the sites \(whole.sites.joined(separator: ", "))")
     }
-    let begin = (first + MeasuredFigures.ragged) / Self.window * Self.window
+    var begin = (first + MeasuredFigures.ragged) / Self.window * Self.window
     var length = Double((max(begin, last - MeasuredFigures.ragged) / Self.window + 1) * Self.window - begin) / 3.6e9
-    // A log of whole days lacks a few quiet minutes, or has a few more in which the last sessions end.
-    if case let days = (length / 24).rounded(), days >= 1, abs(length - 24 * days) <= 0.25 { length = 24 * days }
+    // A log of whole days lacks a quiet time, or has a few more minutes in which the last sessions end.
+    if case let days = (length / 24).rounded(), days >= 1, case let missingS = ((24 * days - length) * 3_600).rounded(),
+      -Self.slackS...max(Self.slackS, 1.5 * whole.nightlyGapS(days: Int(days))) ~= missingS
+    {
+      let sinceMidnightS = (begin / 1_000_000 + timeZone.offset(atUnixSeconds: begin / 1_000_000)) % 86_400
+      if 0...max(0, missingS) ~= Double(sinceMidnightS) { begin -= sinceMidnightS * 1_000_000 }
+      length = 24 * days
+    }
     let part = try self.part(of: length, from: Double(begin) / 1e6)
     guard min(length, foretellUntil ?? part.upperBound) - part.lowerBound <= Self.mostHours else {
       throw InputError(
@@ -235,7 +244,8 @@ package struct FitStudy: Sendable {
     let scenario = FittedScenario(
       name: name, log: log, catalog: catalog,
       sessions: sessions, content: FittedContent(causes.stored, catalog, from: start),
-      measured: measured, disks: FittedDisks(causes.stored, given: disks), causes: causes, foretold: foretold,
+      measured: measured, disks: FittedDisks(causes.stored, given: causes.sitesStoringNothing.map { ($0, 0) } + disks),
+      causes: causes, foretold: foretold,
       start: start, timeZone: timeZone,
       hours: run, live: live, isAllLive: isAllLive)
     return (scenario, totals)

@@ -14,6 +14,7 @@ struct LoggedHits {
   private(set) var warmRatio: Double?
   /// The largest difference that counts as a match.
   let tolerance: Double
+  let sharesTokens: Bool
 
   private static let mostDays = 14.0
   private static let mostSessions = 1e6
@@ -21,7 +22,7 @@ struct LoggedHits {
   /// `nil` for a log without a cache status, or without viewing on demand.
   init?(_ fitted: FittedScenario) {
     guard !fitted.isAllLive, let ratio = fitted.measured.byteHitRatio() else { return nil }
-    self.ratio = ratio
+    (self.ratio, sharesTokens) = (ratio, fitted.causes.sharesTokens)
     let sessions = Double(fitted.sessions.all.count)
     tolerance = max(FitWarning.hitTolerance, 1.5 / sessions.squareRoot())
     // A few hours show the steady state only if they have enough sessions, and the disks are known.

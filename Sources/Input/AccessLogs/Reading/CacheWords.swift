@@ -16,7 +16,7 @@ enum CacheWords {
     let status = status(in: text)
     if ["synth", "pass", "pipe"].contains(where: status.has) { return .unknown }
     // `hitmiss` of Varnish: the object is known as one that cannot be stored.
-    if ["miss", "expired", "fwd=", "_modified"].contains(where: status.has) { return .miss }
+    if ["miss", "expired", "fwd=", "_modified"].contains(where: status.has) || startsUpdate(word) { return .miss }
     // A hit in a shield or a regional cache is a miss at the edge.
     if upstreamTiers.contains(where: status.has) && status.has("hit") { return .miss }
     if ["hit", "stale", "updating", "revalidated", "unmodified"].contains(where: status.has) { return .hit }
@@ -32,8 +32,13 @@ enum CacheWords {
   static func showsExpiry(_ word: String) -> Bool {
     let text = word.lowercased()
     let status = status(in: text)
-    return text.hasPrefix("conditional cache hit")
+    return text.hasPrefix("conditional cache hit") || startsUpdate(word)
       || !status.has("client") && ["expired", "revalidated", "refresh", "fwd=stale"].contains(where: status.has)
+  }
+
+  /// nginx's `STALE` hides a fetch in the background, unlike Cloudflare's `stale`, which means that the origin is down.
+  private static func startsUpdate(_ word: String) -> Bool {
+    word.has("STALE") && status(in: word.lowercased()).split(separator: "=").last == "stale"
   }
 
   /// The part of a text that says what happened, without the names of servers, keys and reasons around it.
