@@ -98,6 +98,10 @@ struct FitCheck {
     var cause = totals.cause
     if verdict.differs(.byteHitRatio), !verdict.differs(.traffic) {
       cause = "its caches are not like the logged ones (--disk, cdn.edge.policy)"
+      if let hits, hits.sharesTokens, hitRatio ?? 1 < hits.ratio {
+        cause =
+          "viewers share tokens for a while, and simulated ones do not; a key without tokens saves less than predicted"
+      }
     } else if !verdict.differs(.hours), !verdict.differs(.traffic) {
       cause = hasLive ? "a live crowd is spread out, or has another bit rate" : "sessions fetch at another pace"
     } else if choosesRungs, 0..<0.5 ~= verdict.row(.traffic)?.relativeDifference ?? -1 {

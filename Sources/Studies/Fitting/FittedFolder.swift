@@ -52,7 +52,9 @@ struct FittedFolder {
       if let warning = check.warning { FitWarning.post(warning, in: &scenario) }
       if let logged = hits?.warmRatio {
         FitWarning.store(hitRatio: logged, in: &scenario)
-        if check.warning == nil, let later = check.laterHitRatio { FitWarning.check(hitRatio: later, against: logged) }
+        if check.warning == nil, let later = check.laterHitRatio {
+          FitWarning.check(hitRatio: later, against: logged, hasTokens: hits?.sharesTokens == true)
+        }
       }
       if let page { try folder.write(page.html(with: check), to: FitPage.fileName) }
       try folder.write(scenario.editableText() + "\n", to: file)

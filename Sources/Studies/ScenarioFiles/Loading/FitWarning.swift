@@ -1,4 +1,5 @@
 import Reporting
+import Scenarios
 package import TextFormats
 
 /// The warning that a fitted scenario differs from its source; it is kept in a comment of the scenario.
@@ -30,18 +31,19 @@ package enum FitWarning {
     guard let logged = stored(hitsKey, in: file.document, tables: file.openedFiles).flatMap(Double.init),
       0...1 ~= logged
     else { return }
-    check(hitRatio: hitRatio, against: logged)
+    check(hitRatio: hitRatio, against: logged, hasTokens: file.scenario.cdn.edge.cache.sessionKeys.token > 0)
   }
 
   /// Warns if today's design misses the logged byte hit ratio on the days of a comparison.
-  package static func check(hitRatio: Double, against logged: Double) {
+  package static func check(hitRatio: Double, against logged: Double, hasTokens: Bool) {
     guard abs(hitRatio - logged) > hitTolerance else { return }
     WarningLog.post(
       RunWarning(
         code,
         "today's design has a byte hit ratio of \(DisplayNumber.percent(hitRatio)) on the compared days, and the log "
-          + "\(DisplayNumber.percent(logged)), so savings may be too \(hitRatio > logged ? "low" : "high") (check the "
-          + "disks and cdn.edge.policy, or fit a longer log)"))
+          + "\(DisplayNumber.percent(logged)), so savings may be too \(hitRatio > logged ? "low" : "high") ("
+          + (hasTokens && hitRatio < logged ? "tokens that viewers share cause this; otherwise " : "")
+          + "check the disks and cdn.edge.policy, or fit a longer log)"))
   }
 
   private static func stored(_ key: String, in document: JSONText, tables: [OpenedFile]) -> String? {
