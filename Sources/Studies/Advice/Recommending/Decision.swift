@@ -127,7 +127,8 @@ package struct Decision {
     let best = equals.min { effort($0) < effort($1) } ?? first
     // A candidate that was not repeated is taken to be as uncertain as the runner-up.
     let margin = subset.ranked.dropFirst().first?.deficit?.halfWidth ?? 0
-    let unrepeated = (firstRanking.subset?.ranked ?? []).filter { $0.isContender || $0.deficit?.mean ?? 0 < margin }
+    let unrepeated = (firstRanking.subset?.ranked ?? [])
+      .filter { firstRanking.hasIntervals && $0.isContender || $0.deficit?.mean ?? 0 < margin }
       .map(\.alternative).filter { values[$0].isEmpty }
     winner = best
     twins = equals.filter { $0 != best }
