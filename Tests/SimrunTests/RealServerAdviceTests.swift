@@ -54,7 +54,7 @@ struct RealServerAdviceTests {
     Set(try shell("awk -F, '$5 ~ /\(actions)/ { print $7 }' p/placement.csv").split(separator: "\n"))
   }
 
-  @Test("expiry is no eviction", arguments: [("EXPIRED", false), ("REVALIDATED", true)])
+  @Test("expiry is no eviction", arguments: [("EXPIRED", false), ("STALE", false), ("REVALIDATED", true)])
   func expiry(status: String, revalidates: Bool) throws {
     try writeLog(expired: status)
     let scenario = try shell("\(Self.fit) > said; cat m/s.json")
@@ -76,21 +76,93 @@ struct RealServerAdviceTests {
     try writeLog(query: { "?token=a\($0)" })
     let output = try shell(Self.fit)
     #expect(output.contains("100 % of the traffic never hits"))
-    #expect(!output.contains("--columns"))
+    #expect(!output.contains("--columns") && !output.contains("stores nothing"))
   }
 
-  @Test("the cure is a row of its own, and no active line drops a token", .long)
+  @Test("a stale response that starts no fetch is a hit", arguments: ["UPDATING", "HIT-STALE", "stale"])
+  func staleHits(status: String) throws {
+    try writeLog(expired: status)
+    #expect(try !shell("\(Self.fit) > said; cat m/s.json").contains(#""ttl""#))
+  }
+
+  @Test("a cache that stores nothing is named, its queries are not blamed, and no policy hits", .long)
+  func slowTierNothingStored() throws {
+    try writeLog(query: Self.mixedQuery)
+    let output = try shell("sed -i -E 's/HIT|EXPIRED/MISS/' edge.log; \(Self.fit)").unwrapped
+    #expect(output.contains("the cache stores nothing") && output.matches(of: /warning/).count == 1)
+    #expect(!output.contains("never hits") && !output.contains("not in the log"))
+    #expect(try shell(Self.compare).contains("no directive helps"))
+    let ratios = try shell("grep ,all,byte_hit_ratio, a/summary.csv").split(separator: "\n")
+    #expect(ratios.count == 5 && ratios.allSatisfy { $0.contains(/byte_hit_ratio,+0(,|$)/) })
+  }
+
+  @Test("a site that stores nothing leaves the others their disks")
+  func oneSiteStoresNothing() throws {
+    try writeLog()
+    let output = try shell(
+      "sed -E 's/HIT|EXPIRED/MISS/; s/ 10/ 11/' edge.log > bad.log; \(Self.fit) bad.log; cat m/sites.csv")
+    #expect(output.contains("edge,0.5,300MB") && output.contains("bad,0.5,0B") && !output.contains("not recognised"))
+  }
+
+  @Test(
+    "quiet hours at the ends of a log belong to its days, and busy ones do not",
+    arguments: [("h >= 5", true), ("h >= 2 && h < 22", true), ("t < 90", false), ("t < 30 || t > 45 && t < 90", false)])
+  func wholeDays(kept: String, isWhole: Bool) throws {
+    try writeLog()
+    try shell("awk '{ t = ($1 - 1772409600) / 3600; h = t % 24 } \(kept)' edge.log > cut; mv cut edge.log")
+    let scenario = try shell("\(Self.fit) > said; cat m/s.json")
+    #expect(scenario.contains(#""length": "4d""#) == isWhole)
+    #expect(scenario.contains(#""start": "00:00"#))
+  }
+
+  private func activeLines(_ files: String) throws -> String { try shell("sed '/^#/d; /^$/d' a/\(files).conf") }
+
+  @Test("each change of the key is a comment with its own saving", .long)
   func slowTierDirectives() throws {
     try writeLog(query: Self.mixedQuery)
     let output = try shell("\(Self.fit); \(Self.compare)").unwrapped
-    #expect(output.contains(/lru +true +0 +0\.2/))
-    #expect(output.contains("a cache key without them saves another $"))
+    #expect(output.matches(of: /a cache key without (it|them) saves another \$/).count == 2)
+    let steps = try shell("cat a/deploy.csv")
+    #expect(steps.contains(/Configure,.*revalidate=true.*cmcd=0\.2.*token=0\.2/))
+    #expect(steps.contains(/CMCD,.*cmcd=0[^.].*token=0\.2/))
+    #expect(try activeLines("nginx-edge-location") == "proxy_cache_lock on;\nproxy_cache_revalidate on;\n")
     let location = try shell("cat a/nginx-edge-location.conf")
-    let active = location.split(separator: "\n").filter { !$0.hasPrefix("#") }
-    #expect(active.contains("proxy_cache_revalidate on;"))
-    #expect(active.filter { $0.contains("_key") } == ["proxy_cache_key $scheme$proxy_host/$host$uri_without_cmcd;"])
-    #expect(!active.contains { $0.contains("proxy_cache_valid") })
-    #expect(location.contains("\n# proxy_cache_key $scheme$proxy_host/$host$uri?v=$arg_v;"))
+    #expect(location.contains("\n# proxy_cache_key $scheme$proxy_host$uri?v=$arg_v;"))
+    #expect(location.matches(of: /ONLY IF the edge checks access itself/).count == 2)
+  }
+
+  @Test(
+    "no server gets an active key or lifetime, or the saving of one", .long,
+    arguments: ["session_keys.cmcd=0", "ttl=9d"])
+  func slowTierKeyAndLifetime(change: String) throws {
+    try writeLog(query: Self.mixedQuery)
+    let designs = "--vary cdn.edge.policy=nginx:min-uses=2,varnish,trafficserver --vary cdn.edge.\(change)"
+    #expect(try shell("\(Self.fit); \(Self.compare) \(designs)").unwrapped.contains("has an unknown saving"))
+    #expect(try !activeLines("*").contains(/proxy_cache |_key|_valid|CMCD|ttl|revalidate/))
+    #expect(try shell("grep -l 'A hit skips the origin' a/*.conf | wc -l") == "5\n")
+  }
+
+  @Test(
+    "with a token that all viewers share for a day, only --vary changes the admission", .long,
+    arguments: ["lru", "nginx:inactive=1h", "nginx:inactive=1h,min-uses=2", "trafficserver"])
+  func slowTierDailyTokens(policy: String) throws {
+    try writeLog(query: { "?token=a\($0 / 60)" })
+    let compare = "\(Self.compare) --set cdn.edge.policy=\(policy)"
+    try shell("\(Self.fit); \(compare)")
+    let rules = try activeLines("*").matches(of: /min_uses \d|cache_promote/).map { String($0.output) }
+    #expect(Set(rules) == (policy.hasSuffix("=2") ? ["min_uses 2"] : []))
+    try shell("\(Self.compare) --vary cdn.edge.policy=nginx:min-uses=4; grep -q 'caution: if viewers' a/deploy.csv")
+    #expect(try activeLines("nginx-edge-location").contains("proxy_cache_min_uses 4;"))
+  }
+
+  @Test("a far worse design that ran only once is not marked as a contender", .long)
+  func slowTierUnrepeatedDesigns() throws {
+    try writeLog(query: Self.mixedQuery)
+    let compare = Self.compare.replacing("--replications 1", with: "--set cdn.prices.midgress_per_gb=0.09")
+    let rows = try shell("\(Self.fit) > said; \(compare)").split(separator: "\n").filter {
+      $0.contains(/\s0\.2\d+ +\$/)
+    }
+    #expect(rows.count == 3 && !rows.contains { $0.contains("*") }, "\(rows)")
   }
 
   @Test("Traffic Server is offered cache_promote, and Varnish gets a file", .long)

@@ -13,6 +13,10 @@ package struct Deployment {
     let decision: Decision
     let candidate: Int
     let fact: Fact
+    /// `false` if the candidate's saving needs more than the step.
+    var hasSaving = true
+
+    var saving: Double { hasSaving ? Deployment.saving(of: candidate, in: decision) : .nan }
   }
 
   private static let fileName = schema.fileName
@@ -25,9 +29,7 @@ package struct Deployment {
     [
       .text("step", "The label of the line in the summary.") { $0.fact.label },
       .text("configuration", "The design.") { $0.decision.name($0.candidate) },
-      .number("saving_per_year", "Its saving, from the same runs as ranking.csv.") {
-        Self.saving(of: $0.candidate, in: $0.decision)
-      },
+      .number("saving_per_year", "Its saving, from the same runs as ranking.csv.") { $0.saving },
       .text("text", "The line of the summary.") { $0.fact.text },
     ]
   }
@@ -60,19 +62,13 @@ package struct Deployment {
         try PlacementPlan($0, isRequested: isPlanRequested, previous: previousPlan)
       }
       guard var fact = plan?.fact else { continue }
-      if dropsTokens(candidate, in: decision), !fact.text.hasSuffix(PlacementPlan.tokenCondition) {
-        fact.text += "; " + PlacementPlan.tokenCondition
-      }
       if candidate != decision.winner { fact.text += " (\(choices.subject([decision.name(candidate)])))" }
       steps.append(Step(decision: decision, candidate: candidate, fact: fact))
     }
   }
 
   /// The lines of the result; a configuration that costs more than today's is only on the page.
-  package var facts: [Fact] {
-    steps.filter { $0.fact.label == PlacementPlan.label || !(Self.saving(of: $0.candidate, in: $0.decision) < 0) }
-      .map(\.fact)
-  }
+  package var facts: [Fact] { steps.filter { $0.fact.label == PlacementPlan.label || !($0.saving < 0) }.map(\.fact) }
 
   package static func facts(storedIn folder: ResultFolder) throws -> [Fact] {
     try folder.records(fileName).map { Fact($0["step"], $0["text"]) }
@@ -97,29 +93,44 @@ package struct Deployment {
     files[decision.name(candidate)]?.scenario.cdn.edge.cache.sessionKeys ?? SessionKeySettings()
   }
 
-  private func dropsTokens(_ candidate: Int, in decision: Decision) -> Bool {
-    keys(of: candidate, in: decision).token < keys(of: decision.reference, in: decision).token
+  /// Whether a setting is about the cache key or a lifetime.
+  private static func isLeftToUser(_ path: String) -> Bool {
+    [".session_keys", ".ttl", ".stale_"].contains { path.contains($0) }
   }
 
-  /// The same design with today's tokens in its cache key, which is what the active lines give; `nil` if it was not run.
-  private func keepingTokens(_ candidate: Int, in decision: Decision) -> Int? {
-    guard dropsTokens(candidate, in: decision) else { return candidate }
+  /// The design that a candidate's active lines give, which has today's key and lifetimes; `nil` if it was not run.
+  ///
+  /// - Parameter dropped: what the user also takes out of the key.
+  private func deployed(
+    _ candidate: Int, without dropped: [WritableKeyPath<SessionKeySettings, Double>] = [], in decision: Decision
+  ) -> Int? {
+    var wanted = keys(of: decision.reference, in: decision)
+    for part in dropped { wanted[keyPath: part] = 0 }
+    func lifetimes(_ design: Int) -> [[SimDuration]] {
+      let tiers = files[decision.name(design)]?.scenario.cdn.tiers ?? []
+      return tiers.map { [$1.timeToLive, $1.staleWhileRevalidate, $1.staleIfError] }
+    }
     return decision.runs.indices.first { other in
-      !dropsTokens(other, in: decision)
-        && decision.keys(thatDiffer: other, candidate).map { decision.settings.paths[$0] } == [
-          SessionKeySettings.tokenPath
-        ]
+      decision.keys(thatDiffer: other, candidate).allSatisfy { Self.isLeftToUser(decision.settings.paths[$0]) }
+        && keys(of: other, in: decision) == wanted
+        && zip(lifetimes(other), lifetimes(decision.reference)).allSatisfy(==)
     }
   }
 
-  /// What a candidate gains by a key without tokens, in words.
-  private func tokenGain(of candidate: Int, in decision: Decision) -> String {
-    guard let active = keepingTokens(candidate, in: decision) else { return "is needed for this design" }
-    guard active != candidate else {
-      return "lets those sessions hit; 'simrun compare' without --vary gives its saving"
+  private typealias KeyGain = (design: Int, words: String)
+
+  /// What a key without CMCD adds to a candidate's active lines, and then one without tokens, as far as they were run.
+  private func keyGains(of candidate: Int, in decision: Decision) -> (cmcd: KeyGain?, tokens: KeyGain?) {
+    func gain(from old: Int?, to new: Int?) -> KeyGain? {
+      guard let old, let new, old != new else { return nil }
+      let gain = Self.saving(of: new, in: decision) - Self.saving(of: old, in: decision)
+      let verb = (gain < 0 ? "costs" : "saves") + (old == decision.reference ? "" : " another")
+      return (new, "\(verb) \(decision.candidates.currency.text(abs(gain))) a year")
     }
-    let gain = Self.saving(of: candidate, in: decision) - Self.saving(of: active, in: decision)
-    return "\(gain < 0 ? "costs" : "saves") another \(decision.candidates.currency.text(abs(gain))) a year"
+    let (active, cmcd) = (deployed(candidate, in: decision), deployed(candidate, without: [\.cmcd], in: decision))
+    let both = gain(from: cmcd ?? active, to: deployed(candidate, without: [\.cmcd, \.token], in: decision))
+    let tokens = both ?? gain(from: active, to: deployed(candidate, without: [\.token], in: decision))
+    return (gain(from: active, to: cmcd), tokens)
   }
 
   /// The tiers whose policy, admission, revalidation or cache key a candidate changes; empty unless real servers can follow in all of them.
@@ -132,8 +143,7 @@ package struct Deployment {
         && old.cdn.tiers.contains {
           $0.key == key
             && (($0.cache.policy, $0.cache.admission) != (cache.policy, cache.admission)
-              || !ServerSetup.cures(from: $0.cache, to: cache).isEmpty
-              || cache.sessionKeys.token < $0.cache.sessionKeys.token)
+              || $0.cache.refetches && cache.revalidates || cache.sessionKeys.share < $0.cache.sessionKeys.share)
         }
     }
     let setups = changed.compactMap { key, cache in ServerSetup(cache).map { (String(key.trimmingPrefix("cdn.")), $0) }
@@ -148,8 +158,9 @@ package struct Deployment {
       decision.keys(thatDiffer: decision.reference, candidate).map {
         (settings.paths[$0], settings.values[candidate][$0])
       }
-      .filter { setting in
-        ![".policy", ".admission", ".forecaster", ".revalidate", ".cmcd", ".token"].contains(where: setting.0.hasSuffix)
+      .filter { path, _ in
+        !Self.isLeftToUser(path)
+          && ![".policy", ".admission", ".forecaster", ".revalidate"].contains(where: path.hasSuffix)
       }
     }
     let possible = ranked.filter {
@@ -158,16 +169,18 @@ package struct Deployment {
     let today = files[decision.name(decision.reference)]?.scenario.cdn.tiers ?? []
     // LRU is the default, and says nothing about the software.
     let ownSoftware = today.filter { $0.cache.policy != "lru" }.compactMap { ServerSetup($0.cache)?.software }
-    // Today's hardware comes first, then a design whose active lines were run, then a saving with today's software.
-    func distance(_ candidate: Int) -> Int {
+    // Today's hardware comes first, then a saving with today's software, then the rank of the active lines.
+    func distance(_ candidate: Int) -> (Int, Int) {
+      let active = deployed(candidate, in: decision) ?? candidate
       let isOwn = changes(by: candidate, in: decision).allSatisfy { ownSoftware.contains($0.setup.software) }
-      return (otherChanges(candidate).isEmpty ? 0 : 4) + (keepingTokens(candidate, in: decision) == nil ? 2 : 0)
-        + (isOwn && Self.saving(of: candidate, in: decision) > 0 ? 0 : 1)
+      let saves = Self.saving(of: active, in: decision) > 0
+      return (
+        (otherChanges(candidate).isEmpty ? 0 : 2) + (isOwn && saves ? 0 : 1), ranked.firstIndex(of: active) ?? .max
+      )
     }
-    let candidates = possible.map { ($0, distance($0)) }.sorted { $0.1 < $1.1 }.map { candidate, _ in
-      // The same files give a design with and without tokens, and name the saving of both.
-      possible.first { $0 != candidate && keepingTokens($0, in: decision) == candidate } ?? candidate
-    }
+    // Lines that were run only with another key or lifetime may do harm with today's.
+    let measured = possible.filter { deployed($0, in: decision) != nil }
+    let candidates = (measured.isEmpty ? possible : measured).map { ($0, distance($0)) }.sorted { $0.1 < $1.1 }.map(\.0)
     guard let best = candidates.first else { return }
     var (written, names) = (Set<[String]>(), [String]())
     for candidate in candidates {
@@ -182,10 +195,11 @@ package struct Deployment {
         }
       }
     }
-    let servers = changes(by: best, in: decision).map { $1.words + ($0 == "edge" ? "" : " at the \($0) tier") }
+    let setups = changes(by: best, in: decision)
+    let servers = setups.map { $1.words + ($0 == "edge" ? "" : " at the \($0) tier") }
     let new = files[decision.name(best)]?.scenario.cdn.tiers ?? []
-    let cures = zip(today, new).flatMap { ServerSetup.cures(from: $0.cache, to: $1.cache) }.withoutRepeats
-    let active = keepingTokens(best, in: decision) ?? best
+    let cures = zip(today, new).contains { $0.cache.refetches && $1.cache.revalidates } ? ["revalidation"] : []
+    let active = deployed(best, in: decision) ?? best
     let design = (servers + cures + otherChanges(best).map { SettingWords.setting($0.path, $0.value) }).joined(
       separator: ", ")
     let saving = Self.saving(of: active, in: decision)
@@ -193,17 +207,27 @@ package struct Deployment {
       saving > 0
       ? "\(design) saves \(decision.candidates.currency.text(saving)) a year"
       : "no compared setting saves money: \(design) costs \(saving < 0 ? "\(decision.candidates.currency.text(-saving)) a year more" : "the same")"
-    if active != best, saving <= 0 { text = "\(design) saves nothing while the cache key has tokens" }
+    if measured.isEmpty {
+      text = "\(design) has an unknown saving, because it was not run with today's key and lifetime"
+    }
     if let upgrade = decision.upgrades[active] { text += ", after adding \(upgrade.items)" }
     if let objection = decision.objections[active] { text += ", and is \(Objection.kinds(of: [objection]))" }
     if !decision.assumptions.isEmpty { text += ", with \(SettingWords.list(decision.assumptions))" }
+    if keys(of: decision.reference, in: decision).token > 0, setups.contains(where: \.setup.delaysStoring) {
+      text += "; caution: \(ServerSetup.tokenCaution)"
+    }
+    if active == decision.reference { text = "keep your settings while the cache key stays as it is" }
+    text += " (\(names.joined(separator: ", ")))"
+    if directives.isEmpty { text = "no directive helps a cache that stores nothing (its disk is 0 in the scenario)" }
     steps.append(
-      Step(decision: decision, candidate: active, fact: Fact("Configure", "\(text) (\(names.joined(separator: ", ")))"))
-    )
-    guard dropsTokens(best, in: decision) else { return }
-    let tokens =
-      "a cache key without them \(tokenGain(of: best, in: decision)), but the edge must check them first, so that line is commented out"
-    steps.append(Step(decision: decision, candidate: best, fact: Fact("Tokens", tokens)))
+      Step(decision: decision, candidate: active, fact: Fact("Configure", text), hasSaving: !measured.isEmpty))
+    let gains = keyGains(of: best, in: decision)
+    var conditions = "but only use it if the edge checks access itself and responses do not differ by request headers"
+    for case (let label, let part, let gain?) in [("CMCD", "it", gains.cmcd), ("Tokens", "them", gains.tokens)] {
+      let fact = Fact(label, "a cache key without \(part) \(gain.words), \(conditions)")
+      steps.append(Step(decision: decision, candidate: gain.design, fact: fact))
+      if facts.last?.label == label { conditions = "on the same conditions" }
+    }
   }
 
   /// A file for each disk size that the servers of a tier have.
@@ -216,9 +240,9 @@ package struct Deployment {
     let servers = Topology(whole).links.filter { $0.kind.rawValue == tier }.compactMap { link in
       link.cache.map { (name: link.name, bytes: $0.diskBytes / Int64($0.servers)) }
     }.filter { $0.bytes > 0 }
-    // Tokens take names too, but a cache that they leave nearly without hits has nothing to lose to a small key zone.
-    let keepsHits = keys(of: decision.reference, in: decision).token <= 0.8
-    let sized = keepsHits ? keepingTokens(candidate, in: decision) ?? candidate : candidate
+    // Keys of sessions take names too, but a cache that they leave nearly without hits loses nothing to a small key zone.
+    let keepsHits = keys(of: decision.reference, in: decision).share <= 0.8
+    let sized = keepsHits ? deployed(candidate, in: decision) ?? candidate : candidate
     let figures = MetricSummary(decision.candidates.configurations[sized].replications)
     let counted = servers.compactMap { server in
       figures.mean(Metrics.nginx.names, entity: server.name).map { (bytes: server.bytes, names: $0) }
@@ -231,11 +255,13 @@ package struct Deployment {
       keys(of: sized, in: decision).share > 0
       ? .infinity : Double(catalog.segmentCount) * (1 + catalog.requestsPerAudioObject)
     let sizes = servers.map(\.bytes).withoutRepeats
-    var today = ServerSetup.Today(tokenGain: tokenGain(of: candidate, in: decision))
-    if tier == "edge" {
-      today.keys = keys(of: decision.reference, in: decision)
-      today.isRecognised = file.scenario.cdn.edge.logMismatch == 0
-    }
+    let old = files[decision.name(decision.reference)]?.scenario.cdn.tiers.first { $0.key == "cdn.\(tier)" }?.cache
+    let gains = keyGains(of: candidate, in: decision)
+    let today = ServerSetup.Today(
+      keys: old?.sessionKeys ?? SessionKeySettings(), minUses: old.flatMap(ServerSetup.init)?.minUses ?? 1,
+      gains: (gains.cmcd?.words, gains.tokens?.words))
+    let saves = deployed(candidate, in: decision).map { Self.saving(of: $0, in: decision) > 0 } == true
+    let cautions = (saves ? [] : ["# The comparison showed no saving for the active lines."]) + setup.cautions
     return sizes.flatMap { bytes in
       let names = counted.filter { $0.bytes == bytes }.map(\.names).max() ?? namesPerByte * Double(bytes)
       let places = servers.filter { $0.bytes == bytes }.map(\.name)
@@ -245,7 +271,7 @@ package struct Deployment {
         ["# \(setup.words), for each server with \(size) at:"] + listed.map { "#   \(Self.comment($0))" }
       let stem = "\(setup.software)-\(tier)\(sizes.count == 1 ? "" : "-\(size)")"
       return setup.directives(diskBytes: bytes, names: min(names, mostNames), today: today).map {
-        ("\(stem)\($0.ending).conf", (heading + $0.lines).joined(separator: "\n") + "\n")
+        ("\(stem)\($0.ending).conf", (heading + cautions + $0.lines).joined(separator: "\n") + "\n")
       }
     }
   }

@@ -1,20 +1,13 @@
 import Scenarios
-import SimEngine
 
-/// The two files that an nginx includes: one in `http`, and one in the location of on-demand segments.
-///
-/// No active line takes a token out of the cache key or overrides the origin's headers.
+/// The two files that an nginx includes: one in `http`, and one in the location that already caches segments.
 struct NginxIncludes {
   /// What follows the zone's name in `proxy_cache_path`.
   let sizes: String
-  let minUses: Int
-  let validity: String
+  /// The line with `proxy_cache_min_uses`.
+  let admission: String
   let cache: CacheSettings
   let today: ServerSetup.Today
-
-  private var keys: SessionKeySettings { today.keys }
-
-  private static let keyStart = "proxy_cache_key $scheme$proxy_host/$host"
 
   var http: [String] {
     let path = """
@@ -26,51 +19,40 @@ struct NginxIncludes {
       proxy_cache_path YOUR_PATH YOUR_LEVELS use_temp_path=off keys_zone=YOUR_ZONE:\(sizes);
       """
     let map = #"""
-      map $request_uri $uri_without_cmcd {
-          "~^([^?]*)\?CMCD=[^&]*$"         $1;
-          "~^([^?]*\?)CMCD=[^&]*&(.*)$"    $1$2;
-          "~^([^?]*\?.*)&CMCD=[^&]*(.*)$"  $1$2;
-          default                          $request_uri;
-      }
+      # Only for the key without CMCD, whose conditions are in the location's file:
+      # map $request_uri $uri_without_cmcd {
+      #     "~^([^?]*)\?CMCD=[^&]*$"         $1;
+      #     "~^([^?]*\?)CMCD=[^&]*&(.*)$"    $1$2;
+      #     "~^([^?]*\?.*)&CMCD=[^&]*(.*)$"  $1$2;
+      #     default                          $request_uri;
+      # }
       """#
-    return keys.cmcd > 0 ? [path, "", map] : [path]
+    return today.keys.cmcd > 0 ? [path, "", map] : [path]
   }
 
   var location: [String] {
     let common = """
-      # Include this file where you proxy on-demand segments, in place of the same directives.
-      # It must not apply to playlists, encryption keys or live segments. YOUR_ZONE is your zone's name.
-      proxy_cache YOUR_ZONE;
-      proxy_cache_min_uses \(minUses);
+      # Include this file in the location that already caches segments, in place of the same directives.
+      # Keep your proxy_cache, proxy_cache_key and proxy_cache_valid. Add no location: it can bypass access checks.
+      # If the location also serves live streams, delete the next two lines.
+      \(admission)
       proxy_cache_lock \(cache.coalesces ? "on" : "off");
 
-      # This needs ETag or Last-Modified from the origin. A longer max-age there saves the requests too.
-      proxy_cache_revalidate on;
-
-      # The lifetime if the origin sends none. For that long, a copy is served without the origin's checks,
-      # so keep your own value if it checks cookies, headers or the expiry of tokens.
-      \(today.mayExtendLifetime ? "" : "# ")proxy_cache_valid 200 206 \(validity);
+      # This needs ETag or Last-Modified from the origin.\(cache.refetches ? " It was not part of the compared design." : "")
+      \(cache.refetches ? "# " : "")proxy_cache_revalidate on;
       """
-    return [common] + (keys.share > 0 ? keyLines : [])
-  }
-
-  private var keyLines: [String] {
-    var lines = [
-      "", "# A new key empties the cache. If your key has more, such as a cookie or $slice_range, append that.",
+    let names = today.keys.contentParameters
+    let usable = names.filter { $0.wholeMatch(of: #/[A-Za-z0-9_]+/#.matchingSemantics(.unicodeScalar)) != nil }
+    let query = usable.map { "\($0)=$arg_\($0)" } + (usable == names ? [] : ["$YOUR_OTHER_PARAMETERS"])
+    let key = """
+      # Keep all else that selects content in your key, such as $host, a parameter or $slice_range.
+      # proxy_cache_key $scheme$proxy_host
+      """
+    let cmcd = ["# Also enable the map in the file for the http block.", "\(key)$uri_without_cmcd;"]
+    let tokens = [
+      "# A token in the path must be rewritten out of $uri.",
+      "\(key)$uri\(query.isEmpty ? "" : "?" + query.joined(separator: "&"));",
     ]
-    if keys.cmcd > 0 { lines.append("\(Self.keyStart)$uri_without_cmcd;") }
-    guard keys.token > 0 else { return lines }
-    let usable = keys.contentParameters.filter {
-      $0.wholeMatch(of: #/[A-Za-z0-9_]+/#.matchingSemantics(.unicodeScalar)) != nil
-    }
-    let query = usable.map { "\($0)=$arg_\($0)" } + (usable == keys.contentParameters ? [] : ["$YOUR_OTHER_PARAMETERS"])
-    let tokens = """
-      # A key without tokens \(today.tokenGain).
-      # Enable it\(keys.cmcd > 0 ? ", in place of the line above," : "") ONLY IF the edge checks every token, as with secure_link.
-      # Otherwise anyone gets a cached segment without a token. The key must keep each parameter that
-      # selects content, and a token in the path must be rewritten out of $uri.
-      # \(Self.keyStart)$uri\(query.isEmpty ? "" : "?" + query.joined(separator: "&"));
-      """
-    return lines + [tokens]
+    return [common] + today.keyAdvice(cmcd: cmcd, tokens: tokens)
   }
 }

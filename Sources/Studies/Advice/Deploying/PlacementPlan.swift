@@ -50,10 +50,7 @@ package struct PlacementPlan {
     let filesBySite = night.siteNames.indices.map(night.files)
     previous?.warnAboutRenamedFiles(in: filesBySite)
     describe(Array(filesBySite.joined()))
-    if scenario.cdn.edge.cache.sessionKeys.token > 0 { remarks.append(Self.tokenCondition) }
   }
-
-  static let tokenCondition = "serve them only if the edge checks tokens"
 
   /// Names the midnight nearest to the end of the record, so that the hour of a nightly job does not matter.
   private static func night(after scenario: Scenario) -> String? {
@@ -85,6 +82,7 @@ package struct PlacementPlan {
     if case let unknown = wanted.count(where: \.path.isEmpty), unknown > 0 {
       remarks.append("no path could be derived for \(unknown) of \(wanted.count)")
     }
+    if !wanted.allSatisfy(\.path.isEmpty) { remarks.append("only for content without tokens or other access control") }
   }
 
   package var fact: Fact {

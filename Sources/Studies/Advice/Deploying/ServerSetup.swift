@@ -1,30 +1,35 @@
 import CDNModel
-import Scenarios
+package import Scenarios
 import SimEngine
 import TextFormats
 
 /// A cache as the configuration of a real server.
-struct ServerSetup {
+///
+/// A log does not show who may see what, so no active line sets a cache key or a lifetime, or turns caching on.
+package struct ServerSetup {
   enum Software: String, CaseIterable {
     case nginx, varnish, trafficserver
   }
 
   /// What the lines must respect of the server that they are for.
   struct Today {
-    var keys = SessionKeySettings()
-    /// What a key without tokens gains, in words.
-    var tokenGain = ""
-    var isRecognised = true
+    let keys: SessionKeySettings
+    let minUses: Int
+    /// What a key without each gains, in words.
+    let gains: (cmcd: String?, tokens: String?)
 
-    /// A longer lifetime would outlast tokens, and an unknown cache may not store anything for a reason.
-    var mayExtendLifetime: Bool { keys.token == 0 && isRecognised }
+    /// The comments on the cache key, each followed by a server's own lines.
+    func keyAdvice(cmcd: [String], tokens: [String] = []) -> [String] {
+      func advice(_ part: String, _ gain: String?) -> String {
+        """
 
-    var tokenAdvice: [String] {
-      guard keys.token > 0 else { return [] }
-      return [
-        "# A key without tokens \(tokenGain).",
-        "# Take them out ONLY IF the edge checks every token. A new key empties the cache.",
-      ]
+        # A key without \(part) \(gain ?? "lets more sessions hit; 'simrun compare' without --vary gives its saving").
+        # Use it ONLY IF the edge checks access itself, and responses do not differ by request headers,
+        # such as Cookie or Origin. Otherwise anyone gets another viewer's copy. A new key empties the cache.
+        """
+      }
+      return (keys.cmcd > 0 ? [advice("CMCD", gains.cmcd)] + cmcd : [])
+        + (keys.token > 0 ? [advice(keys.cmcd > 0 ? "tokens as well" : "tokens", gains.tokens)] + tokens : [])
     }
   }
 
@@ -41,7 +46,7 @@ struct ServerSetup {
   private static let zoneMargin = 1.5
 
   /// `nil` if no server can be configured like that.
-  init?(_ cache: CacheSettings) {
+  package init?(_ cache: CacheSettings) {
     // An nginx that never finds a file inactive is an LRU.
     let policy = ["lru": "nginx:inactive=365d", "fifo": "trafficserver"][cache.policy] ?? cache.policy
     guard cache.prefixSegments == 0, let choice = try? PolicyRegistry.standard.choice(policy),
@@ -70,6 +75,21 @@ struct ServerSetup {
     }
   }
 
+  package var minUses: Int { software == .nginx ? arguments.integer("min-uses") : 1 }
+  /// Whether a first miss may not be stored.
+  var delaysStoring: Bool { minUses > 1 || !promotion.isEmpty }
+
+  static let tokenCaution = "if viewers share tokens that change, this admission rule can lose most hits"
+
+  /// What every file says first.
+  var cautions: [String] {
+    [
+      "# Keep your own cache key and lifetime. A hit skips the origin's access checks until the copy expires",
+      "# or is evicted. "
+        + (software == .nginx ? "A longer inactive prolongs this, for the whole zone." : "More storage prolongs this."),
+    ] + (delaysStoring ? ["# Caution with tokens in the key: \(Self.tokenCaution)."] : []) + [""]
+  }
+
   /// The lines for one server, by the endings of their files' names.
   ///
   /// - Parameter names: the most names that it holds.
@@ -83,15 +103,17 @@ struct ServerSetup {
         arguments.isGiven("keys-zone")
         ? "\((arguments.bytes("keys-zone") + 1_023) >> 10)k"
         : "\(Int64((KeyZoneUse.zoneBytes(for: names * Self.zoneMargin) / 0x1p20).rounded(.up)))m"
-      let validity = cache.timeToLive > .zero ? cache.timeToLive : .day * 365
+      // A log with keys of sessions may not show the server's own value.
+      let keepsOwn = today.keys.share > 0 && today.minUses == 1 && !arguments.isGiven("min-uses")
       let includes = NginxIncludes(
         sizes: "\(zone) max_size=\(disk) inactive=\(Self.time(arguments.nanoseconds("inactive")))",
-        minUses: arguments.integer("min-uses"), validity: Self.time(validity.nanoseconds), cache: cache, today: today)
+        admission: keepsOwn ? "# Keep your own proxy_cache_min_uses." : "proxy_cache_min_uses \(minUses);",
+        cache: cache, today: today)
       let policy = [
         "# These lines give only the policy, for the http block of a new server with a single zone.",
         "# On a running server, use the files that end in -http.conf and -location.conf.",
         "proxy_cache_path /var/cache/nginx/video levels=1:2 use_temp_path=off keys_zone=video:\(includes.sizes);",
-        "proxy_cache_min_uses \(includes.minUses);",
+        includes.admission,
       ]
       return [("", policy), ("-http", includes.http), ("-location", includes.location)]
     case .varnish:
@@ -101,35 +123,24 @@ struct ServerSetup {
         "-s file,YOUR_PATH,\(disk)",
         "-p lru_interval=\(NumberText.shortest(Double(arguments.nanoseconds("lru-interval")) / 1e9))",
       ]
-      let keep =
-        cache.timeToLive > .zero ? ["# Keeps expired objects for revalidation.", "-p default_keep=2592000"] : []
+      let keep = ["# Keeps expired objects for revalidation, without serving them.", "-p default_keep=2592000"]
+      let revalidates = cache.timeToLive > .zero && cache.revalidates
       let cmcd = [
         "# In vcl_recv, take CMCD out of the key:",
         #"#   set req.url = regsub(req.url, "(?<=[?&])CMCD=[^&]*&|[?&]CMCD=[^&]*$", "");"#,
       ]
-      return [("", options + keep + (today.keys.cmcd > 0 ? cmcd : []) + today.tokenAdvice)]
+      return [("", options + (revalidates ? keep : []) + today.keyAdvice(cmcd: cmcd))]
     case .trafficserver:
       let buckets = admission.name == "promote" ? ["--buckets=\(admission.promotionBuckets(diskBytes: diskBytes))"] : []
       let plugin = "@plugin=cache_promote.so " + (promotion + buckets).map { "@pparam=\($0)" }.joined(separator: " ")
-      let plugins =
-        (today.keys.cmcd > 0 ? ["@plugin=cachekey.so @pparam=--exclude-params=CMCD"] : [])
-        + (promotion.isEmpty ? [] : [plugin])
       let storage = [
         "# In storage.config, with your own path; a new size empties the cache:",
         "/var/cache/trafficserver \(disk.uppercased())",
       ]
-      let remap = [
-        "# In remap.config, at the end of the rule for video\(today.keys.cmcd > 0 ? "; a new key empties the cache" : ""):",
-        plugins.joined(separator: " "),
-      ]
-      return [("", storage + (plugins.isEmpty ? [] : remap) + today.tokenAdvice)]
+      let remap = "# In remap.config, at the end of the existing rule for video:"
+      let cmcd = [remap, "#   @plugin=cachekey.so @pparam=--exclude-params=CMCD"]
+      return [("", storage + (promotion.isEmpty ? [] : [remap, plugin]) + today.keyAdvice(cmcd: cmcd))]
     }
-  }
-
-  /// The active lines that remove misses which no policy causes, in words.
-  static func cures(from old: CacheSettings, to new: CacheSettings) -> [String] {
-    (old.refetches && new.revalidates ? ["revalidation"] : [])
-      + (new.sessionKeys.cmcd < old.sessionKeys.cmcd ? ["a cache key without CMCD"] : [])
   }
 
   /// A duration as nginx writes it.

@@ -52,7 +52,9 @@ package struct PolicyComparison {
   private static func tier(of scenario: Scenario) -> (key: String, cache: CacheSettings)? {
     let cdn = scenario.cdn
     guard scenario.kind == .platform, ViewerSample.expectedSessions(scenario) > 0 else { return nil }
-    if cdn.edge.ownsSites, cdn.edge.typicalDiskBytes > 0, scenario.titleRouting?.uses(HotTitleSettings.edge) != false {
+    // A fitted cache that stores nothing has no disk, and the result says that no policy helps it.
+    let hasCaches = cdn.edge.typicalDiskBytes > 0 || scenario.viewers.recording != nil
+    if cdn.edge.ownsSites, hasCaches, scenario.titleRouting?.uses(HotTitleSettings.edge) != false {
       return ("cdn.edge", cdn.edge.cache)
     }
     return cdn.shield.flatMap { cdn.shieldsProviders && $0.cache.diskBytes > 0 ? ("cdn.shield", $0.cache) : nil }
