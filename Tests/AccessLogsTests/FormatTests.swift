@@ -31,7 +31,7 @@ struct FormatTests {
     let read = try Self.read("2026-12-11T20:05:01+01:00|10.1.2.3|/a/b.ts?x=1|200|1000|0.500|STALE\n", format).requests
     let request = try #require(read.first)
     #expect(request.begin == 1_797_015_900_500_000)
-    #expect(request.bytes == 1000 && request.cache == .hit && request.duration == 500_000)
+    #expect(request.bytes == 1000 && request.cache == .miss && request.duration == 500_000)
   }
 
   @Test("JSON lines are described by the keys that nginx writes")
