@@ -1,4 +1,6 @@
-/// A response with a byte range of an object.
+internal import AccessLogs
+
+/// A response with less than its whole object: a byte range, an aborted transfer, or no body.
 package struct RequestedPart: Sendable {
   var request: Int
   /// -1 where the input does not give it.
@@ -6,6 +8,11 @@ package struct RequestedPart: Sendable {
   var bytes: Int64
 
   var range: Range<Int64> { max(0, offset)..<max(0, offset) + bytes }
+
+  /// Whether a response without a range is shorter than its object, by more than logged headers vary.
+  static func isPart(_ sent: Int64, of size: Int64) -> Bool {
+    size - sent > min(size / 2, ContentVersions.headerBytes)
+  }
 }
 
 extension RequestTrace {

@@ -183,8 +183,8 @@ enum CacheVerb {
     guard let length = try invocation.quantity("slice", .byteSize, in: 1_024...1 << 40) else {
       guard trace.parts.count * 100 > trace.count else { return }
       return complain(
-        "simrun: \(trace.parts.count) responses are parts of files; a miss fetches the whole file unless --slice is given"
-          + ", or nginx is below min-uses"
+        "simrun: \(trace.parts.count) responses are parts of files or empty; a miss fetches the whole file unless "
+          + "--slice is given, or nginx is below min-uses"
       )
     }
     if case let unplaced = trace.parts.count(where: { $0.offset < 0 }), unplaced > 0 {
@@ -259,6 +259,7 @@ enum CacheVerb {
   private static func readTrace(_ invocation: Invocation, needsTimes: Bool, needsFiles: Bool) throws -> RequestTrace {
     var reader = TraceReader()
     reader.keepsFiles = needsFiles
+    reader.needsSizes = !invocation.flag("ignore-object-size")
     let format = invocation.text("format") ?? "auto"
     reader.format = TraceFormat(rawValue: format) ?? .log
     let paths = invocation.operands("TRACE")

@@ -5,7 +5,7 @@ internal import TextFormats
 ///
 /// Servers write a line when an answer ends, and in blocks; a cache is asked when the request begins. So requests are
 /// sorted by their beginning. Every request has the size of the whole object, because that is what
-/// a cache fetches and keeps, however much of it a viewer took. What a partial response has sent is kept beside it.
+/// a cache fetches and keeps, however much of it a viewer took. What a shorter response has sent is kept beside it.
 struct LoggedTrace {
   private struct Waiting {
     var begin: Int64
@@ -14,7 +14,7 @@ struct LoggedTrace {
     var bytes: UInt32
     var answer: LoggedAnswer
     var missesIfCached: Bool
-    /// Its place in `parts`; -1 for a whole object.
+    /// Its place in `parts`; -1 if `bytes` says what was sent.
     var part: Int32
   }
 
@@ -27,7 +27,7 @@ struct LoggedTrace {
   private let limit: Int
   private let keepsTimes: Bool
   private var waiting: [Waiting] = []
-  private var parts: [(offset: Int64, bytes: Int64)] = []
+  private var parts: [(offset: Int64, bytes: Int64, isRange: Bool)] = []
 
   init(name: String, limit: Int, keepsTimes: Bool) {
     trace = RequestTrace(name: name)
@@ -41,8 +41,9 @@ struct LoggedTrace {
       leftOut.add(.failed, example: "status \(request.status)")
       return
     }
-    let isPart = request.status == 206 || request.rangeStart >= 0 && request.status != 304
-    if isPart { parts.append((request.rangeStart, request.bytes)) }
+    let isRange = request.status == 206 || request.rangeStart >= 0 && request.status != 304
+    let isPart = !request.isWhole || request.bytes > UInt32.max
+    if isPart { parts.append((isRange ? request.rangeStart : 0, request.bytes, isRange)) }
     waiting.append(
       Waiting(
         begin: request.begin, object: request.object,
@@ -81,7 +82,9 @@ struct LoggedTrace {
     }
     var newContent = versions.starts[...]
     versionNote = versions.note
-    let partNumbers = parts.isEmpty ? [] : waiting.map(\.part)
+    let responses = waiting.map { (bytes: $0.bytes, part: $0.part) }
+    // A log may have only the sizes of the objects.
+    let hasSentBytes = responses.contains { $0.bytes > 0 } || parts.contains { $0.bytes > 0 }
     waiting = []
     let files = objects.filesOfFreeRanges()
     let wholes = zip(objects.wholes(), files).map { $1 < 0 ? $0 : $1 }
@@ -118,11 +121,15 @@ struct LoggedTrace {
         trace.keys.append(objects.key(of: object) &+ (generations[object] ?? 0) &* 0x9E37_79B9_7F4A_7C15)
         if let addresses { entries.append(addresses.entries[Int(trace.ids[index])]) }
       }
-      // A segment that is a fixed range of its file is a whole object.
-      if !parts.isEmpty, partNumbers[index] >= 0, objects.starts[object] < 0 || files[object] >= 0,
-        case let part = parts[Int(partNumbers[index])], part.bytes < sizes[object]
-      {
-        trace.parts.append(RequestedPart(request: kept, offset: part.offset, bytes: part.bytes))
+      let response = responses[index]
+      let sent =
+        response.part < 0 ? (offset: 0, bytes: Int64(response.bytes), isRange: false) : parts[Int(response.part)]
+      if hasSentBytes, sent.bytes < sizes[object] {
+        // A segment that is a fixed range of its file is a whole object.
+        let isRange = sent.isRange && (objects.starts[object] < 0 || files[object] >= 0)
+        if isRange || RequestedPart.isPart(sent.bytes, of: sizes[object]) {
+          trace.parts.append(RequestedPart(request: kept, offset: isRange ? sent.offset : 0, bytes: sent.bytes))
+        }
       }
       trace.ids[kept] = numbers[object]
       trace.bytes.append(sizes[object])

@@ -24,7 +24,8 @@ struct RangeColumns {
     sentHeaders = find(["responseheadersize"])
     status = find(["status", "statuscode"])
     hasObjectSizes = size == find(["objsize", "objectsize", "objectsizebytes", "filesize"])
-    guard size != nil, start != nil || header != nil || status != nil && sent != nil && sent != size else { return nil }
+    let hasSentBytes = sent != nil && sent != size && (status != nil || sent != find(["sent", "bytes"]))
+    guard size != nil, start != nil || header != nil || hasSentBytes else { return nil }
   }
 
   var named: [(name: String, column: Int)] {
@@ -56,7 +57,10 @@ struct RangeColumns {
     var (first, last, file) = try text.map(Self.numbers) ?? (start.flatMap(number), end.flatMap(number), nil)
     let status = try status.flatMap(number)
     // A server that answers 200 has ignored the range.
-    guard status == 206 || status != 200 && (first ?? last) != nil else { return nil }
+    guard status == 206 || status != 200 && (first ?? last) != nil else {
+      guard let sent = try sent.flatMap(number), RequestedPart.isPart(sent, of: size) else { return nil }
+      return (0, max(0, sent - (try sentHeaders.flatMap(number) ?? 0)), size)
+    }
     if hasObjectSizes { file = size }
     // `-500` stands for the last 500 bytes.
     if first == nil, let suffix = last { (first, last) = (max(0, (file ?? size) - suffix), nil) }

@@ -7,11 +7,11 @@ struct TextTraceParser {
   let layout: TraceLayout
 
   /// - Parameter columns: nil to go by the header, or else by position.
-  init(_ input: TextInput, columns: TraceColumns?, format: TraceFormat, findsFiles: Bool = false) throws {
+  init(_ input: TextInput, columns: TraceColumns?, format: TraceFormat, needs: TraceLayout.Needs) throws {
     let hints = TableLayout.Hints(
       columns: TraceLayout.knownNames, allowsBareData: true, delimiter: format == .lrb ? 0x20 : nil)
     table = try TableReader(input, hints)
-    layout = try TraceLayout(table, given: columns, findsFiles: findsFiles)
+    layout = try TraceLayout(table, given: columns, needs: needs)
   }
 
   /// Reads rows until the trace ends or the builder is full.
@@ -70,7 +70,10 @@ struct TextTraceParser {
           segment: segment > 0 ? try position(cells[segment - 1], segment - 1) : -1)
       }
       if let problem = builder.append(time: time, key: key, bytes: size) {
-        throw InputError(InputPlace(source: table.source, line: table.line), problem)
+        let untimed = "--columns id=\(idColumn)" + (sizeColumn > 0 ? ",size=\(sizeColumn)" : "")
+        throw InputError(
+          InputPlace(source: table.source, line: table.line), problem,
+          suggestion: time < builder.lastTime ? "sort the rows, or replay them as they stand with \(untimed)" : nil)
       }
       if rows == 0 { firstTime = time }
       rows += 1

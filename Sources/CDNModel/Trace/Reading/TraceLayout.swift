@@ -1,7 +1,15 @@
+internal import AccessLogs
 internal import TextFormats
 
-/// Which columns of a text trace are read, and in which unit: as given, as its header says, or by their position.
+/// Which columns of a text trace are read, and in which unit: as given, as its header and values say, or by their position.
 struct TraceLayout {
+  /// What the replay uses, besides the ids.
+  struct Needs {
+    var times = false
+    var sizes = true
+    var files = false
+  }
+
   private(set) var columns: TraceColumns
   private(set) var unitsPerSecond = 1.0
   private(set) var dateOrder: DateOrder?
@@ -17,28 +25,26 @@ struct TraceLayout {
   private static let idNames = [
     "objid", "objectid", "cachekey", "key", "object", "obj", "id", "name", "contentid", "url", "uri", "path", "lbn",
   ]
-  private static let sizeNames = [
-    "objsize", "objectsize", "size", "bytes", "length", "sizebytes", "objectsizebytes", "responsesize", "timesize",
-    "contentlength", "filesize", "valuesize", "valsize", "iosize", "requestsize",
-  ]
-  private static let titleNames = ["title", "titleid", "video", "videoid", "asset", "assetid"]
-  private static let renditionNames = ["rendition", "representation", "bitrate", "quality"]
-  private static let segmentNames = ["segment", "segmentnumber", "segmentindex", "chunk", "chunkindex", "position"]
+  private static let sizeNames =
+    [
+      "objsize", "objectsize", "size", "bytes", "length", "sizebytes", "objectsizebytes", "responsesize", "timesize",
+      "contentlength", "filesize", "valuesize", "valsize", "iosize", "requestsize",
+    ] + FieldNames.names(of: .bytes, .bytesWithHeaders, .wholeBytes)
+  static let titleNames =
+    ["title", "titleid", "video", "videoid", "asset", "assetid"]
+    + FieldNames.titles.split(separator: " ").map(String.init)
+  static let renditionNames = ["rendition", "representation", "bitrate", "quality"]
+  static let segmentNames = ["segment", "segmentnumber", "segmentindex", "chunk", "chunkindex", "position"]
   /// Columns of session exports and of daily plays.
   private static let viewingNames =
     ["plays", "views", "playcount", "viewcount", "sessions", "streams", "viewstart"]
     + ["watch", "watchtime", "playingtime", "playtime"].flatMap { name in
       ["", "s", "seconds", "ms", "minutes", "hours"].map { name + $0 }
     }
-  /// Names that are certainly none of the three.
-  private static let otherNames = [
-    "status", "statuscode", "op", "optype", "operation", "method", "ttl", "hit", "cachehit", "keysize", "keylen",
-    "keylength",
-  ]
 
   static let knownNames = timeNames + idNames + sizeNames
 
-  init(_ table: TableReader, given: TraceColumns?, findsFiles: Bool = false) throws(InputError) {
+  init(_ table: TableReader, given: TraceColumns?, needs: Needs) throws(InputError) {
     let keys = table.header.names.map(TableLayout.key)
     func find(_ names: [String]) -> Int? { names.lazy.compactMap(keys.firstIndex).first.map { $0 + 1 } }
     let named = [find(Self.timeNames), find(Self.idNames), find(Self.sizeNames)]
@@ -49,25 +55,24 @@ struct TraceLayout {
         suggestion: "simrun fit turns it into a scenario")
     }
     let roles = ["time", "id", "size"]
-    var chosen = given.map { [$0.time, $0.id, $0.size] } ?? named
-    var isGuess = [false, false, false]
     for index in roles.indices {
-      if let column = chosen[index], let other = named[index], other != column {
+      if let column = [given?.time, given?.id, given?.size][index], let other = named[index], other != column {
         InputWarnings.post(
           table.header.place(other - 1),
           "column \(other) is called '\(table.header.names[other - 1])', but the \(roles[index]) is read from column \(column)"
         )
       }
-      guard given == nil, chosen[index] == nil else { continue }
-      guard !named.contains(index + 1), index >= keys.count || !Self.otherNames.contains(keys[index]) else {
-        let usable = zip(roles, named).map { "\($0)=\($1.map(String.init) ?? "N")" }.joined(separator: ",")
-        throw InputError(
-          table.header.place, "no column is named as the \(roles[index])",
-          suggestion: "say where it is: --columns \(usable); time and size may be left out")
-      }
-      (chosen[index], isGuess[index]) = (index + 1, true)
     }
-    columns = TraceColumns(time: chosen[0], id: chosen[1] ?? 2, size: chosen[2])
+    let width = table.layout.rows.first?.count ?? 3
+    if let given {
+      columns = given
+    } else if keys.isEmpty {
+      columns = TraceColumns(size: needs.sizes || width > 2 ? 3 : nil)
+    } else {
+      columns = try TraceColumnSearch(table).complete(time: named[0], id: named[1], size: named[2], needs: needs)
+    }
+    let chosen = [columns.time, columns.id, columns.size]
+    var isGuess = zip(chosen, named).map { given == nil && $0 != $1 }
     var unit = ""
     if let time = columns.time {
       let times = table.layout.rows.compactMap { time <= $0.count ? $0[time - 1] : nil }
@@ -82,7 +87,7 @@ struct TraceLayout {
       if stated == nil && shown != nil { isGuess[0] = true }
       unit = " (\([1e3: "milliseconds", 1e6: "microseconds", 1e9: "nanoseconds"][unitsPerSecond] ?? "seconds"))"
     }
-    if findsFiles, let title = find(Self.titleNames) {
+    if needs.files, let title = find(Self.titleNames) {
       videoColumns = [title, find(Self.renditionNames) ?? 0, find(Self.segmentNames) ?? 0]
     }
     ranges = RangeColumns(size: columns.size, find: find)
@@ -97,9 +102,9 @@ struct TraceLayout {
     }
     summary =
       "read as a trace: \(table.source); " + (texts + fileTexts).joined(separator: ", ")
-      + (unused.isEmpty ? "" : "; not used: \(unused.prefix(12).joined(separator: ", "))")
+      + (unused.isEmpty ? "" : "; not used: \(unused.prefix(50).joined(separator: ", "))")
       + (isGuess.contains(true) ? " (? marks a guess; --columns overrides it)" : "")
-    if isGuess[2] { Self.checkSizes(table, column: columns.size ?? 3, id: columns.id) }
+    if given == nil, keys.isEmpty { Self.checkSizes(table, column: 3, id: 2) }
   }
 
   /// Warns of a column that was taken for the size by its position, and is no likely one.
@@ -117,8 +122,14 @@ struct TraceLayout {
       let rival = (1...rows[0].count).first { other in
         other > column && SizeColumn(cells(other), ids: ids)?.isLikelier(than: own) == true
       }
-      guard let rival else { return }
-      (doubt, better) = ("column \(rival) looks more like the size of the objects than column \(column)", "\(rival)")
+      if let rival {
+        (doubt, better) = ("column \(rival) looks more like the size of the objects than column \(column)", "\(rival)")
+      } else {
+        guard TraceColumnSearch(table).evidence(id: id, size: column) == .contradicted else { return }
+        return InputWarnings.post(
+          InputPlace(source: table.source), "an id in column \(id) has several sizes in column \(column)",
+          suggestion: "if other columns are meant, name them: --columns time=1,id=N,size=N")
+      }
     }
     InputWarnings.post(
       InputPlace(source: table.source), doubt, suggestion: "name the right one: --columns time=1,id=2,size=\(better)")

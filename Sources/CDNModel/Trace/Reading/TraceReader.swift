@@ -23,6 +23,8 @@ public struct TraceReader: Sendable {
   public var keepsTimes = false
   /// Whether the trace gets the title, rendition and position of each object, if it has titles.
   package var keepsFiles = false
+  /// Whether a text trace must have sizes; without them, every object has size 1.
+  package var needsSizes = true
   /// Stop after this many requests.
   public var limit: Int?
   /// Told stored bytes read and stored bytes in all, about every megabyte.
@@ -69,7 +71,8 @@ public struct TraceReader: Sendable {
       try readBinary(stream, &builder)
       if format == .auto { summary?(["read as oracleGeneral records: \(path) (a guess, since it is not text)"]) }
     } else {
-      let parser = try TextTraceParser(input, columns: givenColumns, format: format, findsFiles: keepsFiles)
+      let needs = TraceLayout.Needs(times: keepsTimes, sizes: needsSizes, files: keepsFiles)
+      let parser = try TextTraceParser(input, columns: givenColumns, format: format, needs: needs)
       try parser.read(into: &builder, videos: &videos) { progress?(stream.readBytes, stream.fileBytes) }
       summary?([parser.layout.summary])
     }

@@ -1,7 +1,7 @@
 internal import TextFormats
 
 /// The names that fields have in JSON, CSV and W3C logs and in nginx's variables.
-enum FieldNames {
+package enum FieldNames {
   /// By role, the best name first.
   ///
   /// A name may stand under several roles; the values decide between them.
@@ -64,6 +64,19 @@ enum FieldNames {
     (.cmcdSession, "httpcmcdsession cmcdsession"),
     (.cmcdStatus, "httpcmcdstatus cmcdstatus"),
   ].map { (role: FieldRole, names: String) in (role, names.split(separator: " ").map(String.init)) }
+
+  /// The names of a title, a view and a viewer in traces and in viewing data, separated by blanks, the best first.
+  package static let titles = """
+    videoid contentid titleid assetid mediaid movieid episodeid itemid ratingkey video content asset fulltitle \
+    title videotitle assetname contenttitle contentname videoname titlename mediatitle itemname episodetitle episodename \
+    movie film programme program
+    """
+  package static let views = "viewid convivasessionid playsessionid playbacksessionid playid impressionid sessionid"
+  package static let viewers = "vieweruserid viewerid userid muxviewerid subscriberid accountid customerid viewer user"
+
+  package static func names(of roles: FieldRole...) -> [String] {
+    table.filter { roles.contains($0.role) }.flatMap(\.names)
+  }
 
   /// Words in the name of a field that holds a site.
   static let placeWords: Set<String> = ["pop", "colo", "site", "edge", "datacenter", "dc", "location", "hostname"]

@@ -3,7 +3,7 @@ internal import TextFormats
 /// What a field of a log line is used for.
 ///
 /// The first cases are those of the released `LogField`, in its order.
-enum FieldRole: UInt8, Sendable, CaseIterable, BitwiseCopyable {
+package enum FieldRole: UInt8, Sendable, CaseIterable, BitwiseCopyable {
   case ignored, time, date, clock, client, requestLine, method, url, query, status, bytes, bytesWithHeaders, wholeBytes
   case seconds, milliseconds, moreMilliseconds, microseconds, cache, route, range, rangeStart, rangeEnd, agent, site
   case cmcdObject, cmcdRequest, cmcdSession, cmcdStatus

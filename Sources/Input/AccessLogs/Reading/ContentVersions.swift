@@ -29,7 +29,7 @@ package struct ContentVersions {
 
   static let silence: Int64 = 60_000_000
   /// Some logs count the headers of a response, whose length varies.
-  private static let headerBytes: Int64 = 1_000
+  package static let headerBytes: Int64 = 1_000
 
   /// - Parameter response: that of each request, in time order.
   package init(objects: Int, requests: Int, response: (Int) -> Response) {
@@ -51,7 +51,7 @@ package struct ContentVersions {
     }
     for index in 0..<requests {
       let response = response(index)
-      guard response.bytes > 0 else { continue }
+      guard response.bytes > Self.headerBytes else { continue }
       let object = response.object
       if open[object].first < 0 || response.begin - open[object].lastBegin > Self.silence {
         close(object)
@@ -67,8 +67,13 @@ package struct ContentVersions {
     Self.confirmByNeighbours(&closed)
     var certain = 0
     for object in closed.keys.sorted() {
+      // An address that keeps returning to its largest size had aborted responses in between.
+      let own = closed[object] ?? []
+      let largest = own.map(\.bytes).max() ?? 0
+      let shorter = own.filter { Self.differ($0.bytes, largest) }
+      if own.count - shorter.count > 1, shorter.count(where: \.isConfirmed) * 2 <= shorter.count { continue }
       var versions: [Stretch] = []
-      for stretch in closed[object] ?? [] where stretch.isConfirmed || stretch.firstAnswer == .miss {
+      for stretch in own where stretch.isConfirmed || stretch.firstAnswer == .miss {
         if versions.last.map({ Self.differ($0.bytes, stretch.bytes) }) ?? true { versions.append(stretch) }
       }
       guard versions.count > 1, versions.contains(where: \.isConfirmed) else { continue }

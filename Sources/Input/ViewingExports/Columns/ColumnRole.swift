@@ -1,3 +1,5 @@
+import AccessLogs
+
 /// What a column of a session export or of a table of daily plays means; the raw values are those of `--columns`.
 package enum ColumnRole: String, CaseIterable, Sendable {
   case time
@@ -22,12 +24,7 @@ package enum ColumnRole: String, CaseIterable, Sendable {
       """
     case .endTime:
       "viewend endtime endtimeunix sessionend sessionendtime endedat ended stopped stoppedat stoptime finishedat end"
-    case .title:
-      """
-      videoid contentid titleid assetid mediaid movieid episodeid itemid ratingkey video content asset fulltitle \
-      title videotitle assetname contenttitle contentname videoname titlename mediatitle itemname episodetitle episodename \
-      movie film programme program
-      """
+    case .title: FieldNames.titles
     case .plays:
       "plays views playcount viewcount videoviews videoplays totalplays totalviews streams starts sessions count engagedviews"
     case .watch:
@@ -52,13 +49,13 @@ package enum ColumnRole: String, CaseIterable, Sendable {
     case .bitrate: "weightedaveragebitrate averagebitrate avgbitrate meanbitrate videobitrate bitrate"
     case .device:
       "viewerdevicecategory devicecategory devicetype devicehardwaretype deviceclass device deviceos platform"
-    case .view: "viewid convivasessionid playsessionid playbacksessionid playid impressionid sessionid id"
+    case .view: FieldNames.views + " id"
     case .live:
       "streamtype videostreamtype liveorondemand islive live playersourceislive playbacktype contenttype mediatype itemtype"
     // Its names are mostly those of `live`; see `mediaTypes`.
     case .media: ""
     case .event: "eventname eventtype event eventaction action"
-    case .viewer: "vieweruserid viewerid userid muxviewerid subscriberid accountid customerid viewer user"
+    case .viewer: FieldNames.viewers
     case .site: "site siteid sitename viewcdnedgepop edgepop pop edge edgesite"
     case .country: "country countrycode viewercountry geocountry countryname geography"
     }
