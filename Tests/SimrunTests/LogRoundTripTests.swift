@@ -7,9 +7,11 @@ import Testing
 @Suite("a fitted log comes back as it was")
 struct LogRoundTripTests {
   /// Whether the fit of a drawn log has its bytes, and today's design its hit ratio; if not, there must be a warning.
-  private func comesBack(seed: UInt64) throws -> Bool {
+  ///
+  /// A fit does not replay the 304s that fill a cache, so with traits a warning on the hit ratio is enough.
+  private func comesBack(seed: UInt64, hasTraits: Bool) throws -> Bool {
     let scratch = try Scratch()
-    let log = WarmCacheLog(seed: seed)
+    let log = WarmCacheLog(seed: seed, hasTraits: hasTraits)
     _ = try scratch.write(log.text, to: "edge.log")
     let fit = try scratch.shell("simrun fit edge.log --disk edge=\(log.diskBytes)B -j 1 --no-html -o f/s.json")
     try #require(fit.status == 0, "\(log.description): \(fit.errors)")
@@ -21,6 +23,9 @@ struct LogRoundTripTests {
     try #require(run.status == 0, "\(run.errors)")
     let row = try scratch.rows("r/summary.csv").first { $0["metric"] == "byte_hit_ratio" && $0["entity"] == "all" }
     let hitsError = try #require(Double(row?["value"] ?? "")) - log.hitBytes / log.bytes
+    let errors = try mediaErrors(of: log, in: scratch)
+    let hasMedia = errors.allSatisfy { abs($0) <= 0.1 }
+    #expect(hasMedia || fit.errors.contains("warning"), "\(log.description): \(errors)")
     let isRight = abs(hitsError) <= 0.05 && abs(bytesError) <= 0.1
     var warns = fit.errors.contains("differs") || fit.errors.contains("today's design")
     if !isRight, !warns {
@@ -30,19 +35,40 @@ struct LogRoundTripTests {
     }
     print(
       log.description, String(format: "hits %+.1f points, bytes %+.1f %%", 100 * hitsError, 100 * bytesError),
+      String(format: "segments %+.2f, bit rate %+.2f, sessions %+.2f", errors[0], errors[1], errors[2]),
       warns ? "warned" : "")
     #expect(isRight || warns, "\(log.description): \(fit.output)")
-    return isRight
+    return hasTraits ? hasMedia && abs(bytesError) <= 0.1 : isRight
   }
 
-  @Test("logs of warm caches keep their hit ratio and their bytes, or warn", .long)
-  func slowTierWarmCaches() throws {
-    #expect(try (1...3).count { try comesBack(seed: $0) } >= 2)
+  /// The relative errors of the segment length and the top bit rate, as means over the sessions, and of their number.
+  private func mediaErrors(of log: WarmCacheLog, in scratch: Scratch) throws -> [Double] {
+    let titles = Dictionary(grouping: try scratch.rows("f/titles.csv")) { $0["name"] }
+    let ladder = try JSONSerialization.jsonObject(with: Data(scratch.shell("cat f/ladder.json").output.utf8))
+    let kbps = try #require((ladder as? [String: Any])?["bitrates_kbps"] as? [Double])
+    let sessions = try scratch.rows("f/sessions.csv")
+    var means = SIMD2<Double>()
+    for session in sessions {
+      let title = try #require(titles[session["title"]]?.first)
+      let values = ["segment_s", "rate"].map { Double(title[$0] ?? "") ?? .nan }
+      let rung = Int(session["top_rung"] ?? "") ?? kbps.count - 1
+      means += SIMD2(values[0], values[1] * kbps[rung]) / Double(sessions.count)
+    }
+    let trueKbps = WarmCacheLog.segmentBytes / 125 / log.segmentS
+    let ratios: [Double] = [
+      means.x / log.segmentS, means.y / trueKbps, Double(sessions.count) / Double(log.viewings.count),
+    ]
+    return ratios.map { $0 - 1 }
   }
 
-  @Test("27 of 30 logs of warm caches keep their hit ratio and their bytes, and the others warn", .long)
-  func releaseTierWarmCaches() throws {
-    #expect(try (101...130).count { try comesBack(seed: $0) } >= 27)
+  @Test("logs of warm caches keep their hit ratio and their bytes, or warn", .long, arguments: [false, true])
+  func slowTierWarmCaches(hasTraits: Bool) throws {
+    #expect(try (1...3).count { try comesBack(seed: $0, hasTraits: hasTraits) } >= 2)
+  }
+
+  @Test("27 of 30 logs of warm caches come back, and the others warn", .long, arguments: [false, true])
+  func releaseTierWarmCaches(hasTraits: Bool) throws {
+    #expect(try (101...130).count { try comesBack(seed: $0, hasTraits: hasTraits) } >= 27)
   }
 
   private typealias Line = (time: Double, client: Int, path: String, bytes: Int)
@@ -91,6 +117,45 @@ struct LogRoundTripTests {
     let lengthS = try #require(Double(scratch.rows("f/titles.csv")[0]["length_s"] ?? ""))
     #expect(abs(lengthS / all.reduce(0, +) - 1) < 0.05, "\(fit.output)")
     #expect(try scratch.rows("f/sessions.csv").count { $0["actions"] == "" } == 240)
+  }
+
+  /// 100 viewings of ten titles, with so many segments each.
+  private func viewings(segments: Int, time: (_ viewer: Int, _ segment: Double) -> Double) -> [Line] {
+    (0..<100 * segments).map { index -> Line in
+      let (viewer, number) = index.quotientAndRemainder(dividingBy: segments)
+      let path = "/vod/t\(viewer % 10)/720p/seg-\(number).ts"
+      return (70.13 * Double(viewer) + time(viewer, Double(number)), viewer, path, 900_000 + number % 7 * 5_000)
+    }
+  }
+
+  @Test("whole seconds and a deep buffer do not change the length of the segments", arguments: [2.5, 6])
+  func wholeSeconds(segmentS: Double) throws {
+    let scratch = try folder(
+      with: viewings(segments: Int(330 / segmentS)) { max(0.15 * $1 * segmentS, $1 * segmentS - 160) })
+    let fit = try scratch.shell("simrun fit edge.log --no-html -o f/s.json")
+    #expect(try Set(scratch.rows("f/titles.csv").map { Double($0["segment_s"] ?? "") }) == [segmentS], "\(fit.output)")
+  }
+
+  @Test("a log in which no buffer gets full has a warning on the length of its segments")
+  func onlyFilling() throws {
+    let scratch = try folder(with: viewings(segments: 20) { $1 * (0.3 + 0.1 * Double($0 % 17)) })
+    #expect(try scratch.shell("simrun fit edge.log --no-html -o f/s.json").errors.contains("few sessions confirm"))
+  }
+
+  @Test(
+    "directories between which players switch are renditions",
+    arguments: ["/video/T/index_R", "/vod/T/R/hls", "/vod/R/T"])
+  func switches(folders: String) throws {
+    let lines = (0..<2_000).map { index -> Line in
+      let (viewer, number) = index.quotientAndRemainder(dividingBy: 20)
+      let rung = number == 0 ? 1 : 1 << (viewer % 3)
+      let own = folders.replacing("T", with: "t\(viewer % 10)").replacing("R", with: "\(800_000 * rung + viewer % 10)")
+      return (Double(70 * viewer + 4 * number), viewer, "\(own)/seg\(number).ts", 400_000 * rung + number % 7 * 5_000)
+    }
+    let scratch = try folder(with: lines)
+    let fit = try scratch.shell("simrun fit edge.log --no-html -o f/s.json")
+    let titles = try scratch.rows("f/sessions.csv").map { $0["title"] }
+    #expect(titles.count == 100 && Set(titles).count == 10, "\(fit.errors)")
   }
 
   /// Three broadcasts of 400 s, at 2, 4 and 6 Mbit/s, that each count from 0.

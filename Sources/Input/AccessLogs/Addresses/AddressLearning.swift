@@ -20,6 +20,9 @@ struct AddressLearning {
 
   /// Tracks that are kept: enough to learn from, whatever the size of the log.
   private static let mostTracks = 20_000
+  /// The least ratio of the segment sizes of two rungs.
+  private static let rungRatio = 1.3
+  private static let segmentBytes = 1e4...2e7
 
   /// The objects of each track.
   private var tracks: [[UInt8]: Segments] = [:]
@@ -30,8 +33,8 @@ struct AddressLearning {
   private var requests = 0
   /// The track and segment number that each client asked for last.
   private var positions: [Int32: (track: [UInt8], number: Int64)] = [:]
-  /// Tracks that a player changed to in the middle of a title, by another last directory.
-  private var switchedTo: Set<[UInt8]> = []
+  /// Tracks that a player changed to in the middle of a title, with the directory that changed.
+  private var switchedTo: [[UInt8]: Int] = [:]
 
   /// Requests that are looked at.
   static let sample = 200_000
@@ -57,10 +60,11 @@ struct AddressLearning {
       let candidates = last.compactMap { track(name, objects.names.name(Int($0))) }
       let latest = candidates.max { ($0.firstIndex(of: Self.mark) ?? 0) < ($1.firstIndex(of: Self.mark) ?? 0) }
       if let latest {
-        let digits = name.dropFirst(latest.firstIndex(of: Self.mark) ?? 0).prefix(while: Self.isDigit)
-        let number = digits.withUnsafeBytes(DecimalText.whole)
+        let number = Self.number(in: name, of: latest)
         add(latest, object, number: number ?? Int64(object), bytes: bytes)
         if let number { noteSwitch(client, to: latest, number: number) }
+      } else {
+        noteSwitch(to: Int(object), after: last, objects)
       }
       let (own, names) = (Array(name), last.map { objects.names.name(Int($0)) })
       for other in names.suffix(3) {
@@ -83,8 +87,31 @@ struct AddressLearning {
     if old.count == new.count && old.count > 2 && old.dropLast(2) == new.dropLast(2)
       && old[old.count - 2] != new[new.count - 2]
     {
-      switchedTo.insert(track)
+      switchedTo[track] = new.count - 2
     }
+  }
+
+  /// Notes a segment that continues a recent one in a sibling directory, where the client has not fetched it.
+  private mutating func noteSwitch(to object: Int, after recent: [Int32], _ objects: LoggedObjects) {
+    func file(_ name: ArraySlice<UInt8>) -> ArraySlice<UInt8> { name[(name.lastIndex(of: 0x2F) ?? name.startIndex)...] }
+    let name = objects.names.name(object)
+    guard !recent.contains(where: { file(objects.names.name(Int($0))) == file(name) }) else { return }
+    for before in recent.suffix(2).map(Int.init) {
+      let other = objects.names.name(before)
+      guard let marked = track(file(name), file(other)), let number = Self.number(in: file(name), of: marked),
+        Self.number(in: file(other), of: marked) == number - 1
+      else { continue }
+      let (old, new) = (Self.split(Array(other)).parts.dropLast(), Self.split(Array(name)).parts.dropLast())
+      let sizes = SIMD2(Double(objects.bytes[object]), Double(objects.bytes[before]))
+      guard old.count == new.count, case let changed = new.indices.filter({ old[$0] != new[$0] }), changed.count == 1,
+        sizes.max() > Self.rungRatio * sizes.min()
+      else { continue }
+      switchedTo[Array(name.dropLast(file(name).count)) + marked] = changed[0]
+    }
+  }
+
+  private static func number(in name: ArraySlice<UInt8>, of track: [UInt8]) -> Int64? {
+    name.dropFirst(track.firstIndex(of: mark) ?? 0).prefix(while: isDigit).withUnsafeBytes(DecimalText.whole)
   }
 
   /// The directories, the file name and the query parameters of a track, and what stands between them.
@@ -138,12 +165,17 @@ struct AddressLearning {
     var tracks: [Track] = []
     var segments: [Segments] = []
     var requests = 0
-    /// Tracks that a player changed to by another last directory.
-    var switches = 0
+    /// For each track that a player changed to, the directory that changed.
+    var switches: [Int] = []
+
+    func hasSwitches(in part: Int) -> Bool { switches.count { $0 == part } * 20 >= max(40, tracks.count) }
 
     /// The same tracks with several directories as one part.
     func joining(_ parts: ClosedRange<Int>) -> Group {
       var joined = self
+      joined.switches = switches.filter { !parts.contains($0) }.map {
+        $0 < parts.lowerBound ? $0 : $0 - parts.count + 1
+      }
       joined.separators.removeSubrange(parts.lowerBound..<parts.upperBound)
       for (index, track) in tracks.enumerated() {
         joined.tracks[index].replaceSubrange(parts, with: [Array(track[parts].joined(separator: "/".utf8))])
@@ -158,11 +190,21 @@ struct AddressLearning {
     // A ladder has a dozen rungs at most: where a number takes more values it is the segment's.
     let long = order.filter { tracks[$0]?.objects.count ?? 0 > 12 }
     let compound = patterns(of: long.filter(isCompound))
-    // The first parts of all segments look like a track of their own.
-    let plain = (long.isEmpty ? order : long).filter { track in
-      !isCompound(track) && !compound.contains { $0.match(track.map { $0 == Self.mark ? 0x31 : $0 }[...]) != nil }
+    func isNew(_ track: [UInt8], to known: [AddressPattern]) -> Bool {
+      !isCompound(track) && !known.contains { $0.match(track.map { $0 == Self.mark ? 0x31 : $0 }[...]) != nil }
     }
-    return compound + patterns(of: plain)
+    // The first parts of all segments look like a track of their own.
+    let main = compound + patterns(of: (long.isEmpty ? order : long).filter { isNew($0, to: compound) })
+    return main + patterns(of: order.filter { isNew($0, to: main) && isClip($0) }).filter { !main.contains($0) }
+  }
+
+  /// Whether a short or rare track, such as a pre-roll, has segments of media, and is no set of renditions.
+  private func isClip(_ track: [UInt8]) -> Bool {
+    guard let segments = tracks[track], let mark = track.firstIndex(of: Self.mark) else { return false }
+    let isLastNumber = !track[mark...].prefix { $0 != UInt8(ascii: ".") }.contains(where: Self.isDigit)
+    return FileEnding.isMedia(track[...]) && !track[mark...].contains(UInt8(ascii: "/"))
+      && Self.segmentBytes ~= segments.bytes / Double(segments.objects.count)
+      && (segments.objects.count >= 3 || isLastNumber && segments.objects[1] ?? segments.objects[2] != nil)
   }
 
   private func patterns(of chosen: [[UInt8]]) -> [AddressPattern] {
@@ -178,7 +220,7 @@ struct AddressLearning {
       groups[name, default: Group(separators: separators)].tracks.append(parts)
       groups[name]?.requests += tracks[track]?.objects.count ?? 0
       groups[name]?.segments.append(tracks[track] ?? Segments())
-      if switchedTo.contains(track) { groups[name]?.switches += 1 }
+      if let part = switchedTo[track] { groups[name]?.switches.append(part) }
     }
     let found = names.compactMap { groups[$0] }.sortedOutOfLine { $0.requests > $1.requests }
     guard let most = found.first?.requests else { return [] }
@@ -204,7 +246,7 @@ struct AddressLearning {
 
   /// Patterns of tracks with as many parts: most often one.
   private static func patterns(of written: Group) -> [AddressPattern] {
-    let hasSwitches = written.switches >= 2 && written.switches * 20 >= written.tracks.count
+    let hasSwitches = written.hasSwitches(in: written.tracks[0].count - 2)
     let group = splittingRungSuffixes(written, hasSwitches: hasSwitches) ?? written
     let (tracks, count) = (group.tracks, group.tracks[0].count)
     let hasQuery = group.separators.contains(UInt8(ascii: "?"))
@@ -219,10 +261,12 @@ struct AddressLearning {
     }
     if group.separators.count > written.separators.count {
       isRungPart[count - 2] = true
-    } else if hasSwitches && !hasQuery && !isRungPart.contains(true) && distinct.dropLast(2).contains(where: { $0 > 1 })
+    } else if !hasQuery, let part = directories.last(where: group.hasSwitches),
+      case let varying = directories.filter({ $0 != part && distinct[$0] > 1 }),
+      varying.contains(where: { !isRungPart[$0] }), hasSwitches || !varying.contains(where: { isRungPart[$0] })
     {
       // Players change between the renditions of a title, whatever these are called.
-      isRungPart[count - 2] = true
+      isRungPart[part] = true
     }
     let named = directories.filter { !isRungPart[$0] }
     let most = named.map { distinct[$0] }.max() ?? 1

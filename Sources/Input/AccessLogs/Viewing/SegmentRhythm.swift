@@ -1,5 +1,8 @@
 /// How long the segments of a title last, which no line of a log says.
 enum SegmentRhythm {
+  /// Requests at shorter distances fill a buffer.
+  private static let fillingS = 0.7
+
   /// Lengths by title, in seconds.
   ///
   /// Players that report say it themselves (CMCD `d`). A player whose buffer is full asks for the next segment when one
@@ -14,9 +17,8 @@ enum SegmentRhythm {
         said[Int(entry.title)] = max(said[Int(entry.title)], request.segmentMilliseconds)
       }
     }
-    var intervals = [[Int32]](repeating: [], count: count)
-    for session in found.sessions { intervals[session.title] += session.intervals }
-    var seconds = (0..<count).map { said[$0] > 0 ? Double(said[$0]) / 1000 : rhythm(intervals[$0]) }
+    let measured = measure(found.sessions, titles: count)
+    var seconds = (0..<count).map { said[$0] > 0 ? Double(said[$0]) / 1000 : measured[$0] }
     let sound = soundBytes(log, count)
     let rates = (0..<count).compactMap { title -> Double? in
       guard let length = seconds[title], sound[title] > 0 else { return nil }
@@ -71,10 +73,40 @@ enum SegmentRhythm {
     return ratio.isFinite && abs(ratio - 1) > 0.03 && inStep < 0.8 * total ? ratio : nil
   }
 
+  /// The rhythm of each title, tested against the time that its sessions took; `nil` where it shows no length.
+  private static func measure(_ sessions: [ViewingSession], titles count: Int) -> [Double?] {
+    var intervals = [[Int32]](repeating: [], count: count)
+    var paces = [[SessionPace]](repeating: [], count: count)
+    for session in sessions where !session.intervals.isEmpty {
+      intervals[session.title] += session.intervals
+      paces[session.title].append(SessionPace(session))
+    }
+    let lengths = zip(intervals, paces).map { intervals, paces -> Double? in
+      guard let pace = SessionPace.median(paces.map { ($0.lateS, $0.spanS) }) else { return nil }
+      var length = rhythm(intervals)
+      // A clock of whole seconds turns the short distances of a filling buffer into 0 and 1.
+      if pace < fillingS, length ?? 0 < 1.1 { return nil }
+      // Segments must cover the time over which they were fetched.
+      if pace > 1.5 * (length ?? pace) { length = rhythm(intervals.filter { Double($0) > 750 * pace }) ?? length }
+      // Bursts of requests and a coarse clock change the distances, but not their mean.
+      guard let steady = SessionPace.steady(paces) else { return length }
+      return abs((length ?? 0) - steady) > 0.1 * steady ? steady : length
+    }
+    let timed = zip(lengths, paces).flatMap { length, paces in
+      paces.compactMap { pace in length.map { ($0, pace.spanS) } }
+    }
+    guard let usual = SessionPace.median(timed) else { return lengths }
+    let leads = paces.joined().filter { $0.keeps(to: usual) }.map { $0.lead(segmentS: usual) }.sorted()
+    let bufferS = leads.dropLast(leads.count / 10).last ?? 0
+    // A quick rhythm is that of the line, if all that was fetched fits into the buffer that other titles show.
+    return zip(lengths, paces).map { length, paces in
+      length ?? 0 < 0.6 * usual && paces.allSatisfy { $0.lead(segmentS: usual) <= bufferS + usual } ? nil : length
+    }
+  }
+
   /// The most frequent distance, taken over a window of 6 %; nil where fewer than 6 agree.
   private static func rhythm(_ intervals: [Int32]) -> Double? {
-    // Below 0.7 s the buffer is being filled.
-    let sorted = intervals.filter { $0 > 700 }.sorted()
+    let sorted = intervals.filter { Double($0) / 1000 > fillingS }.sorted()
     var first = 0
     var best = (count: 5, middle: 0)
     for last in sorted.indices {

@@ -13,6 +13,8 @@ package struct SessionChecks {
   private let continuations: Int
   /// Segments that a client got twice at the same moment.
   private let duplicates: Int
+  /// Whether over two thirds of the viewing time are in sessions at another pace than their segments' length.
+  private let isOffPace: Bool
 
   /// Counts the signs.
   package init(_ log: ViewingLog.Content, _ found: ViewingSessions) {
@@ -29,6 +31,9 @@ package struct SessionChecks {
     let chance = Double(Self.continuations(found, behind: 4))
     continuations = max(0, Self.continuations(found, behind: 1) - Int(chance + 3 * (2 * chance).squareRoot()))
     duplicates = Self.duplicates(log)
+    let paces = all.filter { $0.intervals.count > 5 }.map { (SessionPace($0), found.segmentSeconds[$0.title]) }
+    let balance: Double = paces.reduce(0) { $0 + $1.0.spanS * ($1.0.keeps(to: $1.1) ? 2 : -1) }
+    isOffPace = paces.count >= 10 && balance < 0 && !log.requests.contains { $0.segmentMilliseconds > 0 }
   }
 
   /// Sessions that begin so many segments behind the end of another, and about as much later.
@@ -99,6 +104,10 @@ package struct SessionChecks {
       InputWarnings.post(
         source, "\(sign), so the client, user agent or site probably changes during a viewing",
         suggestion: "\(viewer), or give agent=none or site=none")
+    } else if isOffPace {
+      InputWarnings.post(
+        source, "few sessions confirm the length of the segments, so bit rates and watch times may be wrong",
+        suggestion: "compare the ladder with yours; players can report the length as the CMCD key d")
     }
   }
 }

@@ -29,6 +29,8 @@ public struct ViewingSession: Sendable {
   public var timedMicroseconds: Int64 = 0
   /// Times between one segment and the next, in milliseconds: when the buffer is full they last as long as the segment.
   var intervals: [Int32] = []
+  /// Responses with media, unlike those to HEAD and those with status 304.
+  fileprivate var bodies = 0
   /// When the last answer ended.
   fileprivate var answered: Int64 = 0
   /// When the last new position was asked for, in microseconds since 1970.
@@ -86,6 +88,7 @@ public struct ViewingSessions: Sendable {
     let renditions = log.addresses.renditions.count
     var open: [Key: [Int]] = [:]
     var told: [Int32: [Int]] = [:]
+    let hasSentBytes = log.requests.contains { $0.bytes > 0 }
     for request in log.requests where request.isViewer {
       let object = Int(request.object)
       let entry = entries[object]
@@ -113,9 +116,11 @@ public struct ViewingSessions: Sendable {
       }
       guard let number else { continue }
       sessions[number].end = max(sessions[number].end, request.begin)
-      if isSegment { add(request, entry, objectBytes: log.objects.bytes[object], to: number) }
+      let isEmpty = request.isSuccess && request.bytes < min(ContentVersions.headerBytes, log.objects.bytes[object] / 2)
+      if isSegment { add(request, entry, hasBody: !hasSentBytes || !isEmpty, to: number) }
     }
-    sessions.removeAll { $0.fetchedSegments == 0 }
+    // Probes, and viewings from the browser's cache, cause no traffic.
+    sessions.removeAll { $0.fetchedSegments == 0 || $0.bodies * 2 < $0.fetchedSegments }
     sessions.sort { $0.begin < $1.begin }
     (segmentSeconds, assumesSegmentSeconds) = SegmentRhythm.seconds(of: log, self)
   }
@@ -145,7 +150,7 @@ public struct ViewingSessions: Sendable {
   }
 
   private mutating func add(
-    _ request: ViewingLog.Request, _ entry: MediaAddresses.Entry, objectBytes: Int64, to number: Int
+    _ request: ViewingLog.Request, _ entry: MediaAddresses.Entry, hasBody: Bool, to number: Int
   ) {
     func isNew(_ session: ViewingSession) -> Bool { session.lastSegment != entry.segment }
     if isNew(sessions[number]) {
@@ -170,6 +175,8 @@ public struct ViewingSessions: Sendable {
       }
     }
     sessions[number].answered = max(sessions[number].answered, request.begin + Int64(max(0, request.duration)))
+    guard hasBody else { return }
+    sessions[number].bodies += 1
     if entry.kind == .video {
       if sessions[number].firstRendition < 0 { sessions[number].firstRendition = max(entry.rendition, 0) }
       sessions[number].segmentsByRendition[Int(max(entry.rendition, 0))] += 1
