@@ -262,6 +262,13 @@ struct ExportRowTests {
     #expect(Set(fitted.column("watch_s")) == [600], fitted.said)
   }
 
+  @Test("clips in milliseconds are not taken for films in seconds")
+  func clipsInMilliseconds() throws {
+    let rows = (0..<60).map { "\(Self.evening + 61 * $0),t\($0 % 4),\(4_000 + 70 * $0),12000" }
+    let fitted = try fit(["time,title,play_duration,video_duration"] + rows)
+    #expect(fitted.result.errors.contains("may be seconds or milliseconds"), fitted.said)
+  }
+
   @Test("advice repeats the columns that were given")
   func cumulativeAdvice() throws {
     let rows = (0..<30).map { "\(Self.evening + 61 * $0),film \($0 % 4),\(30 + $0)" }

@@ -79,6 +79,23 @@ struct ViewerTableTests {
     #expect(right >= 54)
   }
 
+  @Test("nine in ten layouts of one audience give its hours and peak, and the rest name the doubt", .long)
+  func slowTierRandomLayouts() throws {
+    let right = try (1...60).count { seed in
+      let table = RandomAudience(seed: UInt64(seed))
+      let found = try fit(table.text)
+      let figures = found.output.matches(of: /([\d,.]+) in the file/).compactMap { Double($0.1.filter { $0 != "," }) }
+      let isRight =
+        figures.count == 2
+        && zip(figures, [RandomAudience.hours, RandomAudience.peak]).allSatisfy { abs($0 / $1 - 1) <= 0.02 }
+      let isTold = found.output.isEmpty || table.measures.contains { found.errors.contains("'\($0)'") }
+      #expect(isRight || isTold, "seed \(seed): \(figures) \(found.errors) \(table.text.prefix(300))")
+      return isRight
+    }
+    print("\(right) of 60 layouts give the audience")
+    #expect(right >= 54)
+  }
+
   /// In each row, `@` is the time, `<` and `>` are two audiences, and `+` is their sum, which peaks at 400.
   private func table(_ layout: [String], date: String = "2026-03-04") -> String {
     let audiences = zip([50, 120, 150, 150, 150, 115, 90, 40], [5, 160, 250, 250, 250, 190, 95, 6])
@@ -99,13 +116,59 @@ struct ViewerTableTests {
       ["time,Viewers,New viewers,Returning viewers", "@,+,<,>"],
       ["time,channel,country,ccv", "@,News,DE,<", "@,News,AT,>", "@,Sport,DE,0"],
       ["time,country,stream,ccv", "@,DE,News,<", "@,All,News,<", "@,AT,Sport,>", "@,All,Sport,>", "@,All,All,+"],
-      ["time,country,News,Sport", "@,DE,<,0", "@,AT,0,>"],
+      ["time,country,News,Sport", "@,DE,<,0", "@,AT,0,>"], ["time,channel,value", "@,One,<", "@,Two,>"],
+      ["time,id,value", "@,1,<", "@,2,>"],
+      ["time,server,channel,viewers", "@:01,a,One,<", "@:02,b,One,>"], ["time,Channel M,Top 1000", "@,<,>"],
       ["Id,m1,m2\nFull label,ConcurrentViews a,ConcurrentViews b\nLabel,Final,Studio", "@,<,>"],
     ])
   func layouts(layout: [String]) throws {
     let found = try fit(table(layout))
     #expect(found.output.contains(/peak viewers +400 in the file/), "\(found.output.prefix(900))")
     #expect(found.errors == "")
+  }
+
+  @Test(
+    "channels do not exceed their total",
+    arguments: [
+      ["time,News,Sport,TV,Mobile,Total", "@,<,>,>,<,+"], ["time,News,Sport,Mobile,Total", "@,<,>,30,+"],
+      ["time,Sport,Mobile,Total", "@,>,>,+"], ["time,stream,ccv", "@,News,<", "@,Sport,>", "@,Mobile,30", "@,Total,+"],
+    ])
+  func breakdowns(layout: [String]) throws {
+    let found = try fit(table(layout))
+    #expect(found.output.contains(/peak viewers +400 in the file/), "\(found.output.prefix(900))")
+    #expect(found.errors.contains("'Mobile'") && found.errors.contains("exceed 'Total'"), "\(found.errors)")
+  }
+
+  @Test(
+    "a factor in a heading counts", arguments: ["Viewers (000s)", "viewers_k", "Thousands of viewers", "CCV x1000"])
+  func factor(heading: String) throws {
+    let found = try fit("time,\(heading)\n20:00,0.1\n20:10,0.4\n20:20,0.4\n20:30,0.2\n")
+    #expect(found.output.contains(/peak viewers +400 in the file/) && found.errors == "", "\(found)")
+  }
+
+  @Test("the mean of an interval holds until its end")
+  func intervals() throws {
+    let rows = ["18:00,18:30,A,100", "18:30,21:30,B,200", "21:30,22:00,C,60", "22:00,23:00,D,40"]
+    let found = try fit("start,end,programme,avg_viewers\n" + rows.joined(separator: "\n"))
+    #expect(found.output.contains(/viewing hours +720 in the file/), "\(found)")
+  }
+
+  @Test(
+    "numbers that may not be viewers are refused with the option",
+    arguments: [
+      ["time,Requests", "@,+"], ["Id,m1\nFull label,AWS/CloudFront Requests Sum 600\nLabel,Final", "@,+"],
+      ["time,channel,count", "@,One,<", "@,Two,>", "@,Three,+"], ["time,channel,x,y", "@,One,<,>", "@,Two,>,<"],
+    ])
+  func otherMeasures(layout: [String]) throws {
+    let found = try fit(table(layout))
+    #expect(found.output.isEmpty && found.errors.contains("--columns viewers="), "\(found)")
+  }
+
+  @Test("unused and empty columns are named, also beside sessions")
+  func unusedColumns() throws {
+    #expect(try fit(table(["time,News,Sport,Kids", "@,<,>,"])).output.contains("not used: 'Kids'"))
+    #expect(
+      try fit(table(["time,title,watch_s,weight,extra", "@,a,+,<,"])).output.contains("not used    weight, extra"))
   }
 
   @Test("a missing number in one part of a channel is interpolated", arguments: ["", "n/a"])

@@ -1,4 +1,5 @@
 import Reporting
+import ScenarioFiles
 import TextFormats
 import ViewingExports
 
@@ -26,6 +27,7 @@ struct ExportStatement {
         "columns",
         columns.prefix(2).flatMap(Self.wrapped) + (columns.count > 2 ? ["and \(columns.count - 2) more layouts"] : [])
       ),
+      ("not used", Self.wrapped(record.unusedNumbers.withoutRepeats)),
       ("period", period), ("plays", [plays]), ("hours", [hours]), ("titles", [titles]), ("most played", mostPlayed),
       ("busiest", busiest), ("live", fitted.live?.findings ?? []),
       ("month", [fitted.live?.month ?? FittedLive.monthOnDemand]), ("sites", sites),
@@ -169,7 +171,6 @@ struct ExportStatement {
     let unknown = Int(Double(sessions.assumedWatchTimes) * sessions.audience - replaced)
     let hasWatchTimes = sessions.assumedWatchTimes < sessions.count
     let knowsPositions = record.has(.position) || record.has(.endPosition) || record.viewers != nil && hasWatchTimes
-    let unused = record.unusedNumbers.first.map { "; '\($0)' is not used" } ?? ""
     let all: [(applies: Bool, text: String)] = [
       (
         sessions.audience > 1,
@@ -192,7 +193,7 @@ struct ExportStatement {
         "a length of \(NumberText.shortest(lengths.assumedS)) s for \(Self.counted(lengths.assumed, "title")) (--length)"
       ),
       (record.watchesUntilEnd, "every session plays from its start time to its end time, without a pause"),
-      (!hasWatchTimes, "the watch times: half of the title on average\(unused)"),
+      (!hasWatchTimes, "the watch times: half of the title on average"),
       (hasWatchTimes && unknown > 0, "the title's mean watch time for \(Self.counted(unknown, "play")) without one"),
       (!knowsPositions, "every play starts at the beginning; resumed ones would lower the hit ratio"),
       (

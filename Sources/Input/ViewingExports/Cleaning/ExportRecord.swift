@@ -121,10 +121,13 @@ package struct ExportRecord {
   /// Whether the watch time is the time from the start to the end, for lack of a column.
   package var watchesUntilEnd: Bool { columns.contains(where: \.watchesUntilEnd) }
 
-  /// The columns of numbers that have no role.
+  /// The columns of numbers that have no role, and then the empty ones.
   package var unusedNumbers: [String] {
-    columns[0].unassigned.filter { [.number, .clock].contains($0.content) && !$0.isNamedAsID && !$0.hasTimes }.map(
-      \.name)
+    let free = columns.flatMap { own in own.unassigned.filter { $0.index != own.meanBesideSum?.index } }
+    let numbers = free.filter { [.number, .clock].contains($0.content) && !$0.hasTimes }
+    // A column with a role may have values beyond the sample.
+    let unread = columns.flatMap { $0.samples[0].values.count < rowCount ? $0.unassigned : $0.samples }
+    return (numbers + unread.filter { $0.content == .empty }).map(\.name).filter { !$0.isEmpty }
   }
 
   /// The title of the first row that was dropped or changed for a reason.

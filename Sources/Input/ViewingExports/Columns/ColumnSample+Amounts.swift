@@ -17,7 +17,9 @@ extension ColumnSample {
   private static let durationWords: Set = ["duration", "dauer", "sehdauer", "minuten", "sekunden", "stunden"]
 
   /// The words of the name in lower case: `weeklyRank` and `Weekly rank` have the same.
-  var words: [String] {
+  var words: [String] { Self.words(of: name) }
+
+  static func words(of name: String) -> [String] {
     let spaced = zip(" " + name, name).map { $0.isLowercase && $1.isUppercase ? " \($1)" : "\($1)" }.joined()
     return spaced.lowercased().split { !$0.isLetter }.map(String.init)
   }

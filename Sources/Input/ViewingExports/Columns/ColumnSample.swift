@@ -69,6 +69,11 @@ struct ColumnSample {
     return !isNamedAsID && numbers.allSatisfy { $0.isNaN || $0 > 1e7 && ExportTimes.seconds(number: $0) ?? 0 > 1.1e9 }
   }
 
+  /// Whether its times of day have no minutes.
+  var hasWholeHours: Bool {
+    content == .number || filled.allSatisfy { $0.drop { $0 != ":" }.allSatisfy(":0".contains) }
+  }
+
   /// A spreadsheet keeps 15 digits of a number, and writes zeros for the rest.
   var hasTruncatedIDs: Bool {
     distinct >= 5 && content == .number

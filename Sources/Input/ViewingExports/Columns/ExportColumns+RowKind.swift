@@ -17,16 +17,27 @@ extension ExportColumns {
     if options.rows == nil, !isGiven(.plays), countDescribesSessions { self[.plays] = nil }
     if self[.plays] == nil { try findCount() }
     hasCounts = hasCounts || self[.plays] != nil
-    if options.rows == nil { try refuseListOfTitles() }
+    guard options.rows == nil else { return }
+    try refuseListOfTitles()
+    try refusePossibleViewers()
+  }
+
+  /// Several times a day, a number that is not named as the plays of a title may be its concurrent viewers.
+  private func refusePossibleViewers() throws(InputError) {
+    guard let plays = sample(.plays), !isGiven(.plays), timeStep < 86_400, !namesViewers, plays.distinct > 1,
+      self[.watch] ?? self[.meanWatch] == nil,
+      plays.meaning == nil
+        ? !plays.isNamedAsCount : self[.title]?.isGuess == true && ["count", "sessions", "streams"].contains(plays.key)
+    else { return }
+    throw InputError(
+      place, "'\(plays.name)' may count the plays that begin in each period, or the viewers who watch at once",
+      suggestion: "\(advice([(.plays, nil, plays.option)])) or --columns viewers=\(plays.option)")
   }
 
   /// The time between rows if they have only dates or whole hours, and else 0.
   var timeStep: Double {
     guard let timeOfDay else { return (sample(.time) ?? sample(.endTime)).map(ExportTimes.step) ?? 0 }
-    let clock = samples[timeOfDay.index]
-    return clock.content == .number
-      || clock.filled.allSatisfy { $0.drop { $0 != ":" }.allSatisfy { ":0".contains($0) } }
-      ? 3_600 : 0
+    return samples[timeOfDay.index].hasWholeHours ? 3_600 : 0
   }
 
   /// The columns that may split the plays of a title and a time, such as the country and the device.

@@ -78,8 +78,10 @@ struct UnitInference {
       columns[role] = column
     }
 
-    var watchUnits = units(watchRole, watch.typical, in: 10...14_400)
     var lengthUnits = units(.length, length.typical, in: 10...21_600)
+    // Clips in milliseconds have the numbers of long films in seconds.
+    let leastWatchS: Double = lengthUnits == [.seconds, .milliseconds] ? 1 : 10
+    var watchUnits = units(watchRole, watch.typical, in: leastWatchS...14_400)
     if let watched = watch.typical, let whole = length.typical, !watchUnits.isEmpty, !lengthUnits.isEmpty {
       // The samples of a view are a tiny share of the title, which matters only if it decides between units.
       let isSettled =

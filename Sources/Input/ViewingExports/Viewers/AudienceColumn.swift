@@ -17,6 +17,9 @@ struct AudienceColumn: Sendable {
   let subject: [String]
   let isNamedAsOtherUnit: Bool
   let isBitRate: Bool
+  var isTraffic: Bool
+  /// The factor that its heading states.
+  private let scale: Double
   /// One for each row; NaN for an empty cell.
   private(set) var values: [Double] = []
   /// The first cell that is wrong, and the first that is ambiguous; they matter only if the column is used.
@@ -25,20 +28,24 @@ struct AudienceColumn: Sendable {
   /// The rows with a number like `48.000`, unless another row shows that the point is a decimal mark.
   private var pointed: [Int]? = []
 
-  private static let factors = ["k": 1e3, "tsd": 1e3, "m": 1e6, "mil": 1e6, "mio": 1e6, "million": 1e6]
+  private static let factors = [
+    "k": 1e3, "tsd": 1e3, "thousand": 1e3, "000": 1e3, "1000": 1e3, "m": 1e6, "mil": 1e6, "mio": 1e6, "million": 1e6,
+  ]
+  private static let trafficWords = ["request", "bytes", "bandwidth", "bitrate", "bps", "egress"]
 
   private static let concurrency = ["concurren", "simultan", "gleichzeitig"]
   private static let nouns = ["viewers", "viewer", "viewercount", "zuschauer", "users", "ccv", "ccu"]
   private static let statistics = [
     ["average", "avg", "mean"], ["total", "min", "minimum"], ["peak", "max", "maximum"],
   ]
-  private static let measureWords = Set(
+  static let measureWords = Set(
     nouns + statistics.joined() + ["unique", "new", "cumulative", "started", "active", "current", "online"]
       + ["watching", "audience", "sessions", "value", "plays", "views", "count"])
 
   /// `nil` for a column of texts, ids or times.
   init?(_ sample: ColumnSample) {
-    let words = sample.words
+    let (heading, scale) = Self.split(heading: sample.name)
+    let words = ColumnSample.words(of: heading)
     func has(_ names: String...) -> Bool { names.contains(where: words.contains) }
     let rank: Rank =
       if Self.concurrency.contains(where: { sample.key.contains($0) }) || has("ccv", "ccu") {
@@ -64,10 +71,36 @@ struct AudienceColumn: Sendable {
     (index, name, self.words, self.rank) = (sample.index, sample.name, words, rank)
     subject =
       words.filter { !Self.measureWords.contains($0) && !Self.concurrency.contains(where: $0.hasPrefix) }
-      + name.split { !$0.isNumber }.map(String.init)
+      + heading.split { !$0.isNumber }.map(String.init)
     isNamedAsOtherUnit = rank > .viewers && !subject.isEmpty && sample.isNamedAsOtherUnit
     isBitRate = ([sample.key] + words).contains { ColumnRole.meanings[$0]?.role == .bitrate }
+    (isTraffic, self.scale) = (rank > .viewers && Self.namesTraffic(name), scale)
   }
+
+  static func namesTraffic(_ name: String) -> Bool {
+    let text = name.lowercased()
+    return trafficWords.contains { text.contains($0) } && !(concurrency + nouns).contains { text.contains($0) }
+  }
+
+  /// Splits `Viewers (000s)`, `viewers_k` or `Millions of viewers` into a name and its factor.
+  private static func split(heading: String) -> (name: String, factor: Double) {
+    let parts = heading.split { !$0.isLetter && !$0.isNumber }
+    for (place, part) in parts.enumerated() {
+      let word = part.lowercased().trimmingPrefix("x")
+      guard let factor = factors[String(word.dropLast(word.count > 3 && word.last == "s" ? 1 : 0))] else { continue }
+      let (before, after) = (parts[..<place].map { $0.lowercased() }, parts[(place + 1)...])
+      if after.first?.lowercased() == "of", place == 0 { return (after.dropFirst().joined(separator: " "), factor) }
+      // `Channel M` and `Top 1000` are names.
+      let name = before.reversed().drop(while: ["in", "x", "1"].contains).reversed()
+      let isUnit =
+        heading[..<part.startIndex].contains { "([".contains($0) } || name.last.map(measureWords.contains) == true
+      guard isUnit || before.last == "in", !before.contains("per"), after.isEmpty || word.count > 1 else { continue }
+      return ((parts.prefix(name.count) + after).joined(separator: " "), factor)
+    }
+    return (heading, 1)
+  }
+
+  var largest: Double { values.reduce(0, Double.maximum) }
 
   /// Whether its name is that of an audience, and nothing else.
   var isPlainAudience: Bool { subject.isEmpty && rank <= .viewers }
@@ -94,7 +127,7 @@ struct AudienceColumn: Sendable {
   }
 
   /// The range of its values, as a share of the largest.
-  private var swing: Double { 1 - values.reduce(.infinity, Double.minimum) / values.reduce(0, Double.maximum) }
+  private var swing: Double { 1 - values.reduce(.infinity, Double.minimum) / largest }
 
   /// Splits `48 K` into its number and the factor of its suffix.
   private static func split(_ text: String) -> (number: String, factor: Double) {
@@ -112,7 +145,7 @@ struct AudienceColumn: Sendable {
 
   private mutating func value(in cells: ExportCells) throws(InputError) -> Double {
     guard let cell = cells[index] else { return .nan }
-    if let plain = PlainNumber.read(cell, allowsPoint: cells.hasPlainNumbers), plain <= 1e9 {
+    if let plain = PlainNumber.read(cell, allowsPoint: cells.hasPlainNumbers), plain * scale <= 1e9 {
       guard pointed != nil, let point = cell.firstIndex(of: UInt8(ascii: ".")) else { return plain }
       if cell.count - point == 4, 1..<1_000 ~= plain { pointed?.append(values.count) } else { pointed = nil }
       if doubt == nil, cell.last == UInt8(ascii: "0") || pointed?.count == 5 {
@@ -128,15 +161,21 @@ struct AudienceColumn: Sendable {
     guard case .plain(let plain) = cells.rows.marks.read(number, column: index, isWhole: factor == 1) else {
       throw DecimalMarks.ambiguity(text, at: cells.place(index))
     }
-    guard let value = Double(plain), 0...1e9 ~= value * factor else {
+    guard let value = Double(plain), 0...1e9 ~= value * (factor > 1 ? factor : scale) else {
       throw cells.error(index, isNo: "a number of viewers from 0 to 1e9")
     }
-    return value * factor
+    return factor > 1 ? value * factor / scale : value
+  }
+
+  mutating func finish() {
+    resolvePoints()
+    guard scale > 1 else { return }
+    (values, doubt) = (values.map { ($0 * scale).rounded() }, nil)
   }
 
   /// Reads `900, 2.500, 48.000` as whole numbers: as fractions, all of those with a point would be below the others.
-  mutating func resolvePoints() {
-    let largest = values.reduce(0) { $1 > $0 ? $1 : $0 }
+  private mutating func resolvePoints() {
+    let largest = largest
     if pointed == nil { doubt = nil }
     guard let pointed, doubt != nil, 100..<1_000 ~= largest, pointed.allSatisfy({ values[$0] < largest }) else {
       return

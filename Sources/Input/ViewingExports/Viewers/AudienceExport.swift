@@ -10,11 +10,16 @@ package struct AudienceExport: Sendable {
   package let clock: Clock
   package let source: InputPlace
   package var rowCount: Int { times.count }
-  package var columnNames: [String] { columns.map(\.name) }
+  /// The columns of numbers, and the empty ones.
+  package let columnNames: [String]
   private(set) var times: [Double] = []
+  /// How long each row's interval is; empty without end times.
+  private(set) var lengthsS: [Double] = []
   private(set) var lines: [Int] = []
   private var columns: [AudienceColumn]
   private var labels: [AudienceLabels]
+  /// The unused labels that take turns within one channel.
+  private var doubtfulLabels: [String] = []
   /// The rows of each combination of labels; a single one if no time repeats.
   private var groups: [(labels: [String], rows: [Int])] = []
   /// The first date, if nothing shows whether its day or its month comes first.
@@ -22,10 +27,17 @@ package struct AudienceExport: Sendable {
 
   private static let mostCells = 50_000_000
 
+  /// What CloudWatch has measured in each column.
+  private static func metrics(of input: TextInput) throws -> [Substring] {
+    let lines = String(decoding: try input.sample().text.prefix(16_384), as: UTF8.self).lowercased()
+    return lines.split(whereSeparator: \.isNewline).first { $0.contains("full label") }?.split { ",;\t".contains($0) }
+      ?? []
+  }
+
   private static func rows(of input: TextInput) throws -> any ExportRows {
     let words = ["concurren", "simultan", "ccv", "viewers", "audience", "plays", "views", "value"]
     // CloudWatch describes its metrics in several rows, of which the last has the user's labels.
-    let isCloudWatch = String(decoding: try input.sample().text.prefix(16_384), as: UTF8.self).contains("Full label")
+    let isCloudWatch = try !metrics(of: input).isEmpty
     let hints = TableLayout.Hints(allowsBareData: true) { key in
       isCloudWatch ? key == "label" : AudienceTimes.isName(key) || words.contains { key.contains($0) }
     }
@@ -34,45 +46,55 @@ package struct AudienceExport: Sendable {
 
   /// Whether the beginning of a text is such a table, and not sessions, counts of plays or a log.
   package static func recognises(_ sample: [UInt8]) -> Bool {
-    guard let rows = try? rows(of: TextInput(decoded: Array(sample.prefix(16_384)))), rows.names.count > 1 else {
-      return false
-    }
+    guard let rows = try? rows(of: TextInput(decoded: sample)), rows.names.count > 1,
+      !rows.names.map(TableLayout.key).contains(where: {
+        $0 != "id" && [.view, .viewer].contains(ColumnRole.meanings[$0]?.role)
+      })
+    else { return false }
     let samples = ColumnSample.all(of: rows)
     let time = AudienceTimes(samples, order: nil, keepsZones: false)
-    let others = samples.filter { $0.index != time.column && $0.index != time.timeOfDay }
+    let others = samples.filter { !time.uses($0) && $0.content != .empty }
     let roles = Set(others.compactMap(\.meaning?.role))
-    let ranks = others.filter { $0.content != .empty }.compactMap { AudienceColumn($0)?.rank }
-    guard let best = ranks.min(), roles.isDisjoint(with: [.view, .viewer, .endTime]) else { return false }
+    let numbers = others.compactMap(AudienceColumn.init)
     let stepS = time.timeOfDay == nil ? ExportTimes.step(of: samples[time.column]) : 0
     let hasPlays = !roles.isDisjoint(with: [.watch, .meanWatch, .plays])
-    guard stepS < 86_400, !hasPlays || !roles.contains(.title) else { return false }
-    if best <= .viewers { return best < .viewers || stepS == 0 || !roles.contains(.title) }
-    // A column for each channel: nothing but numbers, at regular times.
-    let times = samples[time.timeOfDay ?? time.column]
-    let seconds = zip(ExportTimes.seconds(of: times), times.values).compactMap {
-      $0 ?? ExportCells.seconds(ofClock: $1)
+    guard let best = numbers.map(\.rank).min(), stepS < 86_400, !hasPlays || !roles.contains(.title) else {
+      return false
     }
-    // An index, remarks and a place may stand beside them.
-    let hasPlaces = others.contains { AudienceLabels($0).namesPlaces && $0.content == .text }
-    let steps = zip(seconds, seconds.dropFirst()).map { $1 - $0 }.filter { $0 != 0 || !hasPlaces }
-    let texts = others.filter { AudienceColumn($0) == nil && !$0.isIndex && !AudienceLabels($0).namesPlaces }
-    let areRemarks = texts.allSatisfy {
-      $0.filledShare <= 0.5 || $0.distinct <= 3 && $0.meaning == nil && ranks.count > 1
+    // A number for each title and hour may also count its plays.
+    let mayBePlays =
+      roles.contains(.title) && time.end == nil && !others.contains { AudienceLabels($0).namesChannels }
+      && (stepS > 0 || best > .viewers && time.timeOfDay.map { samples[$0].hasWholeHours } == true)
+    if mayBePlays, best >= .viewers { return false }
+    if best <= .viewers, !roles.contains(.view), time.end == nil || time.hasAdjacentIntervals { return true }
+    let texts = others.filter { AudienceColumn($0) == nil && !$0.isIndex && !$0.hasTimes && $0.filledShare > 0.5 }
+    let labels = texts.filter { $0.distinct > 3 || $0.meaning != nil || numbers.count == 1 }
+    let hasAudience = numbers.contains { column in
+      let own = samples[column.index]
+      return own.distinct > 1 && own.meaning == nil && !own.isNamedAsCount && !column.isNamedAsOtherUnit
     }
-    return (!hasPlays || ranks.count { $0 == .unknown } > 1) && areRemarks && steps.count >= 3 && steps[0] != 0
-      && steps.count { $0 == steps[0] } * 10 >= steps.count * 8
+    guard !hasPlays || numbers.count(where: { $0.rank == .unknown }) > 1,
+      hasAudience && !hasPlays || time.end == nil && labels.allSatisfy({ AudienceLabels($0).namesPlaces })
+    else { return false }
+    return [labels, texts].contains { time.isRegular(in: samples, for: $0) }
   }
 
   /// - Parameter zone: into which the times are converted; `nil` to take them as they are written.
   package init(_ input: TextInput, zone: LocalTime?, dateOrder: DateOrder? = nil) throws {
+    let metrics = try Self.metrics(of: input)
     let rows = try Self.rows(of: input)
     let samples = ColumnSample.all(of: rows)
     source = InputPlace(source: input.source)
     guard !rows.sample.isEmpty else { throw InputError(source, "the table has no rows") }
     var time = AudienceTimes(samples, order: dateOrder, keepsZones: zone != nil)
     clock = time.clock
-    let others = samples.filter { $0.index != time.column && $0.index != time.timeOfDay }
+    let others = samples.filter { !time.uses($0) }
+    var end = time.end.map { AudienceTimes([samples[$0]], order: dateOrder, keepsZones: zone != nil) }
     columns = others.compactMap(AudienceColumn.init)
+    columnNames = columns.filter { !$0.name.isEmpty || samples[$0.index].content != .empty }.map(\.name)
+    for index in columns.indices where metrics.count == samples.count {
+      columns[index].isTraffic = AudienceColumn.namesTraffic(String(metrics[columns[index].index]))
+    }
     labels = others.filter { AudienceColumn($0) == nil && !$0.hasTimes && !$0.isIndex }.map(AudienceLabels.init)
     var monthFirst: [Double] = []
     let hasPlainNumbers = rows.marks.isPlain
@@ -85,6 +107,7 @@ package struct AudienceExport: Sendable {
       for index in labels.indices { labels[index].append(cells) }
       times.append(seconds[0])
       monthFirst.append(seconds[1])
+      if end != nil { lengthsS.append(AudienceTimes.length(from: seconds[0], to: try? end?.read(cells)?[0])) }
       lines.append(rows.line)
       for index in columns.indices { columns[index].append(cells) }
     }
@@ -92,17 +115,26 @@ package struct AudienceExport: Sendable {
     guard !columns.isEmpty else {
       throw InputError(source, "expected a column of times and one with numbers of viewers")
     }
-    for index in columns.indices { columns[index].resolvePoints() }
+    for index in columns.indices { columns[index].finish() }
     // The rows of successive days would be a month apart in the wrong order.
     func length(_ times: [Double]) -> Double { (times.max() ?? 0) - (times.min() ?? 0) }
     if time.dates.order == nil, times != monthFirst, length(times) == length(monthFirst) {
       unsettledDate = samples[time.column].filled.first?.shortened(to: 40)
     }
     if (try? time.dates.isMonthFirst()) ?? (length(monthFirst) < length(times)) { times = monthFirst }
+    let recurring = labels.filter { 2...max(2, times.count / 3) ~= $0.texts.count }
+    if !recurring.isEmpty {
+      times =
+        TimeGrid(times: times, sources: times.indices.map { row in recurring.map { $0.numbers[row] } })?.snapped
+        ?? times
+    }
     labels = AudienceLabels.needed(labels, times: times)
     let grouped = Dictionary(grouping: times.indices) { row in labels.map { $0.numbers[row] } }
     groups = grouped.values.sortedOutOfLine { $0[0] < $1[0] }.map { rows in
       (labels.map { $0.texts[$0.numbers[rows[0]]] }, rows)
+    }
+    doubtfulLabels = recurring.filter { $0.alternates(at: times, rows: groups.first?.rows ?? []) }.map {
+      samples[$0.index].name
     }
     if let zone { try convert(to: zone, hasZone: time.hasZone) }
   }
@@ -145,12 +177,29 @@ package struct AudienceExport: Sendable {
         name.map { "there is no column of numbers '\($0.shortened(to: 60))'" }
         ?? (chosen.isEmpty
           ? "the table has a running total, and no column of concurrent viewers"
-          : "it is not clear which column has the concurrent viewers")
+          : "it is not clear which column has the concurrent viewers: "
+            + chosen.prefix(3).map { "'\($0.name)' reaches \(NumberText.shortest($0.largest))" }.joined(separator: ", "))
       throw InputError(source, problem, suggestion: "set \(option) to one of \(Self.list(columnNames))")
     }
     var series: [AudienceSeries] = []
-    var doubts = choice.doubts
+    var doubts = choice.doubts + doubtfulLabels.map { ($0, "ignored, but may name sources whose viewers add up") }
+    for column in chosen where column.isTraffic && name == nil {
+      // A stored scenario must still open.
+      guard wantsOne else {
+        throw InputError(
+          source, "'\(column.name)' measures requests or traffic, not concurrent viewers",
+          suggestion: "export the viewers; if these are viewers, set \(option) to '\(column.name)'")
+      }
+      doubts.append((column.name, ColumnChoice.doubtfulChannel))
+    }
+    doubts += labels.flatMap(\.texts).filter { label ?? $0 == $0 && AudienceColumn.namesTraffic($0) }.map {
+      ($0, ColumnChoice.doubtfulChannel)
+    }
     var sums: [String] = []
+    let totals = choice.totals.compactMap { column -> AudienceSeries? in
+      let parts = groups.compactMap { try? AudienceSeries(column.name, rows: $0.rows, of: column, in: self) }
+      return parts.dropFirst().reduce(into: parts.first) { $0?.add($1) }
+    }
     var missing: [(name: String, row: Int)] = []
     for column in chosen {
       var parts: [(labels: [String], series: AudienceSeries)] = []
@@ -161,16 +210,15 @@ package struct AudienceExport: Sendable {
         }
         parts.append((labels, own))
       }
-      for ((labels, own), isSum) in zip(parts, Self.areSums(parts)) {
+      for ((labels, own), (isSum, doubt)) in zip(parts, AudienceSums.review(parts)) {
         let name = chosen.count > 1 && groups.count == 1 ? own.name : labels.joined(separator: ", ")
         // A total may include channels that the table does not list.
-        let isTotal = (labels + [name]).contains {
-          $0 != label && (CellWords.isTotal($0) || TableLayout.key($0) == "all")
-        }
-        if isSum || isTotal && parts.count * chosen.count > 1 && labels.count <= 1 {
+        if isSum || chosen.count > 1 && own.name != label && AudienceSums.isWhole(own.name) {
           sums.append(name)
           doubts.removeAll { $0.name == name }
-          if !isSum || !AudienceSums.isNamedAsSum(name) { doubts.append((name, ColumnChoice.doubtfulSum)) }
+          if doubt != nil || !isSum || !AudienceSums.isNamedAsSum(name) {
+            doubts.append((name, doubt ?? ColumnChoice.doubtfulSum))
+          }
           continue
         }
         missing += own.rowsWithMissingData.map { (own.name, $0) }
@@ -182,7 +230,18 @@ package struct AudienceExport: Sendable {
       }
     }
     warn(aboutMissing: missing)
-    let sizes = series.map { $0.viewers.reduce(0, +) }
+    if chosen.count > 1, let total = totals.max(by: { $0.size < $1.size }),
+      let excess = AudienceSums.excess(of: series, over: total, named: total.name)
+    {
+      let dropped = excess.dropped.map { series[$0].name }
+      series.removeAll { dropped.contains($0.name) }
+      if series.isEmpty { (series, chosen) = ([total], choice.totals.filter { $0.name == total.name }) }
+      sums = sums.filter { $0 != series[0].name } + dropped
+      doubts =
+        doubts.filter { $0.name != total.name || !CellWords.isTotal($0.name) }
+        + (dropped.isEmpty ? [total.name] : dropped).map { ($0, excess.doubt) }
+    }
+    let sizes = series.map(\.size)
     for (own, size) in zip(series, sizes)
     where series.count > 1 && size > 0.48 * sizes.reduce(0, +) && AudienceSums.isNamedAsSum(own.name) {
       doubts.append((own.name, "read as a channel, but may include the others"))
@@ -197,7 +256,7 @@ package struct AudienceExport: Sendable {
         source, "the table has no channel" + (label.map { " '\($0.shortened(to: 60))'" } ?? ""),
         suggestion: "it has \(Self.list(groups.count > 1 ? labels[0].texts : columnNames))")
     }
-    return (series, chosen.map(\.name), sums)
+    return (series.map(\.overIntervals), chosen.map(\.name), sums)
   }
 
   private func warn(aboutMissing cells: [(name: String, row: Int)]) {
@@ -207,31 +266,6 @@ package struct AudienceExport: Sendable {
     InputWarnings.post(
       place(ofRow: firstRow), "\(names): \(subject) as no viewers, which lowers the viewing hours",
       suggestion: "fill in the viewers, or 0 for a time off air")
-  }
-
-  /// Whether each curve adds up others that differ from it in one label, or all that are no sums.
-  private static func areSums(_ parts: [(labels: [String], series: AudienceSeries)]) -> [Bool] {
-    let times = parts.count > 1 ? Set(parts.flatMap(\.series.times)).sorted() : []
-    let probed = stride(from: 0, to: times.count, by: times.count * parts.count / 2_000_000 + 1).map { times[$0] }
-    let curves = parts.map { probed.isEmpty ? [] : $0.series.values(at: probed) }
-    let sizes = parts.map { $0.series.viewers.reduce(0, +) }
-    var areSums = parts.map { _ in false }
-    func find(in family: [Int], isNamed: (Int) -> Bool) {
-      for part in family.sortedOutOfLine(by: { sizes[$0] > sizes[$1] }).prefix(30) where !areSums[part] {
-        let others = family.filter { $0 != part }.map { curves[$0] }
-        areSums[part] = AudienceSums.parts(of: curves[part], among: others, least: isNamed(part) ? 1 : 2) != nil
-      }
-    }
-    for label in parts.first?.labels.indices ?? 0..<0 {
-      // determinism: the families are disjoint.
-      for family in Dictionary(
-        grouping: parts.indices, by: { parts[$0].labels[..<label] + parts[$0].labels[(label + 1)...] }
-      ).values {
-        find(in: family) { AudienceSums.isNamedAsSum(parts[$0].labels[label]) }
-      }
-    }
-    find(in: parts.indices.filter { !areSums[$0] }) { _ in false }
-    return areSums
   }
 
   package static func list(_ names: [String], limit: Int = 5) -> String {

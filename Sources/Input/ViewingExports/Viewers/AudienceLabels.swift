@@ -47,14 +47,16 @@ struct AudienceLabels: Sendable {
       let others = kept.filter { $0.index != label.index }
       if distinctRows(others) == distinctRows(kept) { kept = others }
     }
-    let channel = named ?? kept.first { !$0.namesPlaces } ?? kept.first ?? all.first { $0.alternates(at: times) }
+    let channel =
+      named ?? kept.first { !$0.namesPlaces } ?? kept.first
+      ?? all.first { $0.alternates(at: times, rows: Array(times.indices)) }
     guard let channel = channel ?? all.first(where: { $0.texts.count == 1 }) else { return [] }
     return [channel] + kept.filter { $0.index != channel.index }
   }
 
   /// Whether its texts alternate, as channels with times of their own do; programmes follow each other.
-  private func alternates(at times: [Double]) -> Bool {
-    let rows = zip(times, numbers).sortedOutOfLine(by: <)
+  func alternates(at times: [Double], rows: [Int]) -> Bool {
+    let rows = rows.map { (times[$0], numbers[$0]) }.sortedOutOfLine(by: <)
     let steps = Set(zip(rows, rows.dropFirst()).map { $1.0 - $0.0 })
     // Remarks at regular times change in no fixed order.
     let isCyclic = zip(rows, rows.dropFirst(texts.count)).allSatisfy { $0.1 == $1.1 }

@@ -9,6 +9,10 @@ package struct AudienceSeries: Sendable {
   package private(set) var viewers: [Double] = []
   /// The rows whose cell is empty or a placeholder.
   private var emptyCells: [(time: Double, row: Int)] = []
+  /// When the interval ends that begins at a time; empty for values of a moment.
+  private var ends: [Double: Double] = [:]
+  /// Whether its times off air have zeros.
+  private var isComplete = false
 
   private static let dayS = 86_400.0
 
@@ -36,6 +40,7 @@ package struct AudienceSeries: Sendable {
     for (index, point) in points.enumerated() {
       let value = column.values[point.row]
       guard point.time == times.last else {
+        if !table.lengthsS.isEmpty { ends[point.time] = point.time + table.lengthsS[point.row] }
         times.append(point.time)
         viewers.append(value)
         continue
@@ -63,6 +68,28 @@ package struct AudienceSeries: Sendable {
     times = sums.map(\.key)
     viewers = sums.map(\.value)
     emptyCells = []
+    ends.merge(other.ends, uniquingKeysWith: max)
+  }
+
+  var size: Double { viewers.reduce(0, +) }
+
+  /// The curve that holds each mean over its interval, with ramps between them that keep the viewing hours.
+  var overIntervals: AudienceSeries {
+    guard let last = ends[span.upperBound], last - span.upperBound < Self.dayS else { return self }
+    let longestStep = longestStep
+    var steps: [(from: Double, to: Double, viewers: Double)] = []
+    for (index, (time, next)) in zip(times, times.dropFirst() + [last]).enumerated() {
+      // An end such as 20:14 may include its minute, and an empty cell is no time off air.
+      let end = ends[time] ?? next
+      let isGap = next - end > 60 && (next - end > longestStep || !emptyCells.contains { time..<next ~= $0.time })
+      steps += isGap ? [(time, end, viewers[index]), (end, next, 0)] : [(time, next, viewers[index])]
+    }
+    let rampS = (steps.map { $0.to - $0.from }.min() ?? 0) / 4
+    var held = self
+    held.times = steps.flatMap { [$0.from + rampS, $0.to - rampS] }
+    (held.times[0], held.times[2 * steps.count - 1]) = (times[0], last)
+    (held.viewers, held.isComplete) = (steps.flatMap { [$0.viewers, $0.viewers] }, true)
+    return held
   }
 
   /// The viewers of each row, with the empty cells that can be interpolated.
@@ -94,7 +121,7 @@ package struct AudienceSeries: Sendable {
   /// The longest time between two numbers that is interpolated.
   private var longestStep: Double {
     let steps = zip(times, times.dropFirst()).map { $1 - $0 }.sorted()
-    return steps.count < 10 ? .infinity : max(7_200, 10 * steps[steps.count / 2])
+    return isComplete || steps.count < 10 ? .infinity : max(7_200, 10 * steps[steps.count / 2])
   }
 
   package var span: ClosedRange<Double> { times[0]...times[times.count - 1] }

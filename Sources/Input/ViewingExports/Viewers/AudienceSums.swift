@@ -1,9 +1,14 @@
+import TextFormats
+
 /// Finds the columns or rows of a table of viewers that add up others.
 enum AudienceSums {
   /// The curves that add up to a total; `nil` unless there are at least `least` nonzero ones.
   static func parts(of total: [Double], among curves: [[Double]], least: Int) -> [Int]? {
     // A dashboard rounds each of its values.
-    func slack(_ row: Int) -> Double { 1 + min(0.01 * total[row], Double(curves.count) + 0.002 * total[row]) }
+    let rounding = Double(min(curves.count, 7) + 1) / 2
+    func slack(_ row: Int) -> Double {
+      max(rounding, 1 + min(0.01 * total[row], Double(curves.count) + 0.002 * total[row]))
+    }
     let candidates = curves.indices.filter { curve in
       !total.indices.contains { curves[curve][$0] > total[$0] + slack($0) } && curves[curve].contains { $0 > 0 }
     }
@@ -33,6 +38,71 @@ enum AudienceSums {
       return open.first.flatMap { search(chosen + [$0], open.dropFirst()) ?? search(chosen, open.dropFirst()) }
     }
     return search([], candidates[...])
+  }
+
+  /// The values of some series at the same times.
+  private static func curves(of all: [AudienceSeries]) -> [[Double]] {
+    let times = all.count > 1 ? Set(all.flatMap(\.times)).sorted() : []
+    let probed = stride(from: 0, to: times.count, by: times.count * all.count / 2_000_000 + 1).map { times[$0] }
+    return all.map { probed.isEmpty ? [] : $0.values(at: probed) }
+  }
+
+  /// Leaves out each curve that adds up those that differ from it in one label, or all others, and what exceeds it.
+  static func review(_ all: [(labels: [String], series: AudienceSeries)]) -> [(isLeftOut: Bool, doubt: String?)] {
+    let curves = curves(of: all.map(\.series))
+    let sizes = all.map(\.series.size)
+    var found = all.map { _ in (isLeftOut: false, doubt: String?.none) }
+    func find(in family: [Int], name: (Int) -> String) {
+      let largest = family.sortedOutOfLine { sizes[$0] > sizes[$1] }.prefix(30).filter { !found[$0].isLeftOut }
+      for part in largest {
+        let others = family.filter { $0 != part }.map { curves[$0] }
+        found[part].isLeftOut = parts(of: curves[part], among: others, least: isNamedAsSum(name(part)) ? 1 : 2) != nil
+      }
+      guard let total = largest.first, found[total].isLeftOut || isWhole(name(total)) else { return }
+      let rest = family.filter { $0 != total && !found[$0].isLeftOut }
+      if !rest.isEmpty, !found[total].isLeftOut { found[total] = (true, ColumnChoice.doubtfulSum) }
+      guard let excess = excess(of: rest.map { all[$0].series }, over: all[total].series, named: name(total)) else {
+        return
+      }
+      for part in excess.dropped.isEmpty ? [total] : excess.dropped.map({ rest[$0] }) {
+        found[part] = (true, excess.doubt)
+      }
+      if excess.dropped.count == rest.count { found[total] = (false, nil) }
+    }
+    for label in all.first?.labels.indices ?? 0..<0 {
+      // determinism: the families are disjoint.
+      for family in Dictionary(grouping: all.indices, by: { all[$0].labels[..<label] + all[$0].labels[(label + 1)...] })
+        .values
+      {
+        find(in: family) { all[$0].labels[label] }
+      }
+    }
+    find(in: all.indices.filter { !found[$0].isLeftOut }) { _ in "" }
+    return found
+  }
+
+  /// The channels by which a table exceeds its total, as it does if it also divides that by device; all, if none add up to it.
+  static func excess(of channels: [AudienceSeries], over total: AudienceSeries, named name: String) -> (
+    dropped: [Int], doubt: String
+  )? {
+    var curves = curves(of: channels + [total])
+    let whole = curves.removeLast()
+    let sizes = curves.map { zip($0, whole).reduce(0.0) { $0 + ($1.1.isNaN ? 0 : .maximum(0, $1.0)) } }
+    let most = 1.02 * whole.reduce(0.0) { $0 + .maximum(0, $1) }
+    guard sizes.reduce(0, +) > most, sizes.allSatisfy({ $0 <= most }) else { return nil }
+    let first = parts(of: whole, among: curves, least: 1) ?? []
+    let rest = curves.indices.filter { !first.contains($0) }
+    // `All sports` may be the sum of only some channels.
+    return isWhole(name) || parts(of: whole, among: rest.map { curves[$0] }, least: 1) != nil
+      ? (rest, "left out, because the channels would exceed '\(name.isEmpty ? total.name : name)'")
+      : ([], "left out as a subtotal, because the channels add up to more")
+  }
+
+  /// Whether a name stands for the whole audience: `Total`, `All` or `Total viewers`.
+  static func isWhole(_ name: String) -> Bool {
+    let words = ColumnSample.words(of: name)
+    return CellWords.isTotal(name)
+      || ["total", "all"].contains(words.first) && words.dropFirst().allSatisfy(AudienceColumn.measureWords.contains)
   }
 
   /// Whether a name suits a sum, so that leaving it out needs no warning.

@@ -5,6 +5,10 @@ struct AudienceTimes {
   let column: Int
   /// The column of the time of day, if `column` has only the date.
   private(set) var timeOfDay: Int?
+  /// The column of the time at which a row's interval ends.
+  private(set) var end: Int?
+  /// Whether most intervals end where another begins, unlike sessions.
+  private(set) var hasAdjacentIntervals = false
   let clock: AudienceExport.Clock
   /// Whether the times say which zone they are in.
   private(set) var hasZone: Bool
@@ -39,6 +43,37 @@ struct AudienceTimes {
       clock = .dates
     }
     (hasZone, dates, self.keepsZones) = (time.key.contains("utc"), ExportTimes(order: order), keepsZones)
+    let start = timeOfDay.map { samples[$0] } ?? time
+    func isAdjacent(_ end: ColumnSample) -> Bool {
+      let starts = Set(start.values)
+      return zip(start.values, end.values).count { $0 != $1 && starts.contains($1) } * 4 >= start.values.count * 3
+    }
+    let ends = samples.filter {
+      !uses($0) && $0.distinct > 1 && ($0.hasTimes || $0.content == .clock || $0.meaning?.role == .endTime)
+    }
+    let found = ends.first { $0.meaning?.role == .endTime } ?? ends.first(where: isAdjacent)
+    (end, hasAdjacentIntervals) = (found?.index, found.map(isAdjacent) ?? false)
+  }
+
+  func uses(_ sample: ColumnSample) -> Bool { [column, timeOfDay, end].contains(sample.index) }
+
+  /// The length of an interval of up to a day, whose end may lack the date; a day if it has no end.
+  static func length(from start: Double, to end: Double?) -> Double {
+    let rest = ((end ?? start) - start).truncatingRemainder(dividingBy: 86_400)
+    return rest > 0 ? rest : rest + 86_400
+  }
+
+  /// Whether each combination of some labels has its rows on one regular grid of times.
+  func isRegular(in samples: [ColumnSample], for labels: [ColumnSample]) -> Bool {
+    let own = samples[timeOfDay ?? column]
+    let days = timeOfDay == nil ? [] : ExportTimes.seconds(of: samples[column])
+    let seconds = zip(ExportTimes.seconds(of: own), own.values).map { $0 ?? ExportCells.seconds(ofClock: $1) }
+    let rows = seconds.indices.filter { seconds[$0] != nil }
+    let times: [Double] = rows.map { (seconds[$0] ?? 0) + (days.isEmpty ? 0 : days[$0] ?? 0) }
+    var names = ColumnNames(ignoresCase: true)
+    let sources = rows.map { row in labels.map { Int(names.number(of: $0.values[row])) } }
+    guard let grid = TimeGrid(times: times, sources: sources) else { return false }
+    return zip(times, grid.snapped).count { $0 - $1 > TimeGrid.jitter * grid.stepS } * 10 <= times.count
   }
 
   /// Seconds if the day comes first, and if the month does; `nil` for a row of totals.

@@ -6,15 +6,20 @@ struct ColumnChoice {
   /// The columns that may have been misread, by what was done with them.
   private(set) var doubts: [(name: String, treatment: String)] = []
 
+  /// The columns that add up others, or are named so.
+  private(set) var totals: [AudienceColumn] = []
+
   /// - Parameter wantsOne: whether a sum is taken for its parts, if it alone is named as the audience.
   init(_ all: [AudienceColumn], wantsOne: Bool) {
     columns = all
     guard all.count > 1 else { return }
-    for column in all where column.isNamedAsOtherUnit && (column.isBitRate || column.differsInKind(from: all)) {
+    for column in all
+    where column.isTraffic || column.isNamedAsOtherUnit && (column.isBitRate || column.differsInKind(from: all)) {
       let isCertain = column.isBitRate || all.contains(where: \.isNamedAsAudience)
       leaveOut(column, isCertain ? nil : Self.doubtfulUnit)
     }
     removeSums(wantsOne: wantsOne)
+    totals += columns.filter { AudienceSums.isWhole($0.name) }
     chooseMeasure()
     for column in columns where columns.count > 1 && column.differsInKind(from: columns) {
       if column.hasFractions {
@@ -27,7 +32,7 @@ struct ColumnChoice {
 
   static let doubtfulSum = "left out as a sum of other channels"
   private static let doubtfulUnit = "left out as another unit than viewers"
-  private static let doubtfulChannel = "read as a channel, but may be another measure"
+  static let doubtfulChannel = "read as a channel, but may be another measure"
 
   private mutating func leaveOut(_ column: AudienceColumn, _ doubt: String? = nil) {
     guard columns.count > 1 else { return }
@@ -49,6 +54,7 @@ struct ColumnChoice {
         for part in parts where !part.isPlainAudience { leaveOut(part) }
       } else if parts.allSatisfy({ !$0.subject.isEmpty || $0.rank == .unknown }) || !isNamed {
         leaveOut(column, isNamed ? nil : Self.doubtfulSum)
+        totals.append(column)
       }
     }
   }
