@@ -167,7 +167,7 @@ extension PipelineSource {
     for (index, segment) in media.segments.enumerated() {
       let start = SimDuration(nanoseconds: media.segmentDuration.nanoseconds * Int64(index))
       end += segment.bytes
-      for picture in media.pattern.pictures {
+      for picture in media.pattern.pictures where picture.offset < media.segmentDuration {
         video.units.append(
           AccessUnit(
             pts: start + picture.offset, duration: picture.duration, bytes: 0, endByte: end, isSync: picture.isSync,
