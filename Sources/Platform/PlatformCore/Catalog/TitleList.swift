@@ -9,6 +9,8 @@ struct CatalogTitle {
   var encode: Int32
   /// The position of its first segment in the encode's pattern.
   var patternStart: Int32 = 0
+  /// Whether its segments were shortened so that it keeps its length.
+  var isShortened = false
   /// Factor on the video bit rates; of generated titles, the mean by viewing time is 1.
   var complexity: Double
   /// Factor on the video sizes of the pattern that gives these rates.
@@ -29,6 +31,10 @@ struct TitleList {
   private(set) var viewingShares: [Double] = []
   private let encodes: [Encode]
   private let sharedEncodes: Int
+
+  /// The share by which whole segments may change the length of a title.
+  private static let lengthTolerance = 0.02
+  private static let shortestS = 0.1
 
   /// Listed titles come first, then their copies or generated titles, premieres, and live channels.
   init(_ inputs: CatalogInputs, encodes: [Encode], popularity: CatalogPopularity) {
@@ -66,6 +72,7 @@ struct TitleList {
       let encode = title.encode ?? titles.count % sharedEncodes
       let segment = title.segmentS.map { SimDuration.seconds($0) } ?? encodes[encode].ladder.segmentDuration
       add(encode, segments: (title.lengthS / segment.seconds - 1e-9).rounded(.up), of: segment, complexity: title.rate)
+      keepLength(title.lengthS)
       let start = Int32(stream.below(UInt64(encodes[encode].table.rows)))
       if title.encode == nil { titles[titles.count - 1].patternStart = start }
     }
@@ -159,6 +166,22 @@ struct TitleList {
   private mutating func add(_ encode: Int, lengthNs: Double, complexity: Double) {
     let segment = encodes[encode].ladder.segmentDuration
     add(encode, segments: (lengthNs / Double(segment.nanoseconds)).rounded(), of: segment, complexity: complexity)
+    keepLength(lengthNs / 1e9)
+  }
+
+  /// Shortens the segments of the last title if whole ones miss its length; a film keeps its real segment sizes.
+  private mutating func keepLength(_ seconds: Double) {
+    var title = titles[titles.count - 1]
+    let (lengthS, segmentS) = (max(Self.shortestS, seconds), title.segmentDuration.seconds)
+    let errorS = abs(Double(title.segments) * segmentS - lengthS)
+    // A larger error comes from the limit on the number of segments.
+    guard errorS > Self.lengthTolerance * lengthS, errorS < segmentS else { return }
+    let count = (lengthS / segmentS).rounded(.up)
+    title.segments = Int32(count)
+    title.segmentDuration = SimDuration(nanoseconds: Int64((lengthS * 1e9 / count).rounded(.up)))
+    title.stretch *= title.segmentDuration.seconds / segmentS
+    title.isShortened = true
+    titles[titles.count - 1] = title
   }
 
   private mutating func add(_ encode: Int, segments: Double, of segment: SimDuration, complexity: Double) {

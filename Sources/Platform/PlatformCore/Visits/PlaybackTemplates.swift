@@ -140,12 +140,16 @@ final class PlaybackTemplates: @unchecked Sendable {
     for title in 0..<catalog.titleCount {
       let channel = title - catalog.firstLiveTitle
       let original = channels.indices.contains(channel) ? catalog.firstLiveTitle + channels[channel] : title
+      // Every shortened title has another segment length, so these are grouped by eighths of an octave.
+      let segment = catalog.segmentDuration(ofTitle: title)
+      let length =
+        catalog.titles[title].isShortened ? Int(Float(segment.seconds).bitPattern >> 20) : Int(segment.nanoseconds)
       let name =
         title < singleTitles || catalog.isPremiere(title)
         ? [original]
         : [
           Int(Float(catalog.complexity(ofTitle: title)).bitPattern >> 21),
-          Int(catalog.segmentDuration(ofTitle: title).nanoseconds),
+          length,
           catalog.fileSet(ofTitle: title),
         ]
       let number = numbers[name] ?? classes.count
