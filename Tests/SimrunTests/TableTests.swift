@@ -41,7 +41,8 @@ struct TableTests {
     let present = try FileManager.default.subpathsOfDirectory(atPath: "\(scratch.path)/out")
     #expect(files.keys.sorted() == present.filter { $0.hasSuffix(".csv") }.sorted())
     for (name, fields) in files {
-      #expect(try fields.map { $0["name"] ?? "" } == table(name).columns, "\(name)")
+      let header = try TableReader(TextInput(path: "\(scratch.path)/out/\(name)"), columns: []).header.names
+      #expect(fields.map { $0["name"] ?? "" } == header, "\(name)")
       for field in fields { #expect((field["description"] ?? "").count > 3, "\(name): \(field["name"] ?? "")") }
     }
   }
