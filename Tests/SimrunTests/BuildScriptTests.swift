@@ -116,7 +116,7 @@ struct BuildScriptTests {
     #expect(tests.count > 1_000)
     for test in tests {
       let hasTier = ["slow", "release"].contains { test.contains("func \($0)Tier") }
-      #expect(test.contains(/ \.long[,)]/) == hasTier, "\(test)")
+      #expect((test.contains(" .long,") || test.contains(" .long)")) == hasTier, "\(test)")
     }
   }
 

@@ -164,8 +164,8 @@ struct ExportRowTests {
   @Test("a watch time that does not grow with the count is a mean")
   func meanWatchTime() throws {
     let fitted = try fit(Self.daily("date,title,plays,watch_s") { _, title in ["\(1 << title),600"] })
-    let watchedS: Double = fitted.column("watch_s").reduce(0, +)
-    let excessS: Double = watchedS - 310 * 600
+    let watchedS: Int = fitted.column("watch_s").reduce(0, +)
+    let excessS: Int = watchedS - 310 * 600
     #expect(abs(excessS) < 310, fitted.said)
   }
 
