@@ -61,7 +61,7 @@ $(foreach name,PARALLEL WERROR,$(if $(filter 0 1,$($(name))),,$(error $(name) is
 DEBUG_INFO ?= none
 JOBS ?= $(shell scripts/build/build-jobs)
 # One build serves the executable, the tests and the packages: -enable-testing changes neither results nor speed.
-BUILD_FLAGS = $(strip -c release -debug-info-format $(DEBUG_INFO) --disable-index-store -Xswiftc -enable-testing \
+BUILD_FLAGS = $(strip -c release -debug-info-format $(DEBUG_INFO) -Xswiftc -enable-testing \
   $(if $(filter 1,$(PARALLEL)),$(PARALLEL_FLAGS)) $(WARNING_FLAGS))
 # The compiler needs about a tenth less time with mimalloc. Without that library the build is the same, only slower.
 ALLOCATOR = $(filter /%,$(shell { cc -print-file-name=libmimalloc.so || clang -print-file-name=libmimalloc.so; } 2> /dev/null))
@@ -109,7 +109,7 @@ test: test-build
 	@$(if $(FILTER),$(call TEST_MATCHING,$(FILTER)),$(TEST))
 
 # A debug build compiles only the files that an edit affects. Its own folder keeps it apart from the optimised build.
-test-debug: BUILD_FLAGS = $(strip -c debug --scratch-path .build/test-debug -debug-info-format $(DEBUG_INFO) --disable-index-store \
+test-debug: BUILD_FLAGS = $(strip -c debug --scratch-path .build/test-debug -debug-info-format $(DEBUG_INFO) \
   $(WARNING_FLAGS))
 test-debug: export SIMRUN_UNOPTIMISED = 1
 test-debug: test
