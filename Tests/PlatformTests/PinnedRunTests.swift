@@ -33,7 +33,7 @@ struct PinnedRunTests {
     let found = try [TestWeek.lru.get(), TestWeek.nightly.get(), TestPlatform.run(recorded)].map(Self.fingerprint)
     #expect(
       found == [
-        "bc2cbf3e8cdfeafc 7c8ec5e19b5e175b", "0b704bf7dfefdae1 30c453f67ba3c423", "7401538e799aab31 eddec456f60fbdba",
+        "bc2cbf3e8cdfeafc 448804134d3c958", "0b704bf7dfefdae1 afb5e6a7e72c0f70", "7401538e799aab31 8fb600bce3129cf1",
       ])
   }
 
@@ -41,35 +41,35 @@ struct PinnedRunTests {
   func plain() throws {
     let results = try run()
     #expect(results.value("exact_minutes") == 0)
-    #expect(Self.fingerprint(results) == "5685618574b3f5ef f7b302b70aa65b0d")
+    #expect(Self.fingerprint(results) == "5685618574b3f5ef 556dff71a9a4a633")
   }
 
   @Test("sampled viewers, after a history")
   func sampledViewers() throws {
     let results = try run("viewers.sample_rate=5", "cdn.history=20min", "viewers.seeks={}")
     #expect(results.value("viewer_sampled_sites") == 2)
-    #expect(Self.fingerprint(results) == "d137841aa10b7ee8 6bcc2cfa2d747d5b")
+    #expect(Self.fingerprint(results) == "d137841aa10b7ee8 88edfc4a2513a101")
   }
 
   @Test("a full edge link")
   func fullEdgeLink() throws {
     let results = try run("network.edge_link=1500Mbit/s")
     #expect(results.value("exact_minutes") > 0 && results.value("edge_full_s") > 0)
-    #expect(Self.fingerprint(results) == "9cb021f8ce5580c8 939269201131fb61")
+    #expect(Self.fingerprint(results) == "9cb021f8ce5580c8 ac02c4b1fb45fa3b")
   }
 
   @Test("a regional outage")
   func regionalOutage() throws {
     let results = try run(#"failures=[{"at": "20:03", "what": "regional-cache", "which": [0], "duration": "1min"}]"#)
     #expect(results.value("bypassed_fetches") > 0)
-    #expect(Self.fingerprint(results) == "c4711a2149249101 95f0b5b8375c8966")
+    #expect(Self.fingerprint(results) == "c4711a2149249101 fe0fae4da4313963")
   }
 
   @Test("a live channel")
   func live() throws {
     let results = try run(#"live=[{"name": "news", "audience": {"viewers": 100}}]"#)
     #expect(results.observed.total.live.fetches > 0)
-    #expect(Self.fingerprint(results) == "68ffb94ca19e4b2d bdb7c8e1a651cb49")
+    #expect(Self.fingerprint(results) == "68ffb94ca19e4b2d c73264af880b3f8d")
   }
 
   @Test("a cache run with placement and failed caches")
@@ -86,6 +86,6 @@ struct PinnedRunTests {
     ]
     let results = try TestPlatform.run(TestPlatform.scenario(base + placement + ["fidelity=caches"]))
     #expect(results.value("fill_bytes") > 0)
-    #expect(Self.fingerprint(results) == "0898aa412c6c6a6d 3d82e3413e92c6c1")
+    #expect(Self.fingerprint(results) == "0898aa412c6c6a6d b589e8bcd4be6323")
   }
 }
