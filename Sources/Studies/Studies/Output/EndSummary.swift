@@ -39,9 +39,10 @@ package struct EndSummary: Sendable {
     var screen = Screen(width: width)
     let figures = MetricSummary(replications)
     let edge = scenario.cdn.edge
-    let summary = RunSummary(
-      figures: figures, backTest: backTest, media: media,
-      placesNightly: edge.placesFiles && edge.forecasterKind == .nightly)
+    var summary = RunSummary(figures: figures, backTest: backTest, media: media)
+    if edge.placesFiles, edge.forecasterKind == .nightly {
+      summary.policy = isBrief ? "placement" : "nightly hot-title placement"
+    }
     let timeline = ScenarioTimeline(scenario: Scenario.settings.resolved(scenario))
     screen.paragraph(heading(summary, timeline), hanging: 2)
     screen.gap()
@@ -83,8 +84,8 @@ package struct EndSummary: Sendable {
     guard let worst = effects.worst else { return screen }
     screen.paragraph(effects.headline(of: worst), hanging: 2)
     if !worst.changes.isEmpty, detail.rows > 0 { screen.table(worst.table(limit: detail.rows, indent: "  ")) }
-    for sentences in [detail.hasAdvice ? worst.advice : [], effects.others(limit: detail.others)]
-    where !sentences.isEmpty {
+    let others = effects.others(limit: detail.others, isBrief: detail.rows == 0)
+    for sentences in [detail.hasAdvice ? worst.advice : [], others] where !sentences.isEmpty {
       screen.paragraph(sentences.joined(separator: " "))
     }
     if detail.hasAdvice { screen.gap() }

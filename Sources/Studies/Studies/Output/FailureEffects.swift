@@ -43,8 +43,10 @@ struct FailureEffects {
 
   /// Sentences on all failures but the worst.
   ///
-  /// - Parameter limit: the failures with an effect that get a sentence; the rest are counted.
-  func others(limit: Int = .max) -> [String] {
+  /// - Parameters:
+  ///   - limit: the failures with an effect that get a sentence; the rest are counted.
+  ///   - isBrief: whether each list of failures without an effect names only its first.
+  func others(limit: Int = .max, isBrief: Bool = false) -> [String] {
     let effective = ranked.dropFirst()
     let shown = effective.prefix(limit).sorted { $0.period.lowerBound < $1.period.lowerBound }
     var sentences = shown.map { failure in
@@ -62,7 +64,7 @@ struct FailureEffects {
       sentences.append("\(more) more \(more == 1 ? "failure" : "failures") had a smaller effect")
     }
     func list(_ names: [String]) -> String {
-      let shown = names.prefix(max(3, limit))
+      let shown = names.prefix(isBrief ? 1 : max(3, limit))
       return shown.joined(separator: ", ") + (shown.count < names.count ? " and \(names.count - shown.count) more" : "")
     }
     for obstacle in [nil] + FailureOutcome.Obstacle.allCases.map(Optional.some) {

@@ -9,7 +9,8 @@ struct RunSummary {
   let figures: MetricSummary
   var backTest: RecordBackTest?
   var media: MediaDescription?
-  var placesNightly = false
+  /// The edge's cache policy, where the summary names it.
+  var policy: String?
 
   /// The sessions and their peak; `nil` without viewers.
   var audience: String? {
@@ -133,7 +134,7 @@ struct RunSummary {
       [
         hasEdge
           ? (
-            "byte hit ratio {}" + (placesNightly ? " with nightly hot-title placement" : ""), Metrics.edge.byteHitRatio
+            "byte hit ratio {}" + (policy.map { " with \($0)" } ?? ""), Metrics.edge.byteHitRatio
           )
           : ("byte hit ratio {} at the shield", Metrics.shield.byteHitRatio)
       ]
