@@ -24,7 +24,7 @@ struct OpeningTests {
     let size = try #require(
       headline.wholeMatch(
         of: #/At 20:08, edge-0 failed for 3 min: ([\d,]+) viewers were lost, and ([\d,]+) were affected\./#))
-    let effects = try scratch.rows("a/effects.csv").filter { $0["failure"] == "0" && $0["is_significant"] == "1" }
+    let effects = try scratch.rows("a/effects.csv").filter { $0["failure"] == "0" }
     let lost = effects.filter { $0["metric"]?.hasPrefix("left_") == true }
       .reduce(0) { $0 + number($1["observed"]?[...] ?? "") - number($1["expected"]?[...] ?? "") }
     let before = try scratch.rows("a/timeseries.csv")
