@@ -42,7 +42,7 @@ struct MetricShowingTests {
     for metric in Metrics.all {
       for shown in metric.shown {
         switch shown {
-        case .chart, .cacheRuns: break
+        case .chart, .cacheRuns, .backEnd: break
         case .comparedOverTime: #expect(metric.tables.contains(.series), "\(metric.fullName)")
         default: #expect(!metric.tables.isDisjoint(with: [.summary, .eachSummary]), "\(metric.fullName)")
         }
