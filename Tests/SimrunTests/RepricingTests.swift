@@ -44,6 +44,7 @@ struct RepricingTests {
     "name": "other", "fidelity": "fast", "catalog.manifest": Tool.path("scenarios/media/manifest.mpd"),
     "viewers.diurnal": "daytime", "cdn.edge.policy": "sieve", "cdn.prices.assumed": "false",
     "viewers.access.0.line": "mobile", "viewers.access.1.line": "fixed", "cdn.prices.currency": "EUR",
+    "cdn.edge.forecaster": "demand",
   ]
 
   /// An assignment of another value for each key in some JSON.
