@@ -1,6 +1,6 @@
 /// The packet layout and the first timestamp of MPEG-TS (ISO/IEC 13818-1 section 2.4.3).
 enum TransportStream {
-  /// Timestamps have 33 bits, and begin again after this time.
+  /// Timestamps have 33 bits, and wrap around after this time.
   static let wrapSeconds = 0x1p33 / ticksPerSecond
   /// How much of a segment is searched for a timestamp.
   static let searchedBytes = 1 << 16

@@ -18,7 +18,7 @@ package struct AudienceExport: Sendable {
   private(set) var lines: [Int] = []
   private var columns: [AudienceColumn]
   private var labels: [AudienceLabels]
-  /// The unused labels that take turns within one channel.
+  /// The unused labels that alternate within one channel.
   private var doubtfulLabels: [String] = []
   /// The rows of each combination of labels; a single one if no time repeats.
   private var groups: [(labels: [String], rows: [Int])] = []
