@@ -43,11 +43,14 @@ endif
 # flags it emits each module's interface in seconds, and then compiles all modules side by side.
 #   --use-integrated-swift-driver   SwiftPM schedules each compiler job itself. The flag is deprecated, and a later
 #                                   toolchain may drop it, so only tested toolchains use it by default.
-#   -emit-module-separately-wmo     An interface is a job of its own.
-#   -disable-cmo                    An interface does not depend on optimised code. @inlinable still works.
+#   -disable-cmo                    An interface does not depend on optimised code, so it is a job of its own.
+#                                   @inlinable still works.
 #   -driver-filelist-threshold      Commands name no temporary files, which would make every new build plan compile again.
-PARALLEL_FLAGS = --use-integrated-swift-driver -Xswiftc -emit-module-separately-wmo -Xswiftc -disable-cmo \
-  -Xswiftc -driver-filelist-threshold=100000
+#   -enable-single-module-llvm-emission   One thread generates a module's code, with 4 % less work. That is quicker
+#                                   where the modules already keep all processors busy.
+FEW_PROCESSORS := $(filter 1 2 3 4,$(shell getconf _NPROCESSORS_ONLN))
+PARALLEL_FLAGS = --use-integrated-swift-driver -Xswiftc -disable-cmo -Xswiftc -driver-filelist-threshold=100000 \
+  $(if $(FEW_PROCESSORS),-Xswiftc -Xfrontend -Xswiftc -enable-single-module-llvm-emission)
 TOOLCHAIN := $(shell $(SWIFT) --version 2> /dev/null | sed -n 's/.*(swift-\(.*\)-RELEASE).*/\1/p')
 PARALLEL ?= $(if $(filter $(TOOLCHAIN),$(TESTED_TOOLCHAINS)),1,0)
 

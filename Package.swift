@@ -43,7 +43,10 @@ func systemLibrary(_ name: String, pkgConfig: String? = nil, apt: String) -> Tar
 }
 
 func tests(_ name: String, _ dependencies: [Target.Dependency], computesMuch: Bool = false) -> Target {
-  .testTarget(name: name, dependencies: dependencies + ["TestTiers"], swiftSettings: settings(isCold: !computesMuch))
+  // A separate job for the interface would expand all test macros a second time.
+  let oneJob = SwiftSetting.unsafeFlags(["-no-emit-module-separately-wmo"], .when(configuration: .release))
+  return .testTarget(
+    name: name, dependencies: dependencies + ["TestTiers"], swiftSettings: settings(isCold: !computesMuch) + [oneJob])
 }
 
 let package = Package(

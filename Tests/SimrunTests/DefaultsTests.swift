@@ -59,6 +59,7 @@ struct DefaultsTests {
     try call("run", without: [originLink])
     #expect(try bill()["cdn.prices.owned.port_per_gbps"] == 20)
     let huge = #"--set 'catalog.rungs=["1Gbps"]' --set viewers.access.0.rate=10Gbps --set viewers.memberships=45000"#
+      + " --set cdn.sample_rate=101"
     let output = try call("headroom", without: [originLink], huge, into: "h")
     let origin = try #require(try scratch.rows("h/headroom.csv").first { $0["kind"] == "origin" })
     #expect(
@@ -73,9 +74,9 @@ struct DefaultsTests {
     #expect(!own.keys.contains { $0.hasSuffix("_per_gb") })
     let copies = try scratch.shell(
       """
-      simrun run s.json --dry-run > copy.json && simrun run copy.json -q -o copy
-      simrun run s.json --set cdn.prices.egress_per_gb=0.085 -q -o stated
-      simrun run s.json --set 'cdn.prices.owned={"port_per_gbps": 10}' -q -o cloud
+      simrun run s.json --dry-run > copy.json && simrun run copy.json -q --no-html -o copy
+      simrun run s.json --set cdn.prices.egress_per_gb=0.085 -q --no-html -o stated
+      simrun run s.json --set 'cdn.prices.owned={"port_per_gbps": 10}' -q --no-html -o cloud
       """)
     #expect(try bill("copy") == own, "\(copies.errors)")
     #expect(try bill("stated")["cdn.prices.egress_per_gb"] ?? 0 > 1_000)

@@ -35,17 +35,17 @@ struct LiveRecordTests {
   @Test("a simulated event comes back from its sessions and from its log", arguments: ["sessions.csv", "edge.log"])
   func roundTrip(file: String) throws {
     let scratch = try Scratch()
-    let curve = [("20:00", 0), ("20:04", 450), ("20:06", 450), ("20:07", 180), ("20:10", 300)]
+    let curve = [("20:00", 0), ("20:04", 150), ("20:06", 150), ("20:07", 60), ("20:10", 100)]
       .map { #"{ "at": "\#($0)", "viewers": \#($1) }"# }.joined(separator: ", ")
     _ = try scratch.write(Self.scenario(audience: #"{ "curve": [\#(curve)] }"#), to: "e.json")
     #expect(try scratch.shell("simrun e.json -q --no-html -o e --set player.cmcd_sample=1").status == 0)
     func number(_ row: [String: String], _ column: String) -> Double { Double(row[column] ?? "") ?? 0 }
     let lines =
       file == "edge.log"
-      ? try scratch.rows("e/cmcd.csv").sorted { number($0, "t_s") < number($1, "t_s") }.map { row in
+      ? try scratch.rows("e/cmcd.csv").map { (number($0, "t_s"), $0) }.sorted { $0.0 < $1.0 }.map { time, row in
         let rung = ["360p", "720p", "1080p"][Int(number(row, "representation"))]
         return Self.logLine(
-          number(row, "t_s"), client: Int(number(row, "session").truncatingRemainder(dividingBy: 1e9)),
+          time, client: Int(number(row, "session").truncatingRemainder(dividingBy: 1e9)),
           path: "/hls/match/\(rung)/seg-\(row["segment"] ?? "").m4s", bytes: row["sent_bytes"] ?? "")
       }
       : try ["time,video_id,stream_type,watch_s,bitrate_kbps"]
@@ -101,7 +101,7 @@ struct LiveRecordTests {
     _ = try scratch.write(Self.scenario(audience: #"{ "table": "ccv.csv" }"#), to: "e.json")
     _ = try scratch.write(text, to: "ccv.csv")
     let result = try scratch.shell(
-      "simrun e.json -q -o e --set fidelity=fast --set viewers.sample_rate=50 --set output.interval=5min && cat e/report.html"
+      "simrun e.json -q -o e --set fidelity=fast --set viewers.sample_rate=200 --set output.interval=5min && cat e/report.html"
     )
     #expect(result.output.contains("stated live audience") && !result.output.contains("curve, 20:05"))
     let stated = try scratch.rows("e/timeseries.csv").filter { $0["metric"] == "stated_viewers" }.map { $0["value"] }

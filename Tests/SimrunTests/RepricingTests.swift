@@ -11,7 +11,7 @@ struct RepricingTests {
     scratch = try Scratch()
     try #require(Tool.call("init", "service", in: scratch.path).status == 0)
     var text = try Tool.call("validate", "service.json", "--plain", in: scratch.path).output
-    text.replace(/"memberships": *\d+/, with: #""memberships": 1000"#)
+    text.replace(/"memberships": *\d+/, with: #""memberships": 300"#)
     for (large, small) in [("1500", "60"), ("14d", "2d"), ("7d", "1d"), (#"TB""#, #"0GB""#)] {
       text.replace(large, with: small)
     }

@@ -110,7 +110,7 @@ struct SampledViewersTests {
     let times = try [100_000, 400_000].map { viewers in
       let result = try Tool.call(
         "explain", Tool.path("scenarios/match.json"), "--set", "live[0].audience.viewers=\(viewers)",
-        "--set", "viewers.sample_rate=50", "--set", "viewers.live_weight=1")
+        "--set", "viewers.sample_rate=50", "--set", "viewers.live_weight=1", "--set", "player.mix=[]")
       return try #require(result.output.firstMatch(of: /run_time,([\d.]+)/).flatMap { Double($0.1) })
     }
     #expect((3...4).contains(times[1] / times[0]))
