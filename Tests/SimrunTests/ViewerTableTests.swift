@@ -127,6 +127,15 @@ struct ViewerTableTests {
     #expect(found.errors == "")
   }
 
+  @Test("two breakdowns of one audience without a total are named")
+  func breakdownsWithoutTotal() throws {
+    let rows = [10, 25, 40, 35, 30, 12].enumerated().map { row, size in
+      "2026-03-04 18:\(row)0," + [6, 4, 7, 3].map { "\($0 * size)" }.joined(separator: ",") + "\n"
+    }
+    let errors = try fit("time,News,Sport,TV,Mobile\n" + rows.joined()).errors
+    #expect(errors.contains("'Mobile', 'TV'") && errors.contains("count twice"), "\(errors)")
+  }
+
   @Test(
     "channels do not exceed their total",
     arguments: [

@@ -241,6 +241,10 @@ package struct AudienceExport: Sendable {
         doubts.filter { $0.name != total.name || !CellWords.isTotal($0.name) }
         + (dropped.isEmpty ? [total.name] : dropped).map { ($0, excess.doubt) }
     }
+    if totals.isEmpty, sums.isEmpty, let start = AudienceSums.secondBreakdown(in: series) {
+      let doubt = "read as channels, but they add up to the others, so each viewer may count twice"
+      doubts += series[start...].map { ($0.name, doubt) }
+    }
     let sizes = series.map(\.size)
     for (own, size) in zip(series, sizes)
     where series.count > 1 && size > 0.48 * sizes.reduce(0, +) && AudienceSums.isNamedAsSum(own.name) {

@@ -2,6 +2,9 @@ import TextFormats
 
 /// Finds the columns or rows of a table of viewers that add up others.
 enum AudienceSums {
+  /// The share by which a sum may differ from its parts over the whole table.
+  private static let tolerance = 0.02
+
   /// The curves that add up to a total; `nil` unless there are at least `least` nonzero ones.
   static func parts(of total: [Double], among curves: [[Double]], least: Int) -> [Int]? {
     // A dashboard rounds each of its values.
@@ -31,7 +34,7 @@ enum AudienceSums {
         probes.allSatisfy({ sum(chosen, $0) <= total[$0] + slack($0) && sum(all, $0) >= total[$0] - slack($0) })
       else { return nil }
       if known.allSatisfy({ abs(sum(all, $0) - total[$0]) <= slack($0) }),
-        known.reduce(0, { $0 + abs(sum(all, $1) - total[$1]) - 0.02 * total[$1] }) < 0
+        known.reduce(0, { $0 + abs(sum(all, $1) - total[$1]) - tolerance * total[$1] }) < 0
       {
         return all
       }
@@ -88,7 +91,7 @@ enum AudienceSums {
     var curves = curves(of: channels + [total])
     let whole = curves.removeLast()
     let sizes = curves.map { zip($0, whole).reduce(0.0) { $0 + ($1.1.isNaN ? 0 : .maximum(0, $1.0)) } }
-    let most = 1.02 * whole.reduce(0.0) { $0 + .maximum(0, $1) }
+    let most = (1 + tolerance) * whole.reduce(0.0) { $0 + .maximum(0, $1) }
     guard sizes.reduce(0, +) > most, sizes.allSatisfy({ $0 <= most }) else { return nil }
     let first = parts(of: whole, among: curves, least: 1) ?? []
     let rest = curves.indices.filter { !first.contains($0) }
@@ -96,6 +99,22 @@ enum AudienceSums {
     return isWhole(name) || parts(of: whole, among: rest.map { curves[$0] }, least: 1) != nil
       ? (rest, "left out, because the channels would exceed '\(name.isEmpty ? total.name : name)'")
       : ([], "left out as a subtotal, because the channels add up to more")
+  }
+
+  /// Where a second breakdown of the same viewers seems to begin: the channels from there on add up to those before.
+  static func secondBreakdown(in channels: [AudienceSeries]) -> Int? {
+    // Copies of one curve add up to each other by chance.
+    guard channels.count >= 4, Set(channels.map(\.size)).count == channels.count else { return nil }
+    let curves = curves(of: channels)
+    let half = channels.reduce(0) { $0 + $1.size } / 2
+    var (sum, size) = (curves[0].map { _ in 0.0 }, 0.0)
+    for start in 1..<channels.count - 1 {
+      for row in sum.indices { sum[row] += .maximum(0, curves[start - 1][row]) }
+      size += channels[start - 1].size
+      guard start >= 2, abs(size - half) < tolerance * half else { continue }
+      if parts(of: sum, among: Array(curves[start...]), least: channels.count - start) != nil { return start }
+    }
+    return nil
   }
 
   /// Whether a name stands for the whole audience: `Total`, `All` or `Total viewers`.
