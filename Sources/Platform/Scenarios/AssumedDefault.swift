@@ -79,6 +79,7 @@ extension Scenario {
   /// The defaults that this scenario uses, given the text that it was read from.
   package func assumedDefaults(in text: JSONNode) -> [AssumedDefault] {
     let unused = UnusedKeys(self).all.map(\.key)
+    let inherited = inheritedKeys
     var defaults: [AssumedDefault] = []
     var text = text
     // The printouts of earlier releases have every top-level key but this one.
@@ -88,7 +89,8 @@ extension Scenario {
     for key in Self.omittedDefaults.find(in: text) where kind == .platform || key.path.hasPrefix("cluster.") {
       let isUnused = unused.contains { group in [".", "["].contains { (key.path + ".").hasPrefix(group + $0) } }
       guard !isUnused, !key.statedSiblings.contains(key.step["unless"] ?? ""),
-        key.step["if"].flatMap(DefaultCondition.init).map(has) ?? true, let (path, place) = reach(of: key.path),
+        key.step["if"].flatMap(DefaultCondition.init).map(has) ?? true,
+        let (path, place) = reach(of: key.path, among: inherited),
         !defaults.contains(where: { $0.key == path })
       else { continue }
       var value = key.value.text()
@@ -122,23 +124,11 @@ extension Scenario {
   }
 
   /// The key to name, and the sites that use its default if not all do; `nil` if every site has a value of its own.
-  private func reach(of path: String) -> (key: String, place: String)? {
-    func listed(_ key: String, _ lacks: (SiteSettings) -> Bool) -> ([Bool], String) {
-      (cdn.edge.listed.map(lacks), "cdn.edge.sites[].\(key)")
-    }
-    func priced(_ price: KeyPath<SitePrices, Double?>) -> ([Bool], String) {
-      (cdn.prices.owned?.bySite.isEmpty == false ? priceEntries(for: price).map { $0 == nil } : [], path)
-    }
-    let (lacks, siteKey): ([Bool], String) =
-      switch path {
-      case "cdn.edge.disk": listed("disk") { $0.diskBytes == nil }
-      case "cdn.edge.servers": listed("servers") { $0.servers == nil }
-      case "network.edge_link": listed("link") { $0.linkBitsPerSecond == nil }
-      case "cdn.prices.owned.edge_server": priced(\.edgeServer)
-      case "cdn.prices.owned.server_month": priced(\.serverMonth)
-      case "cdn.prices.owned.port_per_gbps": priced(\.portPerGbps)
-      default: ([], path)
-      }
+  private func reach(of path: String, among inheritedKeys: [InheritedKey]) -> (key: String, place: String)? {
+    let inherited = inheritedKeys.first { $0.key == path }
+    let lacks = inherited?.inherits ?? []
+    // A missing price is best stated once for all sites.
+    let siteKey = path.hasPrefix("cdn.prices.") ? path : inherited?.siteKey ?? path
     let sites = lacks.indices.filter { lacks[$0] }
     guard sites.count < lacks.count else { return (path.replacing(/\[[0-9]+\]/, with: "[]"), "") }
     return sites.first.map {

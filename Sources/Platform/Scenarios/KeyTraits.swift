@@ -31,6 +31,9 @@ package struct ScenarioKey: Sendable {
   var names: [String] { steps.map(\.key) }
   package var generalPath: String { names.joined(separator: ".") }
 
+  /// What an item of this list is called: `vendor`.
+  package var itemNoun: String { steps.last?["prefix"].flatMap { $0.isEmpty ? nil : $0 } ?? "item" }
+
   /// The key for readers who do not know the scenario format: `edge cache policy`, `disk of site paris`.
   package var words: String {
     guard let last = steps.last else { return "" }

@@ -198,12 +198,10 @@ public struct Scenario: SettingsGroup, Equatable {
     if folders.allSatisfy({ $0.allSatisfy(\.isWhitespace) }) || folders.contains(where: { $0.hasPrefix(".") }) {
       object("name", "names the results folder in 'reports', so it must not be empty or begin a part with a dot")
     }
-    if places.isOverridden("network.edge_link"), !cdn.edge.listed.isEmpty,
-      cdn.edge.listed.allSatisfy({ $0.linkBitsPerSecond != nil })
-    {
-      object(
-        "network.edge_link", "has no effect: every site has its own link capacity",
-        suggestion: "'network.edge_link_factor' scales all of them")
+    // Keys without a factor only get a warning, from UnusedKeys.
+    for inherited in inheritedKeys where places.isOverridden(inherited.key) {
+      guard let reason = inherited.reasonForNoEffect, let factor = inherited.factor else { continue }
+      object(inherited.key, "has no effect: \(reason)", suggestion: "'\(factor)' scales all of them")
     }
     // The rules of a group are not checked where the whole group is omitted.
     if kind == .platform, !places.has("catalog") {

@@ -32,6 +32,9 @@ package struct UnusedKeys {
     addModes()
     for (key, reason) in scenario.unusedIngestKeys { add([key], reason) }
     if !scenario.cdn.edge.ownsSites { addEdge() }
+    for inherited in scenario.inheritedKeys where inherited.factor == nil {
+      if let reason = inherited.reasonForNoEffect { add([inherited.key], reason) }
+    }
     addSteering()
     addPrices()
     for (key, cache) in scenario.cdn.tiers { addCache(cache, at: key) }

@@ -18,7 +18,7 @@ enum ScenarioOptions {
     .value("seed", "N", "Root seed, in place of the scenario's."),
     .repeated(
       "set", "PATH=VALUE",
-      "Override one scenario key, for example cdn.edge.policy=lru, or cdn.edge.sites.paris.link=80Gbit/s for one site, vendor or channel."
+      "Override one scenario key, for example cdn.edge.policy=lru, or cdn.edge.sites.paris.link=80Gbit/s for an item of a list by its name."
     ),
     .value("until", "DURATION", "Stop after this much simulated time."),
     days,

@@ -104,7 +104,7 @@ public struct JSONText: Sendable {
     for step in steps.dropLast() {
       let parent = nodes[nodes.count - 1]
       let absent = JSONNode(.null, at: InputPlace(source: origin, path: Self.joined(parent.place.path, step)))
-      nodes.append(parent[step] ?? Int(step).flatMap(parent.item) ?? absent)
+      nodes.append(parent.child(step) ?? absent)
     }
     // Following the guide builds tables, which is too slow for thousands of overrides that do not need it.
     if nodes.allSatisfy(\.isContainer) { return nil }
@@ -214,7 +214,7 @@ public struct JSONText: Sendable {
 }
 
 extension JSONNode {
-  fileprivate var isContainer: Bool {
+  var isContainer: Bool {
     switch content {
     case .array, .object: true
     case .null, .flag, .number, .text: false

@@ -23,6 +23,12 @@ package struct SettingsGuide: Sendable {
     self.standard = standard
   }
 
+  /// The name of an item of this list that states none; `nil` if its items have no key `name`.
+  var defaultItemName: String? {
+    guard case .list(_, _, let initial) = shape, case .text(let name)? = initial["name"] else { return nil }
+    return name
+  }
+
   /// The guide to a member or an item; `nil` where it is not known.
   func following(_ step: String, in node: JSONNode) -> SettingsGuide? {
     switch shape {

@@ -172,9 +172,7 @@ public struct SettingsPlaces: Sendable {
 
   /// Whether the value of a key comes from elsewhere than what it belongs to: from an option, and not from the file.
   public func isOverridden(_ key: String) -> Bool {
-    let value = key.split(whereSeparator: ".[]".contains).reduce(node as JSONNode?) { parent, step in
-      parent?[String(step)] ?? Int(step).flatMap { parent?.item(at: $0) }
-    }
+    let value = key.split(whereSeparator: ".[]".contains).reduce(node as JSONNode?) { $0?.child(String($1)) }
     return value.map { $0.place.source != node.place.source } ?? false
   }
 

@@ -89,13 +89,7 @@ extension EdgeSettings {
   /// Rules for sites that are listed: among them, and for the cache of each.
   func contradictionsOfSites(_ places: SettingsPlaces) -> [InputDiagnostic] {
     guard !listed.isEmpty else { return [] }
-    var findings = SiteSettings.contradictions(listed, places)
-    if places.isOverridden("disk"), listed.allSatisfy({ $0.diskBytes != nil }) {
-      findings.append(
-        places.finding(
-          "disk", "has no effect: every site has its own disk size",
-          suggestion: "'disk_factor' scales all of them"))
-    }
+    let findings = SiteSettings.contradictions(listed, places)
     guard findings.isEmpty else { return findings }
     // Sites with the same cache have the same faults.
     var known: Set = [[cache.diskBytes, Int64(cache.servers)]]

@@ -88,6 +88,7 @@ public struct ViewerSettings: SettingsGroup, Equatable {
         "devices", \.devices, 0...32,
         "Mixture of device classes; if omitted, all viewers can play all rungs, in the codec with the lowest rate."
       )
+      .marked(.prefix("device"))
       .optionalGroup("seeks", \.seeks, "Seeks within a title; if omitted, there are none.")
       .group("round_trip", \.roundTrip, "Round-trip time between viewer and edge site (lognormal).")
       .optionalGroup("premiere", \.premiere, "A release that draws a burst of sessions.")

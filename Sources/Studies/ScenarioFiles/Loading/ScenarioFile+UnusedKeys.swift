@@ -4,8 +4,8 @@ import TextFormats
 extension ScenarioFile {
   /// A warning for each overridden or contradicted key that has no effect in any of the configurations.
   package static func warningsOfUnusedOverrides(in configurations: [ScenarioFile]) -> [String] {
-    let unused = configurations.map { file in
-      let keys = UnusedKeys(file.scenario)
+    let withoutEffect = configurations.map { UnusedKeys($0.scenario) }
+    let unused = zip(configurations, withoutEffect).map { file, keys in
       let overridden = keys.all.compactMap { key, reason in
         let source = file.document.override(within: key)?.source
         return file.overrides.first { $0.origin == source }.map { (key: key, reason: reason, option: $0.origin) }
@@ -18,7 +18,14 @@ extension ScenarioFile {
     func contains(_ group: String, _ key: String) -> Bool { [".", "["].contains { (key + ".").hasPrefix(group + $0) } }
     var warnings: [(key: String, text: String)] = []
     for (key, reason, option) in unused.joined() where !warnings.contains(where: { contains($0.key, key) }) {
-      guard unused.allSatisfy({ $0.contains { contains($0.key, key) } }) else { continue }
+      // An option that spells out its key, such as --change, counts even if only some configurations have it.
+      let isTyped = configurations.contains {
+        $0.overrides.contains { $0.origin == option && option.contains($0.path + "=") }
+      }
+      guard
+        unused.allSatisfy({ $0.contains { contains($0.key, key) } })
+          || isTyped && withoutEffect.allSatisfy({ $0.all.contains { contains($0.key, key) } })
+      else { continue }
       warnings.append((key, "\(key) (\(option)) has no effect: \(reason)"))
     }
     return warnings.map(\.text)

@@ -61,7 +61,7 @@ extension JSONText {
       } else if Self.sitesPath.hasPrefix(path) {
         sites = nil
       }
-      path = try numberingItem(in: path, origin: override.origin)
+      path = try numberingItems(in: path, origin: override.origin)
       try set(path: path, to: override.value, origin: override.origin, guide: Self.scenarioGuide)
     }
     try keepHeights(ofRungs: ladder)
@@ -113,22 +113,22 @@ extension JSONText {
     try set(path: "catalog.heights", to: JSONValue.array(nearest).text(), origin: source)
   }
 
-  /// Replaces the name of a vendor, a channel or a codec by its number.
-  private func numberingItem(in path: String, origin: String) throws -> String {
-    let lists = [
-      ("cdn.providers", root["cdn"]?["providers"], "vendor", "share", ProviderSettings().name),
-      ("live", root["live"], "channel", "audience.viewers", LiveChannelSettings().name),
-      ("catalog.codecs", root["catalog"]?["codecs"], "codec", "titles", CodecSettings().name),
-    ]
-    for (list, node, noun, key, unnamed) in lists where path.hasPrefix(list + ".") {
-      guard case .array(let items)? = node?.content else { continue }
-      let rest = path.dropFirst(list.count)
+  /// Replaces each name of a list item in a path by its position.
+  private func numberingItems(in given: String, origin: String) throws -> String {
+    var (list, rest) = ("", given)
+    while let dot = rest.dropFirst().firstIndex(of: ".") {
+      (list, rest) = (list + rest[..<dot], String(rest[dot...]))
+      let position = Int(rest.dropFirst().prefix { $0 != "." })
+      switch node(at: list)?.content {
+      case .object?: continue
       // A position keeps its meaning where another item has that number as its name.
-      if Int(rest.dropFirst().prefix { $0 != "." }).map(items.indices.contains) == true { return path }
-      let numbers = ItemNumbers(items.map { $0["name"]?.value.plainText ?? unnamed }, noun: noun, example: (list, key))
-      return try list + numbers.numbered(rest, at: InputPlace(source: origin, path: path))
+      case .array(let items)? where position.map(items.indices.contains) == true: continue
+      default: break
+      }
+      guard let names = itemNames(at: list, guide: Self.scenarioGuide) else { continue }
+      rest = try ItemNumbers(names, in: list).numbered(rest[...], at: InputPlace(source: origin, path: given))
     }
-    return path
+    return list + rest
   }
 
   /// The sites by name.
@@ -153,19 +153,18 @@ extension JSONText {
       sites.enumerated().map { number, site in
         let name = site["name"]?.value.plainText ?? ""
         return name.isEmpty ? "edge-\(number)" : name
-      }, noun: "site", example: (Self.sitesPath, "link"))
+      }, in: Self.sitesPath)
   }
 }
 
-/// Finds the site, vendor or channel that the path of an override names.
+/// Finds the item of a list that the path of an override names.
 private struct ItemNumbers {
   private let names: [String]
   private let numbers: [String: Int]
-  private let noun: String
-  private let example: (list: String, key: String)
+  private let list: String
 
-  init(_ names: [String], noun: String, example: (list: String, key: String)) {
-    (self.names, self.noun, self.example) = (names, noun, example)
+  init(_ names: [String], in list: String) {
+    (self.names, self.list) = (names, list)
     numbers = Dictionary(zip(names, 0...), uniquingKeysWith: min)
   }
 
@@ -173,12 +172,13 @@ private struct ItemNumbers {
   func numbered(_ path: Substring, at place: InputPlace) throws(InputError) -> String {
     let rest = path.dropFirst()
     for dot in rest.indices.reversed() where rest[dot] == "." {
-      if let site = numbers[String(rest[..<dot])] { return ".\(site)\(rest[dot...])" }
+      if let item = numbers[String(rest[..<dot])] { return ".\(item)\(rest[dot...])" }
     }
     let name = String(rest.prefix { $0 != "." && $0 != "]" })
     guard Int(name) == nil, !name.isEmpty else { return String(path) }
+    let noun = ScenarioKey(list).itemNoun
     guard numbers[name] == nil else {
-      throw InputError(place, "a key of the \(noun) is missing", suggestion: "\(example.list).\(name).\(example.key)")
+      throw InputError(place, "a key of the \(noun) is missing", suggestion: "\(list).\(name).KEY")
     }
     throw InputError(place, "there is no \(noun) '\(name)'", suggestion: NameSuggestion.phrase(for: name, in: names))
   }
