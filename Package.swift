@@ -43,10 +43,12 @@ func systemLibrary(_ name: String, pkgConfig: String? = nil, apt: String) -> Tar
 }
 
 func tests(_ name: String, _ dependencies: [Target.Dependency], computesMuch: Bool = false) -> Target {
-  // A separate job for the interface would expand all test macros a second time.
-  let oneJob = SwiftSetting.unsafeFlags(["-no-emit-module-separately-wmo"], .when(configuration: .release))
+  // A separate job for the interface would expand all test macros a second time. SwiftPM's test discovery needs an
+  // index of the tests, but none of the system's modules.
+  let lessWork = SwiftSetting.unsafeFlags(
+    ["-no-emit-module-separately-wmo", "-index-ignore-system-modules"], .when(configuration: .release))
   return .testTarget(
-    name: name, dependencies: dependencies + ["TestTiers"], swiftSettings: settings(isCold: !computesMuch) + [oneJob])
+    name: name, dependencies: dependencies + ["TestTiers"], swiftSettings: settings(isCold: !computesMuch) + [lessWork])
 }
 
 let package = Package(

@@ -58,7 +58,8 @@ struct DefaultsTests {
     #expect(try bill()["cdn.prices.owned.port_per_gbps"] == 40)
     try call("run", without: [originLink])
     #expect(try bill()["cdn.prices.owned.port_per_gbps"] == 20)
-    let huge = #"--set 'catalog.rungs=["1Gbps"]' --set viewers.access.0.rate=10Gbps --set viewers.memberships=45000"#
+    let huge =
+      #"--set 'catalog.rungs=["1Gbps"]' --set viewers.access.0.rate=10Gbps --set viewers.memberships=45000"#
       + " --set cdn.sample_rate=101"
     let output = try call("headroom", without: [originLink], huge, into: "h")
     let origin = try #require(try scratch.rows("h/headroom.csv").first { $0["kind"] == "origin" })

@@ -10,8 +10,8 @@ struct InitTests {
     #expect(names.contains("peak"))
     for name in names where name != "quant" {
       let fit =
-        ["views": "views.csv.gz", "log": "edge.log.xz --hours 0:6"][String(name)].map {
-          "simrun fit \($0) --no-html -o \(name).json"
+        ["views": "views.csv.gz", "log": "edge.log.xz --hours 0:24"][String(name)].map {
+          "simrun fit \($0) -o \(name).json"
         } ?? "true"
       let result = try scratch.shell(
         "mkdir \(name); cd \(name); simrun init \(name) && \(fit) && simrun validate \(name).json")

@@ -24,7 +24,7 @@ struct MainRunTests {
     ])
   func pinnedShare(rest: String, isNamed: Bool) throws {
     let summary = try output(
-      "simrun \(Self.smoke) --no-html --set viewers.memberships=500 --set fidelity=fast --set cdn.edge.policy=hot-title-placement\(rest)"
+      "simrun \(Self.smoke) --no-html --until 20min --set fidelity=fast --set cdn.edge.policy=hot-title-placement\(rest)"
     ).unwrapped
     #expect(summary.contains("with nightly hot-title placement"))
     #expect(summary.contains("pinned-share") == isNamed, "\(summary)")

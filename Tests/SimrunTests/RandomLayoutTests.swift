@@ -7,7 +7,8 @@ struct RandomLayoutTests {
   /// Whether the fit of a layout has the true sessions and hit ratio, and what it warned of.
   private func fit(_ layout: RandomLayout) throws -> (isRight: Bool, warnings: [Substring]) {
     let scratch = try Scratch()
-    let result = try Tool.call("fit", scratch.write(layout.text, to: "edge.log"), "--no-html", "-o", "fit/e.json", in: scratch.path)
+    let result = try Tool.call(
+      "fit", scratch.write(layout.text, to: "edge.log"), "--no-html", "-o", "fit/e.json", in: scratch.path)
     guard result.status == 0 else { return (false, [result.errors[...]]) }
     let sessions = try scratch.shell("cat fit/sessions.csv").output.split(separator: "\n").count - 1
     let summary = try scratch.shell("grep ',all,hit_ratio,' fit/measured/summary.csv").output

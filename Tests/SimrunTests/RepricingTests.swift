@@ -11,7 +11,7 @@ struct RepricingTests {
     scratch = try Scratch()
     try #require(Tool.call("init", "service", in: scratch.path).status == 0)
     var text = try Tool.call("validate", "service.json", "--plain", in: scratch.path).output
-    text.replace(/"memberships": *\d+/, with: #""memberships": 300"#)
+    text.replace(/"memberships": *\d+/, with: #""memberships": 1000"#)
     for (large, small) in [("1500", "60"), ("14d", "2d"), ("7d", "1d"), (#"TB""#, #"0GB""#)] {
       text.replace(large, with: small)
     }
@@ -25,7 +25,8 @@ struct RepricingTests {
   /// Runs a command into the folder "same"; returns whether it has reused runs.
   @discardableResult
   private func run(_ command: [String], into folder: String = "same") throws -> Bool {
-    let result = try Tool.call(command + ["--no-html", "--verbose", "--jobs", "1", "--out", folder], in: scratch.path)
+    let options = ["--set", "cdn.sample_rate=13", "--no-html", "--verbose", "--jobs", "1", "--out", folder]
+    let result = try Tool.call(command + options, in: scratch.path)
     try #require(result.status == 0, "\(command.suffix(1)): \(result.errors)")
     return result.output.contains("Reused")
   }

@@ -8,7 +8,7 @@ struct TableTests {
   private static let smoke = Tool.path("scenarios/smoke.json")
   private static let failure = #"failures=[{"at": "20:07", "what": "edge-site", "which": [1], "duration": "1min"}]"#
 
-  private static let fewViewers = ["--set", "viewers.memberships=60"]
+  private static let fewViewers = ["--set", "viewers.memberships=300", "--set", "cdn.sample_rate=31"]
 
   init() throws { scratch = try Scratch() }
 

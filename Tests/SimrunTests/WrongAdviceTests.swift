@@ -49,7 +49,7 @@ struct WrongAdviceTests {
 
   @Test("an event counts in full for the limits, however little of it is asked for")
   func wholeEvent() throws {
-    let links = ["network.edge_link=500Mbit/s", "viewers.memberships=3000", "live.0.audience.viewers=500"]
+    let links = ["network.edge_link=2Gbit/s", "live.0.length=1h"]
     try call(["run", match, "--days", "2"], set: links, into: "whole")
     let overload = try metric("overload_utilisation", in: "whole")
     #expect(overload > 1.3)

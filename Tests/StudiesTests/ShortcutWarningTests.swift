@@ -88,7 +88,9 @@ struct ShortcutWarningTests {
   @Test("a cache run warns if spill-over between servers adds to the origin's traffic")
   func spills() throws {
     func run(_ settings: String...) throws -> Replication {
-      let common = ["cdn.regional=null", "cdn.edge.servers=4", "cdn.edge.disk=5TB", "failures=[]", "viewers.memberships=1000"]
+      let common = [
+        "cdn.regional=null", "cdn.edge.servers=4", "cdn.edge.disk=5TB", "failures=[]", "viewers.memberships=1000",
+      ]
       return Replication(try file(common + settings).run(RunIdentity(seed: 1), jobs: 1))
     }
     func warns(_ run: Replication) -> Bool { run.warnings.contains { $0.code == "server-spill" } }
