@@ -162,7 +162,7 @@ struct WhatIfTests {
     let answer = try ask(
       "--outage south --play --set live=[] --set viewers.memberships=40000 --set viewers.weekly=[1,1,1,2,1,1,1] --set cdn.overflow=null"
     ).unwrapped
-    #expect(answer.contains(/from (20|21):[03]0 on Thursday, about [0-9]+ viewers give up/), "\(answer)")
+    #expect(answer.contains(/from (20|21):[0-5][05] on Thursday, about [0-9]+ viewers give up/), "\(answer)")
     #expect(try column("difference", of: "out/played.csv")["left_in_stall all"] ?? 0 > 0)
     #expect(try scratch.files("out")["report.html"]?.contains("Thu 18:00") == true)
   }
@@ -172,7 +172,7 @@ struct WhatIfTests {
     try run("run tv.json -o out -j 1 --set live=[] --set network.edge_link=200Mbps")
     let page = try #require(scratch.files("out")["report.html"])
     let firstChart = page.components(separatedBy: "</svg>")[0]
-    for words in ["The busiest day", "own capacity: 0.4 Gbit/s", "elm", "Tue 18:00"] {
+    for words in ["The busiest day", "capacity: 0.4 Gbit/s", "elm", "Tue 18:00"] {
       #expect(firstChart.contains(words), "\(words)")
     }
     #expect(!page.contains("Mon 18:00"))

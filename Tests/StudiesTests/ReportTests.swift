@@ -255,23 +255,25 @@ struct ReportTests {
     #expect(page.html.contains("Seeks: 0.8 per hour."))
   }
 
-  @Test("events of a scenario are found by their form and placed on the clock of the run")
+  @Test("events of a scenario are placed on the clock of the run")
   func timeline() throws {
     let scenario = try JSONText(
       parsing: """
         {"start": "23:00", "duration": "4h", "warmup": "30min",
-         "viewers": {"premiere": {"at": "00:30", "rise": "2min", "fall": "8min", "length": "50min"}},
+         "viewers": {"premiere": {"at": "00:30", "sessions": 10, "rise": "2min", "fall": "8min", "length": "50min"}},
+         "live": [{"name": "match", "start": "01:00", "length": "30min", "audience": {"viewers": 10}}],
          "ingest": {"planned": [{"name": "finale", "at": "23:10", "deadline": "00:30", "length": "50min"}]},
          "failures": [{"at": "23:45", "what": "edge-link", "which": [3], "duration": "30min"}],
-         "cluster": {"events": [{"at": "90min", "event": "crash", "node": "master-2"}, {"at": "22:00"}]}}
+         "cluster": {"events": [{"at": "90min", "action": "crash", "nodes": [2]}, {"at": "22:00"}]}}
         """, source: "test"
     ).root.value
     let timeline = ScenarioTimeline(scenario: scenario)
     #expect(
       timeline.spans.map(\.name) == [
-        "warm-up, not counted", "upload finale", "edge link 3", "crash master-2", "premiere",
+        "warm-up, not counted", "upload finale", "edge link 3", "session cluster: crash 2", "premiere",
+        "live match",
       ])
-    #expect(timeline.spans.map(\.range) == [0...1800, 600...600, 2700...4500, 5400...5400, 5400...6000])
+    #expect(timeline.spans.map(\.range) == [0...1800, 600...600, 2700...4500, 5400...5400, 5400...6000, 7200...9000])
     #expect(timeline.axis.text(5400) == "00:30")
   }
 

@@ -162,9 +162,7 @@ public struct Scenario: SettingsGroup, Equatable {
       .marked(.choice)
       .value(
         "failures", \.failures,
-        .list(
-          .tagged(by: "what").rewritingInput(FlatFailure.withoutDefaults), 0...1_000,
-          initial: FailureSettings(EdgeLinkFailure())), "Scheduled failures."
+        FailureList.codec, "Scheduled failures."
       )
       .marked(.assumption, .prefix("failure"))
       .optionalGroup("cluster", \.cluster, "The Redis-like cluster that stores sessions and resume positions.")

@@ -31,7 +31,7 @@ enum SwarmVerb {
         "With fast, draw scenarios that run in fast mode; exact by default."),
       .flag("agree", "Check the shortcuts against their references."),
       .flag("laws", "Check the bill, the purchase and the winner against laws that always hold."),
-      .value("law", "NAME", "With --laws, check only this law: \(LawStudy.names.joined(separator: ", "))."),
+      .repeated("law", "NAME", "With --laws, check only these laws: \(LawStudy.names.joined(separator: ", "))."),
       .flag("list", "Print the command of each scenario, and run none."),
       .value("jobs", "N", short: "j", "Parallel processes; one per processor by default."),
       .flag("quiet", short: "q", "Only failures."),
@@ -64,8 +64,8 @@ enum SwarmVerb {
       if invocation.operand("SCENARIO") != nil {
         throw invocation.error("laws", "draws whole platforms, and takes no scenario")
       }
-      let names = invocation.text("law").map { [$0] } ?? []
-      if let name = names.first, !LawStudy.names.contains(name) {
+      let names = invocation.texts("law")
+      if let name = names.first(where: { !LawStudy.names.contains($0) }) {
         throw invocation.error("law", "there is no law '\(name)'", suggestion: LawStudy.names.joined(separator: ", "))
       }
       let laws = LawStudy(only: names) {

@@ -27,7 +27,7 @@ enum WhatIfVerb {
     .repeated(
       "outage", "NAME[:...]",
       "A failure of a site, a vendor, a regional cache, the shield or the origin, such as south:at=20:30,for=30min; "
-        + "1 h by default."),
+        + "1 h by default. With south:server=0, only that server fails."),
   ]
 
   static let verb = Verb(
@@ -82,7 +82,7 @@ enum WhatIfVerb {
       scheduler, writer in
       for (origin, step) in steps {
         change.origin = origin
-        try step(&change) { try WhatIfStudy.run(today: today, on: scheduler) }
+        try step(&change, (today, scheduler))
       }
       var study = try WhatIfStudy(today: today, change: change)
       if !invocation.flag("play") {
@@ -110,7 +110,7 @@ enum WhatIfVerb {
     return file
   }
 
-  private typealias Step = (inout ScenarioChange, ScenarioChange.TodayRun) throws -> Void
+  private typealias Step = (inout ScenarioChange, ScenarioChange.Today) throws -> Void
 
   /// Reads the options, so that a mistake shows before anything runs.
   private static func steps(_ invocation: Invocation) throws -> [(origin: String, step: Step)] {
@@ -123,7 +123,8 @@ enum WhatIfVerb {
     }
     var steps: [(origin: String, step: Step)] = [("--change", { change, _ in try change.set(overrides) })]
     for option in questions.dropFirst().map(\.name) where invocation.isGiven(option) {
-      let texts = invocation.texts(option)
+      // The order of the device classes decides which viewer gets which.
+      let texts = option == "codec" ? invocation.texts(option).sorted() : invocation.texts(option)
       for text in option == "split" ? [texts.joined(separator: ",")] : texts {
         steps.append(("--\(option) \(text)", try step(OptionValue(option: option, text: text, invocation: invocation))))
       }
@@ -151,23 +152,30 @@ enum WhatIfVerb {
       let shares = try value.assignments().map { (name: $0.name, share: try $0.value.share(in: 0...1)) }
       return { change, _ in try change.split(shares) }
     case "event":
-      let (count, time) = try timed(value, hours: 2)
+      let (count, parameters) = try value.parameters(["at", "for", "on"])
+      let time = try time(parameters, hours: 2)
       guard let viewers = JSONNumber(count)?.integer, viewers > 0 else {
         throw value.error("'\(count)' is not a number of viewers", "for example 33000:at=20:00,for=3h")
       }
       return { try $0.addEvent(viewers: viewers, time, today: $1) }
     default:
-      let (name, time) = try timed(value, hours: 1)
-      return { try $0.addOutage(of: name, time, today: $1) }
+      let (name, parameters) = try value.parameters(["at", "for", "on", "server"])
+      let time = try time(parameters, hours: 1)
+      let server = try parameters["server"].map { server in
+        guard let number = Int(server.text) else {
+          throw value.error("'\(server.text)' is not the number of a server", "the first is server=0")
+        }
+        return number
+      }
+      return { try $0.addOutage(of: name, server: server, time, today: $1) }
     }
   }
 
-  private static func timed(_ value: OptionValue, hours: Double) throws -> (subject: String, time: EventTime) {
-    let (subject, parameters) = try value.parameters(["at", "for", "on"])
+  private static func time(_ parameters: [String: OptionValue], hours: Double) throws -> EventTime {
     var time = EventTime(length: .seconds(hours * 3_600))
     if let length = parameters["for"] { time.length = .nanoseconds(try length.quantity(.duration)) }
     time.at = try parameters["at"].map { .nanoseconds(try $0.quantity(.clockTime)) }
     if let day = parameters["on"]?.text { time.day = Int(day).map { .number($0) } ?? .name(day.lowercased()) }
-    return (subject, time)
+    return time
   }
 }

@@ -11,14 +11,30 @@ package struct PeakLoad: Sendable {
   /// The load of the busiest server, relative to the mean.
   var imbalance = 1.0
   var writtenBytesPerDay = 0.0
+  /// The `serverRate` while one server is down, while two are, and so on up to all but one.
+  var degradedRates: [Double]
 
   /// The share of a resource's capacity that this takes; `nil` where the scenario gives no limit.
   package func use(of resource: CapacityPlan.Resource) -> Double? {
     guard resource != .link else { return linkRate / link.capacity }
     guard let cache = link.cache else { return nil }
     return resource == .server
-      ? cache.serverBitsPerSecond.map { serverRate * imbalance / Double(cache.servers) / Double($0) }
+      ? cache.serverBitsPerSecond.map { busiestServerRate(of: cache.servers) / Double($0) }
       : cache.driveWritesPerDay.flatMap { limit in driveWritesPerDay.map { $0 / limit } }
+  }
+
+  private func busiestServerRate(of servers: Int) -> Double {
+    ([serverRate] + degradedRates).enumerated().reduce(0) { peak, state in
+      let working = Double(servers - state.offset)
+      return max(peak, state.element * min(imbalance, working) / working)
+    }
+  }
+
+  /// The servers that keep each working one within a rate, with those that are down meanwhile.
+  fileprivate func neededServers(within limit: Double) -> Double {
+    ([serverRate] + degradedRates).enumerated().reduce(0) { most, state in
+      state.element > limit ? max(most, Double(state.offset) + state.element * plannedImbalance / limit) : most
+    }
   }
 
   /// This load plus a multiple of the difference between two others.
@@ -44,7 +60,7 @@ package struct PeakLoad: Sendable {
   }
 
   /// The busiest of several servers is planned for `load_factor` times their mean, but for no more than twice.
-  fileprivate var plannedImbalance: Double { max(imbalance, min(link.cache?.loadFactor ?? 1, 2)) }
+  private var plannedImbalance: Double { max(imbalance, min(link.cache?.loadFactor ?? 1, 2)) }
 
   var driveWritesPerDay: Double? {
     link.cache.flatMap { $0.diskBytes > 0 ? writtenBytesPerDay / Double($0.diskBytes) : nil }
@@ -53,15 +69,25 @@ package struct PeakLoad: Sendable {
 
 extension PeakLoad {
   /// All of it but the link, for a checkpoint.
-  package var storedValues: [Double] { [linkRate, serverRate, imbalance, writtenBytesPerDay] }
+  package var storedValues: [Double] { [linkRate, serverRate, imbalance, writtenBytesPerDay] + degradedRates }
+
+  static func storedCount(of link: PlatformLink) -> Int { 3 + (link.cache?.servers ?? 1) }
 
   /// Restores the `peakLoads` of a cache run from the `storedValues` of each.
   package static func restored(_ values: [Double], ofRun scenario: Scenario) -> [PeakLoad] {
     let links = Topology(scenario.withoutOmissions).links.filter { $0.hasLoad(ownsSites: scenario.cdn.edge.ownsSites) }
-    return zip(links, stride(from: 0, to: values.count - 3, by: 4)).map { link, at in
-      PeakLoad(
-        link: link, linkRate: values[at], serverRate: values[at + 1], imbalance: values[at + 2],
-        writtenBytesPerDay: values[at + 3])
+    return restored(values, of: links)
+  }
+
+  static func restored(_ values: [Double], of links: [PlatformLink]) -> [PeakLoad] {
+    var rest = values[...]
+    return links.compactMap { link in
+      let own = Array(rest.prefix(storedCount(of: link)))
+      rest = rest.dropFirst(own.count)
+      guard own.count == storedCount(of: link) else { return nil }
+      return PeakLoad(
+        link: link, linkRate: own[0], serverRate: own[1], imbalance: own[2], writtenBytesPerDay: own[3],
+        degradedRates: Array(own[4...]))
     }
   }
 }
@@ -171,10 +197,9 @@ package struct CapacityPlan: Sendable {
   private static func shortfall(of resource: Resource, _ load: PeakLoad, target: Double) -> Double {
     guard let use = load.use(of: resource), use > target * (1 + 1e-9) else { return 0 }
     let cache = load.link.cache ?? CacheSettings()
-    let unevenness = load.plannedImbalance / load.imbalance
     return switch resource {
     case .link: (use / target - 1) * load.link.capacity
-    case .server: (use / target * unevenness - 1) * Double(cache.servers)
+    case .server: load.neededServers(within: target * Double(cache.serverBitsPerSecond ?? 0)) - Double(cache.servers)
     case .disk: (use / target - 1) * Double(cache.diskBytes)
     }
   }

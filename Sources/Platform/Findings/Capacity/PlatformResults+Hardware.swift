@@ -16,13 +16,15 @@ extension PlatformResults {
       func peak(_ value: (TrafficAccounts) -> Double) -> Double { all.reduce(0) { max($0, value($1)) } }
       let sent = max(peak { $0.peak(.sent, of: [number]) }, month.played.peak(.sent, of: [number])) / link.keptShare
       var load = PeakLoad(
-        link: link, linkRate: peak { $0.peakUtilisation(of: [number]) } * link.capacity, serverRate: sent)
+        link: link, linkRate: peak { $0.peakUtilisation(of: [number]) } * link.capacity, serverRate: sent,
+        degradedRates: Array(repeating: 0, count: (link.cache?.servers ?? 1) - 1))
       load.writtenBytesPerDay = month.traffic(.written, of: [number]).gigabytes * 1e9 / 30 / link.keptShare
       if link.kind == .provider, shedsLoad, load.linkRate <= link.capacity * 1.0001 {
         load.linkRate = peak { fixedDemand(at: link, in: $0) } / link.keptShare
       }
       guard link.kind == .edge else { return load }
       load.imbalance = observed.sites[number].serverImbalance
+      ServerFailures(at: number, in: scenario)?.apply(to: &load, measured: accounts, month: month)
       // Visits do not spill over to the next server, whereas viewers do.
       if isCachesOnly, let bound = link.cache?.loadFactor { load.imbalance = min(load.imbalance, bound) }
       guard shedsLoad else { return load }
@@ -66,13 +68,19 @@ extension PlatformResults {
       + loads.flatMap { Metrics.hardware.rows(of: $0.load, entity: $0.name, in: .eachSummary) } + billing.capacityRows
   }
 
-  /// Rows of summary.csv: the links whose demand exceeds their capacity.
+  /// The periods with the demand on the links: those in which nothing fails, and those of the run and its events.
   ///
   /// The viewers of a played measured period slow down instead.
-  var overloadRows: [MetricRow] {
+  var demands: (week: [TrafficAccounts], own: [TrafficAccounts]) {
     let loads = month.loads
     let week = [month.ordinary.week].filter { _ in month.ordinary.basis != .run || isCachesOnly } + [loads.laterEvents]
-    let own = (isCachesOnly ? [loads.measured] : []) + [loads.firstEvents]
+    return (week, (isCachesOnly ? [loads.measured] : []) + [loads.firstEvents])
+  }
+
+  /// Rows of summary.csv: the links whose demand exceeds their capacity.
+  var overloadRows: [MetricRow] {
+    let loads = month.loads
+    let (week, own) = demands
     func overloaded(in demands: [TrafficAccounts]) -> [(name: String, use: Double)] {
       topology.links.enumerated().map { number, link in
         (name: link.name, use: demands.reduce(0) { max($0, $1.peakUtilisation(of: [number])) })
@@ -114,7 +122,7 @@ extension PlatformResults {
   }
 
   /// The periods outside the failures, each of which is taken to need its duration again to recover.
-  private func outsideFailures(_ accounts: TrafficAccounts) -> TrafficAccounts {
+  func outsideFailures(_ accounts: TrafficAccounts) -> TrafficAccounts {
     let failures = scenario.failureSpans.map(\.during)
     return accounts.filter { period in
       !failures.contains {
@@ -128,11 +136,14 @@ extension PlatformResults {
     guard !scenario.failureSpans.isEmpty else { return [] }
     let normal = outsideFailures(peakPeriods)
     // If the failures cover the run, the billed days are all that is known of normal traffic.
-    let known = normal.periods.isEmpty ? month.ordinary.week : normal
+    return normalPeakRows(in: normal.periods.isEmpty ? month.ordinary.week : normal, keptShare: 1)
+  }
+
+  func normalPeakRows(in known: TrafficAccounts, keptShare: Double) -> [MetricRow] {
     guard !known.periods.isEmpty else { return [] }
     let peaks = NormalPeaks(
-      originGbps: known.peak(.sent, of: [topology.origin]) / 1e9,
-      upstreamGbps: known.peak(.upstream, of: Array(topology.sites)) / 1e9,
+      originGbps: known.peak(.sent, of: [topology.origin]) / 1e9 / keptShare,
+      upstreamGbps: known.peak(.upstream, of: Array(topology.sites)) / 1e9 / keptShare,
       edgeUse: ownSites.isEmpty ? .nan : known.peakUtilisation(of: Array(topology.sites)))
     return Metrics.normalPeaks.rows(of: peaks, in: .summary)
   }

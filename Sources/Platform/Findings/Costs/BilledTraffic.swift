@@ -61,7 +61,7 @@ struct BilledTraffic {
           case .filled: fills
           case .upstream: cache[.fetchedBytes] + fills
           case .written: cache[.writtenBytes] + fills
-          case .live, .demand, .unserved, .transit: preconditionFailure("no cost is divided by this flow")
+          case .live, .wanted, .demand, .unserved, .transit: preconditionFailure("no cost is divided by this flow")
           }
         return Double(bytes)
       }
@@ -128,13 +128,7 @@ struct BilledTraffic {
   /// The loads of the links that `PlatformResults.peakLoads` lists.
   func peakLoads(ownsSites: Bool) -> [PeakLoad] {
     let links = topology.links.filter { $0.hasLoad(ownsSites: ownsSites) }
-    let all = values("loads", count: 4 * links.count) { run in
-      run.peakLoads.flatMap { [$0.linkRate, $0.serverRate, $0.imbalance, $0.writtenBytesPerDay] }
-    }
-    return zip(links, stride(from: 0, to: all.count, by: 4)).map { link, first in
-      PeakLoad(
-        link: link, linkRate: all[first], serverRate: all[first + 1], imbalance: all[first + 2],
-        writtenBytesPerDay: all[first + 3])
-    }
+    let count = links.map(PeakLoad.storedCount).reduce(0, +)
+    return PeakLoad.restored(values("loads", count: count) { $0.peakLoads.flatMap(\.storedValues) }, of: links)
   }
 }

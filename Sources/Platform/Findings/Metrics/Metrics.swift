@@ -102,7 +102,7 @@ package enum Metrics {
     relationalLatency.all, relational.all, historyCalls.all, historyLatency.all, hints.all, history.all,
     searchCalls.all, searchLatency.all, search.all, searchIndex.all, cluster.all, nodes.all, ingest.all,
     publication.all, premiere.all, earlyPlays.all, engine.all, cacheRuns.all, visitLimits.all, viewerSample.all,
-    samplingErrors.all,
+    samplingErrors.all, MonthPeakMetrics.all,
   ].flatMap { $0 }
 }
 

@@ -17,7 +17,7 @@ extension SiteCounters: LinkTotals {}
 extension EgressObservation: LinkTotals {}
 
 /// How near a link or a station came to its limit, from its use in every window of the observed time.
-struct ResourceUse: Sendable {
+package struct ResourceUse: Sendable {
   /// The greatest use in any window, as a share of what the resource could do; NaN before the first window.
   ///
   /// Links and servers replace it by that of windows which do not depend on `output.interval`.
@@ -26,7 +26,7 @@ struct ResourceUse: Sendable {
   private(set) var fullSeconds = 0.0
 
   /// From this use on a resource counts as full: over a whole window no link is used to the last bit.
-  static let full = 0.95
+  package static let full = 0.95
 
   /// Adds a window.
   mutating func add(_ use: Double, seconds: Double) {

@@ -22,6 +22,7 @@ extension PlatformResults {
     rows += zip(siteNames, each).flatMap { Metrics.upstream.rows(of: $1, entity: $0, in: .eachSummary) }
     rows += Metrics.playback.rows(of: observed.total.playback, in: .summary, isCacheRun: true)
     return rows + Metrics.cacheRuns.rows(of: CacheRunExtent(omissions: omissions), in: .summary) + visitLimitRows
+      + (isComplete ? monthPeakRows : [])
   }
 
   /// Rows of summary.csv on what visits cannot do; they concern a played run if its bill rests on visits.

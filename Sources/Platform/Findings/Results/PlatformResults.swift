@@ -51,7 +51,7 @@ public final class PlatformResults: Sendable {
   package let accounts: TrafficAccounts
   let month: MonthAccounts
   let playedEvents: PlayedEvents
-  /// The accounts that the peaks of links and vendors come from.
+  /// The accounts that the peaks of links and vendors come from: the month's, if an event was played for the bill.
   let peakPeriods: TrafficAccounts
   var topology: Topology { accounts.topology }
   let grid: ObservationGrid
@@ -174,7 +174,7 @@ public final class PlatformResults: Sendable {
     self.accounts = accounts
     month = run.month ?? MonthAccounts(roughly: run)
     let playedEvents = PlayedEvents(month, run: wholeRun)
-    let peakPeriods = month.peakPeriods(measured: accounts)
+    let peakPeriods = month.played.periods.isEmpty ? accounts : month.billedPeriods
     self.playedEvents = playedEvents
     self.peakPeriods = peakPeriods
     purpose = run.purpose

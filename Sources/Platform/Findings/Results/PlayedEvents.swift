@@ -20,29 +20,30 @@ struct PlayedEvents: Sendable {
     guard visits.periods.contains(where: window.overlaps) else { return counted }
     func bytes(_ accounts: TrafficAccounts) -> Double {
       zip(accounts.periods, accounts.rows).reduce(0) { sum, entry in
-        sum + entry.1[place].sent * (Self.length(entry.0.clamped(to: window)) / Self.length(entry.0))
+        sum + entry.1[place].sent * (entry.0.clamped(to: window).seconds / entry.0.seconds)
       }
     }
-    let covered = visits.periods.reduce(SimDuration.zero) { $0 + Self.length($1.clamped(to: window)) }
-    let rest = covered < Self.length(window) ? max(0, Double(counted) - bytes(visits)) : 0
+    let covered = visits.periods.reduce(0) { $0 + $1.clamped(to: window).seconds }
+    let rest = covered < window.seconds ? max(0, Double(counted) - bytes(visits)) : 0
     return Int64(rest + bytes(players))
   }
-
-  static func length(_ period: Range<SimTime>) -> SimDuration { period.upperBound - period.lowerBound }
 }
 
 extension MonthAccounts {
-  /// The periods that the peaks of a summary come from: the measured ones, unless an event was played for the bill.
-  func peakPeriods(measured: TrafficAccounts) -> TrafficAccounts {
-    guard !played.periods.isEmpty else { return measured }
-    var billed = measured.filter { _ in false }
-    for (accounts, weights) in weighted(days: 30) {
-      for index in weights.indices where weights[index] > 0 {
-        billed.periods.append(accounts.periods[index])
-        billed.rows.append(accounts.rows[index])
-      }
+  /// Each period that the month has, once.
+  var billedPeriods: TrafficAccounts {
+    weighted(days: 30).reduce(into: events[[]]) { all, part in
+      all.append(part.accounts[part.weights.indices.filter { part.weights[$0] > 0 }])
     }
-    return billed
+  }
+}
+
+extension TrafficAccounts {
+  /// The highest mean of the viewers at some places.
+  func peakViewers(at places: [Int]) -> Double {
+    zip(periods, rows).reduce(0) { peak, entry in
+      max(peak, places.reduce(0) { $0 + entry.1[$1].watched.total } / entry.0.seconds)
+    }
   }
 }
 
@@ -59,7 +60,7 @@ extension PlatformResults {
       use.add(inWindow(window), seconds: window.seconds)
     }
     for (period, row) in zip(players.periods, players.rows) {
-      use.add(links.reduce(0) { max($0, row[$1].utilisation) }, seconds: PlayedEvents.length(period).seconds)
+      use.add(links.reduce(0) { max($0, row[$1].utilisation) }, seconds: period.seconds)
     }
     use.peak = peakPeriods.peakUtilisation(of: links)
     return use
@@ -67,10 +68,6 @@ extension PlatformResults {
 
   /// The most viewers at some places in the month; `nil` unless an event was played for the bill.
   func billedPeakViewers(at places: [Int]) -> Double? {
-    guard !month.played.periods.isEmpty else { return nil }
-    let viewers = zip(peakPeriods.periods, peakPeriods.rows).map { period, row in
-      places.reduce(0) { $0 + row[$1].watched.total } / PlayedEvents.length(period).seconds
-    }
-    return viewers.max()?.rounded()
+    month.played.periods.isEmpty ? nil : peakPeriods.peakViewers(at: places).rounded()
   }
 }

@@ -43,7 +43,7 @@ struct EventRunner {
   func play(_ period: Range<SimTime>, with occurrences: [Occurrence], in scenario: Scenario, keepsGoing: () -> Bool)
     -> TrafficAccounts?
   {
-    guard let played = scenario.playedRun(of: period, with: occurrences) else { return nil }
+    guard let played = scenario.crowdRun(of: period, with: occurrences) else { return nil }
     let continued = continuation?.accounts(
       through: period, with: occurrences, rate: sampleRate(of: played.scenario), keepsGoing: keepsGoing)
     if continued != nil || !keepsGoing() { return continued }
@@ -86,8 +86,4 @@ struct EventRunner {
     let rate = max(min((viewers.min() ?? 0) / least, all / everyPlace), all / max(Self.mostPlayers, everyPlace))
     return Int(rate >= 1 ? min(rate, Double(ViewerSettings.highestSampleRate)) : 1)
   }
-}
-
-extension Range<SimTime> {
-  func later(by time: SimDuration) -> Range<SimTime> { lowerBound + time..<upperBound + time }
 }

@@ -40,7 +40,7 @@ package struct MonthAccounts: Sendable {
   /// The effect of `events` on the ordinary days.
   private let billedEvents: TrafficAccounts
   /// The later occurrences, and how often the month has each of their periods and of the ordinary ones.
-  private var repeats: TrafficAccounts
+  package private(set) var repeats: TrafficAccounts
   private var repeatWeights: [Double] = []
   private var ordinaryWeights: [Double]
 

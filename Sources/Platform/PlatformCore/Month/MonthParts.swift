@@ -95,8 +95,12 @@ struct MonthParts {
     let regular = plan.regularOccurrences(in: first.lowerBound..<last.upperBound)
     found.occurrences += regular.filter { billed.periods.contains(where: $0.span.overlaps) }
     let routing = regular.isEmpty ? nil : VisitRouting(scenario)
+    let downtimes = scenario.originDowntimes
     for (index, period) in billed.periods.enumerated() {
-      guard let live = liveTraffic(of: regular, in: period) else { continue }
+      guard var live = liveTraffic(of: regular, in: period) else { continue }
+      // No cache has the live segments that a failed origin withholds.
+      let lostShare = downtimes.reduce(0) { $0 + $1.clamped(to: period).seconds } / period.seconds
+      for site in topology.sites { live[site].unserved = lostShare * live[site].demand }
       found.billed.rows[index] = topology.adding(live, to: billed.rows[index], in: period, routing)
       if let row = found.demand?.rows[index] {
         found.demand?.rows[index] = topology.adding(live, to: row, in: period, routing)
@@ -164,7 +168,7 @@ extension Topology {
     guard let routing else { return sum }
     let lost = period.map { routing.lostPlaces(at: $0.lowerBound + ($0.upperBound - $0.lowerBound) / 2) } ?? []
     let routes = routing.routes(of: sum, seconds: period?.seconds ?? TrafficAccounts.interval.seconds, without: lost)
-    for site in sites { sum[site].unserved = max(row[site].unserved, sum[site].demand * routes[site].unservedShare) }
+    for site in sites { sum[site].unserved = max(sum[site].unserved, sum[site].demand * routes[site].unservedShare) }
     let wanted = zip(liveDemand(in: row), live).map { $0 + $1.demand }
     let routed = served(sum, by: routes)
     // Routes do not know of the requests that fail upstream.

@@ -1,5 +1,5 @@
-import Scenarios
-import SimEngine
+package import Scenarios
+package import SimEngine
 
 /// The periods that make up the 30 days of a bill, and the runs that measure them; it runs nothing.
 ///
@@ -50,7 +50,7 @@ struct MonthPlan {
     firstOccurrences = occurrences
     playsEvents = !purpose.isCutShort && !purpose.needsOnlyDemand
     days = Self.days(of: scenario, purpose: purpose)
-    var times = scenario.failureSpans.map { $0.during.lowerBound..<$0.during.upperBound + .day }
+    var times = scenario.failureSpans.map { $0.during.lowerBound..<$0.during.upperBound + Scenario.refillTime }
     for occurrence in occurrences where occurrence.event.kind != .failure {
       let end = occurrence.span.upperBound + (occurrence.event.kind == .live ? TrafficAccounts.interval : .day)
       times.append(min(end, occurrence.span.lowerBound + occurrence.event.viewersAfter)..<end)
@@ -62,7 +62,7 @@ struct MonthPlan {
       }
     }
     guard !purpose.isCutShort else { return }
-    if case let end = scenario.endOfEvents, end.sinceStart > duration {
+    if case let end = scenario.endOfBilledTraffic(for: purpose), end.sinceStart > duration {
       // Peaks are five-minute means, so the last period is simulated whole.
       let rest = (end - .nanoseconds(1)).next(TrafficAccounts.interval).sinceStart - duration
       eventRun = scenario.cacheRun(measuring: rest, after: duration, events: .unmoved(withFailures: true))
@@ -91,10 +91,12 @@ struct MonthPlan {
 
   /// Whether a cache run of this month is also simulated without its events.
   ///
-  /// Where the ordinary days do not need that, it removes the noise of other viewers, which a large audience does not have.
+  /// Where the run does not have the ordinary days, that only removes the noise of other viewers, which a large audience does not have.
   func branches(_ run: Scenario) -> Bool {
-    if case .eventFree = days { return run.hasEventInRun }
-    return playsEvents && run.hasEventInRun && run.sessionsPerDay < 1e6
+    switch days {
+    case .own, .eventFree: run.hasEventInRun
+    default: playsEvents && run.hasEventInRun && run.sessionsPerDay < 1e6
+    }
   }
 
   // MARK: - Recurring events
@@ -161,5 +163,12 @@ struct MonthPlan {
         Repeat(day: day, weight: to - from, occurrences: parts.filter { $0.weeks.contains(from) }.map(\.occurrence))
       }
     }
+  }
+}
+
+extension Scenario {
+  /// The later occurrences of recurring events that a period has in every week.
+  package func regularOccurrences(in period: Range<SimTime>) -> [Occurrence] {
+    MonthPlan(self, purpose: RunPurpose(isCutShort: true)).regularOccurrences(in: period)
   }
 }

@@ -18,7 +18,7 @@ package struct OrdinaryDays: Sendable {
   /// Whether a run that was cut short has only periods with events, which then count as normal.
   package private(set) var repeatsEvents = false
   /// The simulated days with the rest of their week, or a week by the daily curve.
-  private(set) var cycle: TrafficAccounts
+  package private(set) var cycle: TrafficAccounts
   /// Whether the days of the cycle are whole weeks, and differ by their weekday.
   private var hasWeekdays = false
 

@@ -53,7 +53,9 @@ extension SimTime {
 }
 
 extension Range<SimTime> {
-  var seconds: Double { (upperBound - lowerBound).seconds }
+  package var seconds: Double { (upperBound - lowerBound).seconds }
+
+  package func later(by time: SimDuration) -> Range<SimTime> { lowerBound + time..<upperBound + time }
 
   /// The multiples of a step within the period, and its end.
   func ends(every step: SimDuration) -> [SimTime] {

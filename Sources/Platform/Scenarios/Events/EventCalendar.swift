@@ -27,9 +27,10 @@ package struct EventCalendar: Sendable {
     latestWeekly = cacheRunDuration ?? .zero
   }
 
-  init(_ scenario: Scenario) {
+  /// - Parameter hasRecord: whether it has a table of sessions, which need not be loaded.
+  package init(_ scenario: Scenario, hasRecord: Bool) {
     let (duration, isCacheRun) = (scenario.duration, scenario.runsCachesOnly)
-    let skipped = scenario.viewers.recording == nil ? 0 : Int((scenario.recordStart + scenario.recordOffset) / .day)
+    let skipped = hasRecord ? Int((scenario.recordStart + scenario.recordOffset) / .day) : 0
     self.init(
       start: scenario.start, weekday: scenario.weekday, firstDay: 1 + skipped,
       cacheRunDuration: isCacheRun ? duration : nil)
@@ -71,6 +72,18 @@ package struct EventCalendar: Sendable {
     return (firstDay + days, parts.map { $0 < 10 ? "0\($0)" : "\($0)" }.joined(separator: ":"))
   }
 
+  package func weekday(at time: SimTime) -> Weekday {
+    weekday.adding(days: dayAndTime(atSeconds: time.seconds).day - 1)
+  }
+
+  package func timeOfDay(at time: SimTime) -> SimDuration { (start + time.sinceStart).remainder(of: .day) }
+
+  /// The day that contains a time, and the two hours on each side of that time.
+  package func day(around time: SimTime) -> Range<SimTime> {
+    let (midnight, margin) = (time - timeOfDay(at: time), SimDuration.seconds(7_200))
+    return min(midnight, time - margin)..<max(midnight + .day, time + margin)
+  }
+
   /// The numbered day on which a clock time comes at a simulated time.
   func day(of clock: SimDuration, at time: SimTime) -> NumberOrName {
     .number(firstDay + Int(((time.sinceStart + start - clock) / .day).rounded()))
@@ -97,7 +110,7 @@ extension SettingsTable {
 }
 
 extension Scenario {
-  package var calendar: EventCalendar { EventCalendar(self) }
+  package var calendar: EventCalendar { EventCalendar(self, hasRecord: viewers.recording != nil) }
 
   /// The simulated time of something that has a time of day, and no day.
   package func moment(_ clock: SimDuration) -> SimTime { calendar.moment(clock) }

@@ -16,40 +16,64 @@ extension Scenario {
   package func audienceRun(of occurrence: Occurrence) -> EventRun {
     var alone = self
     alone.viewers.removeRecording()
-    var run = alone.eventRun(until: occurrence.span.upperBound + Self.step, with: [occurrence])
+    var run = alone.eventRun(
+      of: occurrence.span.lowerBound..<occurrence.span.upperBound + Self.step, with: [occurrence])
+    run.scenario = run.scenario.withDefaultCaches.withoutPrices
     run.scenario.mode = .caches
     run.scenario.live.removeAll { !$0.isEvent }
     run.scenario.viewers.memberships = 0
     run.scenario.viewers.earlier = .zero
     run.scenario.ingest = nil
-    run.scenario.cdn.edge.cache.prefill = .empty
-    run.scenario.cdn.regional?.tier.cache.prefill = .empty
-    run.scenario.cdn.shield?.cache.prefill = .empty
+    run.scenario.setPrefill(.empty)
     run.scenario.cdn.chosenSampleRate = 997
     return run
   }
 
-  /// A period in fast mode, of which only the traffic to viewers is used; its upstream links are ample.
+  /// A period in fast mode, for the bill and for `what-if`.
   ///
-  /// - Parameter occurrences: those that overlap the period, at most one of each event.
-  /// - Returns: `nil` if its viewers cannot be sampled.
-  package func playedRun(of period: Range<SimTime>, with occurrences: [Occurrence]) -> EventRun? {
-    guard occurrences.allSatisfy({ period.lowerBound - $0.span.lowerBound <= Self.longestLead }) else { return nil }
-    var played = eventRun(until: period.upperBound, with: occurrences)
+  /// - Parameters:
+  ///   - occurrences: those that overlap the period, at most one of each event; a failure may lack its beginning.
+  ///   - hasHistory: whether the caches are as old as in this run. Otherwise they are prefilled, and the upstream links
+  ///     are ample, because such caches do not load them as they would.
+  package func playedRun(of period: Range<SimTime>, with occurrences: [Occurrence], hasHistory: Bool = false)
+    -> EventRun
+  {
+    var played = eventRun(of: period, with: occurrences)
     var run = played.scenario
     run.viewers.earlier = min(.seconds(3 * 3_600), viewers.recording == nil ? .day : run.recordOffset)
-    let ample: Int64 = 1_000_000_000_000_000
-    if originProvider == nil { run.network.originBitsPerSecond = ample }
-    run.cdn.regional?.tier.linkBitsPerSecond = ample
-    run.cdn.shield?.linkBitsPerSecond = ample
-    if viewers.recording == nil, liveCycleDays == 1 { run.weekday = run.firstEqualWeekday }
+    if hasHistory {
+      run.cdn.history = cdn.history + played.start.sinceStart
+    } else {
+      let ample: Int64 = 1_000_000_000_000_000
+      if originProvider == nil { run.network.originBitsPerSecond = ample }
+      run.cdn.regional?.tier.linkBitsPerSecond = ample
+      run.cdn.shield?.linkBitsPerSecond = ample
+      run.setPrefill(.popular)
+    }
     played.scenario = run
-    return run.reasonToPlayEveryone == nil ? played : nil
+    return played
   }
 
-  /// A run in fast mode with only some events, from shortly before the first; no price or cache setting changes it.
-  private func eventRun(until end: SimTime, with occurrences: [Occurrence]) -> EventRun {
-    let first = occurrences.reduce(end) { min($0, $1.span.lowerBound) }
+  /// The `playedRun` of a crowd in the bill; no price or cache setting changes it, so designs share it.
+  ///
+  /// - Returns: `nil` if its viewers cannot be sampled.
+  package func crowdRun(of period: Range<SimTime>, with occurrences: [Occurrence]) -> EventRun? {
+    guard occurrences.allSatisfy({ period.lowerBound - $0.span.lowerBound <= Self.longestLead }) else { return nil }
+    var run = playedRun(of: period, with: occurrences)
+    run.scenario = run.scenario.withDefaultCaches.withoutPrices
+    if viewers.recording == nil, liveCycleDays == 1 { run.scenario.weekday = run.scenario.firstEqualWeekday }
+    return run.scenario.reasonToPlayEveryone == nil ? run : nil
+  }
+
+  private mutating func setPrefill(_ prefill: CacheSettings.Prefill) {
+    cdn.edge.cache.prefill = prefill
+    cdn.regional?.tier.cache.prefill = prefill
+    cdn.shield?.cache.prefill = prefill
+  }
+
+  /// A run in fast mode with only some events, from shortly before the period or the first of them.
+  private func eventRun(of period: Range<SimTime>, with occurrences: [Occurrence]) -> EventRun {
+    let first = occurrences.reduce(period.lowerBound) { min($0, $1.span.lowerBound) }
     // An occurrence before the start has the traffic of a later week.
     let weeks = first < .zero ? first.sinceStart.remainder(of: .week) - first.sinceStart : .zero
     let offset = Self.step * max(0, (first + weeks).nanoseconds / Self.step.nanoseconds - 1)
@@ -65,8 +89,8 @@ extension Scenario {
     for number in run.live.indices { run.live[number].every = nil }
     if !has(.premiere, nil) { run.viewers.premiere = nil }
     for region in regions.indices where !has(.premiere, region) { run.regions[region].premiere = nil }
-    run = run.withoutOmissions.withDefaultCaches.withoutPrices
-    run.duration = end - start
+    run = run.withoutOmissions
+    run.duration = period.upperBound - start
     run.warmup = .zero
     run.output = OutputSettings()
     run.output.interval = Self.step

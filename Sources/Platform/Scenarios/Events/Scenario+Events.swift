@@ -32,7 +32,7 @@ package struct ScenarioEvent: Sendable {
 /// An event at one simulated time.
 package struct Occurrence: Sendable {
   package let event: ScenarioEvent
-  package let span: Range<SimTime>
+  package var span: Range<SimTime>
 
   package func later(by time: SimDuration) -> Occurrence {
     Occurrence(event: event, span: span.lowerBound + time..<span.upperBound + time)
@@ -47,6 +47,8 @@ extension LiveChannelSettings {
 extension Scenario {
   /// The longest part of a failure that is billed if the run does not contain it.
   package static var longestBilledFailure: SimDuration { .week }
+  /// The bill has the effect of a failure for this long after its end.
+  package static var refillTime: SimDuration { .day }
 
   package var hasLiveViewers: Bool { live.contains { $0.audience.viewers > 0 } }
   package var hasContinuousChannel: Bool { live.contains { $0.audience.viewers > 0 && !$0.isEvent } }
@@ -98,9 +100,10 @@ extension Scenario {
   }
 
   /// The first occurrence of each event.
-  package var occurrences: [Occurrence] {
-    let calendar = calendar
-    return events.map { event in
+  package var occurrences: [Occurrence] { occurrences(on: calendar) }
+
+  package func occurrences(on calendar: EventCalendar) -> [Occurrence] {
+    events.map { event in
       let begins = calendar.moment(event.timeOfDay, on: event.day)
       return Occurrence(event: event, span: begins..<begins + event.length)
     }
@@ -143,6 +146,18 @@ extension Scenario {
     billedOccurrences.reduce(.zero + duration) { max($0, $1.span.lowerBound + $1.event.countedLength) }
   }
 
+  /// The end of the events, and in a cache run that of the refill of the caches that they leave empty.
+  ///
+  /// Another day would take longer than a played run itself, and a shadow must have the bill of its played run.
+  package func endOfBilledTraffic(for purpose: RunPurpose) -> SimTime {
+    let end = endOfEvents
+    guard runsCachesOnly, !purpose.isShadow else { return end }
+    let emptying = failureSpans.filter { number, during in
+      (failures[number].kind as? any OutageKind)?.keepsContent == false && during.upperBound <= end
+    }
+    return emptying.reduce(end) { max($0, $1.during.upperBound + Self.refillTime) }
+  }
+
   /// Whether a failure lasts longer than both the run and what is billed beyond it.
   package var hasUnbilledFailureTime: Bool {
     let counted = endOfEvents
@@ -154,9 +169,16 @@ extension Scenario {
     for region in regions.indices { regions[region].premiere = nil }
   }
 
-  /// Gives an event the numbered day on which it has an occurrence.
+  /// Gives an event the numbered day on which it has an occurrence; that of a failure may begin late.
   mutating func place(_ occurrence: Occurrence) {
-    let day = calendar.day(of: occurrence.event.timeOfDay, at: occurrence.span.lowerBound)
+    var timeOfDay = occurrence.event.timeOfDay
+    let skipped = occurrence.event.length - (occurrence.span.upperBound - occurrence.span.lowerBound)
+    if skipped > .zero, occurrence.event.kind == .failure, let number = occurrence.event.number {
+      timeOfDay = (timeOfDay + skipped).remainder(of: .day)
+      failures[number].kind.span.at = timeOfDay
+      failures[number].kind.span.duration = max(.seconds(1), failures[number].kind.span.duration - skipped)
+    }
+    let day = calendar.day(of: timeOfDay, at: occurrence.span.lowerBound)
     guard let number = occurrence.event.number else {
       viewers.premiere?.day = day
       return
@@ -173,7 +195,7 @@ extension Scenario {
 
 extension FailureKind {
   /// Whether it concerns the caches or the links, which are all that a cache run has.
-  var changesDelivery: Bool {
+  package var changesDelivery: Bool {
     self is any OutageKind || self is EdgeLinkFailure || self is EdgeCacheFailure || self is ProviderFailure
       || self is OriginFailure || self is OriginLinkFailure
   }

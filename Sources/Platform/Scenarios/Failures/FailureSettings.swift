@@ -31,6 +31,20 @@ public struct FailureSettings: SettingsVariant, Equatable {
   }
 }
 
+/// The key `failures` without the rest of its scenario.
+package struct FailureList: SettingsGroup {
+  package var failures: [FailureSettings] = []
+
+  package init() {}
+
+  static var codec: SettingsCodec<[FailureSettings]> {
+    .list(.tagged(by: "what").rewritingInput(FlatFailure.withoutDefaults), 0...1_000, initial: .init(EdgeLinkFailure()))
+  }
+
+  package static let settings = SettingsTable<FailureList>("Failures.").value(
+    "failures", \.failures, codec, "The list.")
+}
+
 extension SettingsVariants<FailureSettings> {
   fileprivate func with<Kind: FailureKind>(_: Kind.Type) -> SettingsVariants {
     form(Kind.name, { FailureSettings($0) }, { $0.kind as? Kind }, Kind.settings.summary)

@@ -20,7 +20,8 @@ struct PlatformPart: Sendable {
 
   /// The part that a metric describes, if none of the scenarios has it.
   static func lacking(for metric: Metric, in scenarios: [Scenario]) -> PlatformPart? {
-    all.first { $0.metrics.contains(metric) && !scenarios.contains(where: $0.exists) }
+    let ofRun = Metrics.metric(metric.component, String(metric.name.trimmingPrefix(MonthPeakMetrics.prefix)))
+    return all.first { $0.metrics.contains(ofRun ?? metric) && !scenarios.contains(where: $0.exists) }
   }
 
   private static let ofSites: [[Metric]] = [

@@ -1,7 +1,7 @@
 import Findings
 package import Reporting
 package import Runs
-package import ScenarioFiles
+import ScenarioFiles
 package import Scenarios
 import SimEngine
 package import TextFormats
@@ -31,10 +31,6 @@ package struct DifferenceAnswer {
     if case let check = TodayCheck(month.today).verdict, check.hasDifferences, !sides[0].isChanged {
       remarks = ["Without the change, the scenario differs from its stated figures: \(check.differences)."]
     }
-  }
-
-  package static func words(for override: ScenarioOverride, in file: ScenarioFile) -> String {
-    SettingWords.setting(ResultFiles.Configuration(file).named(override.path), override.value).shortened(to: 80)
   }
 
   package var sentence: String {

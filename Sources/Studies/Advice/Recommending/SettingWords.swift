@@ -1,11 +1,13 @@
 import Findings
+import Reporting
 import Runs
 import ScenarioFiles
 import Scenarios
 import SimEngine
+import TextFormats
 
 /// Settings in words, for readers who do not know the scenario keys.
-enum SettingWords {
+package enum SettingWords {
   private static let values = [
     "lru": "LRU", "s3fifo": "S3-FIFO", "hot-title-placement": "hot-title placement", "null": "none", "true": "on",
     "false": "off",
@@ -27,6 +29,23 @@ enum SettingWords {
     if text == "null" { return "no \(key)" }
     let endsInItem = key.last?.isNumber == true || key.contains(#/ (of|in) (vendor|codec) /#)
     return key + (endsInItem && text.first?.isNumber == true ? " at " : " ") + value(text)
+  }
+
+  /// A setting for a headline, in which a group or a list has only its names: `the added origin shield`.
+  ///
+  /// - Parameter isNew: whether the scenario had no such key.
+  package static func change(_ path: String, to text: String, isNew: Bool) -> String {
+    guard text.contains(#/^\s*[\[{]/#), let json = try? JSONText(parsing: text, source: path).root.value else {
+      return setting(path, text)
+    }
+    let key = ScenarioKey(path).words.replacing("provider", with: "vendor").replacing(#/^live$/#, with: "live channels")
+    guard json != [] else { return "no \(key)" }
+    let names = (json.listItems + [json]).compactMap { $0["name"]?.plainText }
+    let noun = key.replacing(#/ [0-9]+$/#, with: "")
+    guard (1...3).contains(names.count), !noun.hasSuffix(" \(names[0])") else {
+      return "the \(isNew ? "added" : "changed") \(noun)"
+    }
+    return "the \(names.count == 1 ? noun.replacing(#/s$/#, with: "") : noun) \(Purchase.list(names))"
   }
 
   static func list(_ settings: [ExperimentDesign.Setting]) -> String {

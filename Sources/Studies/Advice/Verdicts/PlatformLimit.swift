@@ -3,11 +3,13 @@
 import Findings
 import Reporting
 package import Runs
+import ScenarioFiles
 package import Scenarios
 
 /// Finds what limits the platform in the figures of a run.
 package struct PlatformLimit {
   private let figures: MetricSummary
+  private let loads: [ResourceLoad]
   private let namesLosses: Bool
   /// The links whose capacity is a default.
   private let unstated: [Metric]
@@ -29,22 +31,24 @@ package struct PlatformLimit {
     let links = ["network.origin_link": Metrics.originLink.peakUse, "network.edge_link": Metrics.edgeLinks.peakUse]
     unstated = defaults.compactMap { links[$0.key] }
     self.figures = figures
+    loads = figures.loads
     self.namesLosses = namesLosses
   }
 
   /// The first bottleneck and what to do about it, as a clause; `nil` where nothing is measured.
   package var clause: String? {
     if let first = findings.first {
-      return first + ((full + overload).first?.contains("link") == true ? " (simrun headroom sizes the links)" : "")
+      let isLink = fullInMonth.map { !$0.isEmpty } ?? ((full + overload).first?.contains("link") == true)
+      return first + (isLink ? " (simrun headroom sizes the links)" : "")
     }
     return nearest.map {
-      "nothing reached its limit, and the busiest resource was \($0.name), at \(DisplayNumber.percent($0.use))"
+      "nothing reached its limit, and the busiest resource was \($0.words), at \(DisplayNumber.percent($0.use))"
     } ?? (unstated.isEmpty ? nil : "nothing reached its limit")
   }
 
   /// All that limits the platform; where nothing does, what was nearest to its limit.
   package var summary: String? {
-    bottlenecks ?? nearest.map { "none; the busiest resource was \($0.name), at \(DisplayNumber.percent($0.use))" }
+    bottlenecks ?? nearest.map { "none; the busiest resource was \($0.words), at \(DisplayNumber.percent($0.use))" }
   }
 
   package var bottlenecks: String? { findings.isEmpty ? nil : findings.joined(separator: "; ") }
@@ -52,7 +56,7 @@ package struct PlatformLimit {
   /// The resources at their limit, and then the viewers who left; without a resource, abandonment is no bottleneck.
   private var findings: [String] {
     let resources =
-      (full.isEmpty ? overload : full) + Self.exceededRatings(figures)
+      (fullInMonth ?? (full.isEmpty ? overload : full)) + Self.exceededRatings(figures)
       + [queue, failures, starts, positions, deadlines].compactMap(\.self)
     let concernsViewers = namesLosses && resources.count > (deadlines == nil ? 0 : 1)
     return resources + [diversion].compactMap(\.self)
@@ -69,6 +73,18 @@ package struct PlatformLimit {
   }
 
   // MARK: - Resources
+
+  /// Of each kind of link, the busiest that is full in the month; `nil` if the runs do not have its loads.
+  private var fullInMonth: [String]? {
+    let links = loads.filter { $0.demandGbps != nil }
+    guard !links.isEmpty else { return nil }
+    return links.filter(\.isFull).map(\.metric).withoutRepeats.map { kind in
+      let full = links.filter { $0.isFull && $0.metric == kind }
+      let others = full.dropFirst().map(\.entity)
+      return "\(full[0].name) is \(full[0].isOverloaded ? "overloaded" : "full"): it needs \(full[0].need)"
+        + (others.isEmpty ? "" : ", and \(Self.list(others)) \(others.count == 1 ? "is" : "are") full too")
+    }
+  }
 
   /// Links and stations that were full for some time, each by its name: the mean over sites would hide one of them.
   private var full: [String] {
@@ -107,18 +123,7 @@ package struct PlatformLimit {
   }
 
   /// The resource that was nearest to full in its busiest window.
-  private var nearest: (name: String, use: Double)? {
-    var nearest: (name: String, use: Double)?
-    for metric in Metrics.all where !unstated.contains(metric) {
-      for case .use(let words) in metric.shown {
-        guard let use = figures.parts(metric).first?.value ?? figures.mean(metric), use > nearest?.use ?? 0 else {
-          continue
-        }
-        nearest = (figures.placed(words, metric), use)
-      }
-    }
-    return nearest
-  }
+  private var nearest: ResourceLoad? { loads.first { $0.use > 0 && !unstated.contains($0.metric) } }
 
   // MARK: - What goes wrong
 

@@ -17,7 +17,7 @@ package struct MetricSummary {
     var plusMinus: String { self == .page ? "±" : "+-" }
   }
 
-  private let table: FigureTable
+  private var table: FigureTable
   private var runs: [Int]
   private let style: Style
   package var currency: Currency { Currency(of: table) }
@@ -45,6 +45,21 @@ package struct MetricSummary {
   func ofRuns(showing metrics: [Metric]) -> MetricSummary {
     var figures = self
     figures.runs = runs.filter { run in metrics.contains { table[ResultFolder.Key($0)]?.values[run] ?? 0 > 0 } }
+    return figures
+  }
+
+  /// The same figures, in which each peak is that of the month, if the runs have that.
+  package var ofMonth: MetricSummary {
+    var figures = self
+    for metric in MonthPeakMetrics.all {
+      for figure in table.entities(metric).compactMap({ table[ResultFolder.Key(metric, entity: $0)] }) {
+        var key = figure.key
+        key.metric.trimPrefix(MonthPeakMetrics.prefix)
+        for (run, value) in figure.values.enumerated() where value.isFinite && table[key] != nil {
+          figures.table.add(value, of: key, unit: figure.unit, run: run)
+        }
+      }
+    }
     return figures
   }
 

@@ -75,7 +75,9 @@ extension Replication {
     if let requests = SessionTables.requestRows(of: results) {
       tables.append(NamedTable(name: SessionTables.requests.name, rows: requests))
     }
-    for table in results.componentTables { tables.append(NamedTable(name: table.name, rows: Self.rows(table))) }
+    for table in results.componentTables + (hasSeries ? results.loadTables : []) {
+      tables.append(NamedTable(name: table.name, rows: Self.rows(table)))
+    }
   }
 
   static func rows(_ table: ComponentTable) -> Table {

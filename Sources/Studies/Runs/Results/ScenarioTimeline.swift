@@ -1,15 +1,16 @@
-// What happens during a run because the scenario says so: the warm-up, the premiere, failures, reshards. Found by form
-// rather than by name, so that new kinds of events appear without being listed here.
-
 package import Reporting
 package import Scenarios
 import SimEngine
 package import TextFormats
 
-/// Events of a scenario on the axis of simulated time.
+/// The events of a stored scenario on the axis of simulated time.
 package struct ScenarioTimeline {
-  /// The events, by time.
+  /// The events of the run, by time.
   package let spans: [LineChart.Span]
+  /// Those of the month, which may come after the run.
+  package private(set) var monthSpans: [LineChart.Span] = []
+  /// The time of each failure by its number.
+  package private(set) var failureTimes: [ClosedRange<Double>] = []
   /// The name of each failure by its number, and the share of the capacity that it leaves.
   package private(set) var declaredFailures: [Int: (name: String, remaining: Double?)] = [:]
   /// What fails in the scenario, but was not simulated: sites that 'scale.fraction' leaves out.
@@ -21,107 +22,117 @@ package struct ScenarioTimeline {
   package let isCacheRun: Bool
   /// When the warm-up ends, in seconds since the start.
   package let warmup: Double
-
-  private let clock: Clock
-  package var calendar: EventCalendar { clock.calendar }
+  package let calendar: EventCalendar
   /// The time of day at the start.
-  package var startSeconds: Double { clock.start }
+  package var startSeconds: Double { calendar.timeOfDay(at: .zero).seconds }
 
   /// What the charts show of a folder: a cache run without its warm-up.
   package func charted(_ folder: ResultFolder) -> ResultFolder {
     isCacheRun ? folder.keepingSeries(after: warmup) : folder
   }
 
-  /// Turns times of day into seconds since the start.
-  private struct Clock {
-    /// The time of day at the start.
-    let start: Double
-    let calendar: EventCalendar
-    /// The `day` of the event that is being read.
-    var day: NumberOrName?
-
-    /// - Parameter cacheRunEnd: `nil` for a played run.
-    init(of scenario: JSONValue?, start: Double, cacheRunEnd: Double?) {
-      let viewers = scenario?["viewers"]
-      let hasTable = ["sessions", "like"].contains { viewers?[$0].map { $0 != .text("") && $0 != .null } == true }
-      let recordStart = viewers?["record"]?["start"].flatMap(timeOfDay) ?? start
-      let skipped = Int(viewers?["record"]?["skip_days"]?.plainText ?? "") ?? 0
-      self.start = start
-      calendar = EventCalendar(
-        start: .seconds(start), weekday: Weekday(rawValue: scenario?["weekday"]?.plainText ?? "") ?? .monday,
-        firstDay: 1 + (hasTable ? skipped + (start < recordStart ? 1 : 0) : 0),
-        cacheRunDuration: cacheRunEnd.map { .seconds($0) })
-    }
-  }
-
   /// Longer runs have days on their axis.
   private static let longestOnClock = 2 * daySeconds
-  /// The failures that a run of the caches models.
-  private static let failuresOfCaches = ["edge-", "regional-cache", "shield", "provider", "origin"]
   /// Keys of an event that say how long it lasts, added up; a `length` is that of a title.
   private static let lengths = ["duration", "for", "lasts", "rise", "fall", "time"]
-  /// Keys of an event that say what happens.
-  private static let kinds = ["event", "what", "kind", "fault", "action", "type"]
   private static let (clusterWords, uploadWords) = ("session cluster: ", "upload")
   private static let daySeconds = 86_400.0
 
-  /// The events of a resolved scenario: every object with a key `at` that is a time of day or a span since the start.
-  package init(scenario: JSONValue?) {
-    var start: Double?
-    var end = Double.infinity
-    if let scenario {
-      start = scenario["start"].flatMap(Self.timeOfDay)
-      if let duration = scenario["duration"].flatMap(Self.duration) { end = duration }
-    }
-    let isCachesOnly = scenario?["fidelity"]?.plainText == SimulationMode.caches.rawValue
-    let clock = Clock(of: scenario, start: start ?? 0, cacheRunEnd: isCachesOnly && end.isFinite ? end : nil)
+  /// - Parameter json: a resolved scenario, of any release.
+  package init(scenario json: JSONValue?) {
+    let whole: Scenario? = Self.decoded(json)
+    let scenario = whole ?? Self.events(of: json)
+    let hasRecord = ["sessions", "like"].contains { json?["viewers"]?[$0].map { $0 != "" && $0 != .null } == true }
+    let calendar = EventCalendar(scenario, hasRecord: hasRecord)
+    let (start, end) = (scenario.start.seconds, json?["duration"].flatMap(Self.duration) ?? .infinity)
+    self.calendar = calendar
     axis =
       end.isFinite && end > Self.longestOnClock
       ? ChartAxis("simulated time", unit: "d", scale: .elapsed)
-      : (start ?? 0) > 0
-        ? ChartAxis("time of day", unit: "hh:mm", scale: .clock(startSeconds: start ?? 0))
+      : start > 0
+        ? ChartAxis("time of day", unit: "hh:mm", scale: .clock(startSeconds: start))
         : ChartAxis("simulated time", unit: "h, min, s", scale: .elapsed)
-    let firstWeekday = Weekday(rawValue: scenario?["weekday"]?.plainText ?? "") ?? .monday
-    let weekday = firstWeekday.adding(days: clock.calendar.dayAndTime(atSeconds: 0).day - 1)
-    isCacheRun = isCachesOnly
-    chartAxis = isCacheRun ? ChartAxis("time", scale: .week(startSeconds: clock.start, weekday: weekday.number)) : axis
-    var found: [LineChart.Span] = []
-    warmup = scenario?["warmup"].flatMap(Self.duration) ?? 0
+    isCacheRun = scenario.runsCachesOnly
+    let weekday = calendar.weekday(at: .zero).number
+    chartAxis = isCacheRun ? ChartAxis("time", scale: .week(startSeconds: start, weekday: weekday)) : axis
+    warmup = json?["warmup"].flatMap(Self.duration) ?? 0
+
+    monthSpans = scenario.occurrences(on: calendar).compactMap { Self.span(ofCrowd: $0, in: scenario) }
+    let missing = whole?.failuresLeftOut
+    var leftOut: [LineChart.Span] = []
+    for (number, kind) in scenario.failures.map(\.kind).enumerated() {
+      let begins = calendar.moment(kind.span.at, on: kind.span.day).seconds
+      let stated = json?["failures"]?.listItems[number]
+      let name = Self.title(
+        kind is ProviderFailure ? "vendor" : type(of: kind).name, stated?["which"]?.listItems.map(\.plainText) ?? [])
+      let span = LineChart.Span(name, begins...begins + kind.span.duration.seconds).of(kind: .failure)
+      failureTimes.append(span.range)
+      if missing?.contains(number) ?? (type(of: kind).victims.needOwnSites && json?["cdn"]?["edge"]?["owned"] == false)
+      {
+        leftOut.append(span)
+      } else if !isCacheRun || kind.changesDelivery {
+        monthSpans.append(span)
+        declaredFailures[number] = (name, stated?["remaining"].map { _ in kind.loss.remaining })
+      }
+    }
+    for (index, event) in (json?["cluster"]?["events"]?.listItems ?? []).enumerated() {
+      declaredFailures[scenario.failures.count + index] = (Self.nodes(of: event), nil)
+    }
+    var found = monthSpans
     if warmup > 0 { found.append(LineChart.Span("warm-up, not counted", 0...warmup).of(kind: .warmup)) }
-    let shown = isCachesOnly ? [scenario?["viewers"], scenario?["regions"]] : [scenario]
-    for case let part? in shown { Self.collect(part, name: "", on: clock, into: &found) }
-    self.clock = clock
-    var (failed, leftOut): ([LineChart.Span], [LineChart.Span]) = ([], [])
-    if case .array(let failures)? = scenario?["failures"] {
-      // A scenario with a table of sites cannot be read back without that table.
-      let withoutSites = failures.indices.filter { index in
-        scenario?["cdn"]?["edge"]?["owned"] == .flag(false)
-          && ["edge-", "regional-"].contains(where: (failures[index]["what"]?.plainText ?? "").hasPrefix)
-      }
-      let missing = Self.settings(scenario)?.failuresLeftOut ?? withoutSites
-      for (index, failure) in failures.enumerated() {
-        let what = failure["what"]?.plainText ?? ""
-        if isCachesOnly, !Self.failuresOfCaches.contains(where: what.hasPrefix) { continue }
-        if missing.contains(index) {
-          Self.collect(failure, name: "", on: clock, into: &leftOut)
-        } else {
-          Self.collect(failure, name: "", on: clock, into: &failed)
-          declaredFailures[index] = (failed.last?.name ?? what, failure["remaining"].flatMap { Double($0.plainText) })
-        }
-      }
+    for key in isCacheRun ? [] : ["cluster", "ingest", "live"] {
+      Self.collect(json?[key] ?? .null, name: key, on: calendar, day: nil, into: &found)
     }
-    if case .array(let events)? = scenario?["cluster"]?["events"] {
-      let first = if case .array(let failures)? = scenario?["failures"] { failures.count } else { 0 }
-      for (index, event) in events.enumerated() { declaredFailures[first + index] = (Self.nodes(of: event), nil) }
-    }
-    let last = end
     func inOrder(_ spans: [LineChart.Span]) -> [LineChart.Span] {
-      spans.filter { $0.range.lowerBound < last }
-        .map { LineChart.Span($0.name, $0.range.lowerBound...min($0.range.upperBound, last)).of(kind: $0.kind) }
+      spans.filter { $0.range.lowerBound < end && $0.range.upperBound >= 0 }
+        .map { LineChart.Span($0.name, $0.range.clamped(to: 0...end)).of(kind: $0.kind) }
         .sorted { ($0.range.lowerBound, $0.name) < ($1.range.lowerBound, $1.name) }
     }
-    spans = inOrder(found + (isCachesOnly ? failed : []))
+    spans = inOrder(found)
     failuresLeftOut = inOrder(leftOut)
+  }
+
+  /// The period and the events of a scenario that cannot be read back without its tables.
+  private static func events(of json: JSONValue?) -> Scenario {
+    var scenario = Scenario()
+    scenario.mode = SimulationMode(rawValue: json?["fidelity"]?.plainText ?? "") ?? .exact
+    scenario.start = .seconds(json?["start"].flatMap(timeOfDay) ?? 0)
+    scenario.weekday = Weekday(rawValue: json?["weekday"]?.plainText ?? "") ?? .monday
+    scenario.duration = .seconds(json?["duration"].flatMap(duration) ?? 0)
+    scenario.viewers.record = decoded(json?["viewers"]?["record"]) ?? RecordSettings()
+    scenario.viewers.premiere = decoded(json?["viewers"]?["premiere"])
+    scenario.regions = json?["regions"]?.listItems.compactMap(decoded) ?? []
+    scenario.live = json?["live"]?.listItems.compactMap(decoded) ?? []
+    // The sites and vendors that they name are not known here.
+    var failures = json?["failures"]?.listItems ?? []
+    for index in failures.indices { failures[index]["which"] = nil }
+    scenario.failures = (decoded(["failures": .array(failures)]) as FailureList?)?.failures ?? []
+    return scenario
+  }
+
+  private static func decoded<Group: SettingsGroup>(_ json: JSONValue?) -> Group? {
+    guard let text = try? JSONText(parsing: json?.text() ?? "", source: "scenario") else { return nil }
+    return try? SettingsDecoder.decode(Group.self, from: text)
+  }
+
+  /// The time on air of a live event, or that in which the viewers of a premiere arrive.
+  private static func span(ofCrowd occurrence: Occurrence, in scenario: Scenario) -> LineChart.Span? {
+    let (event, time) = (occurrence.event, occurrence.span)
+    func span(_ name: String, less rest: SimDuration) -> LineChart.Span {
+      LineChart.Span(name, time.lowerBound.seconds...(time.upperBound - rest).seconds)
+    }
+    switch event.kind {
+    case .failure: return nil
+    case .live: return event.number.map { span("live \(scenario.live[$0].name)", less: scenario.live[$0].latency) }
+    case .premiere:
+      let premiere = event.number.flatMap { scenario.regions[$0].premiere } ?? scenario.viewers.premiere
+      return span("premiere", less: premiere?.length ?? .zero)
+    }
+  }
+
+  private static func title(_ words: String, _ targets: [String]) -> String {
+    let named = targets.count > 3 ? [targets[0], "and \(targets.count - 1) more"] : targets
+    return ([words.replacing("_", with: " ").replacing("-", with: " ")] + named).joined(separator: " ")
   }
 
   /// The nodes that an event of the cluster hits: `cluster node 3`, or `2 cluster masters`.
@@ -140,85 +151,35 @@ package struct ScenarioTimeline {
 
   /// A time in a sentence: as the axis labels it, or `21:10 on day 28`.
   package func text(_ seconds: Double) -> String {
-    guard axis.unit == "d" || clock.start == 0 && seconds > Self.daySeconds else { return axis.text(seconds) }
+    guard axis.unit == "d" || startSeconds == 0 && seconds > Self.daySeconds else { return axis.text(seconds) }
     let day = max(1, Int((seconds / Self.daySeconds).rounded(.up)))
-    return "\(ChartAxis("", scale: .clock(startSeconds: clock.start)).text(seconds)) on day \(day)"
+    return "\(ChartAxis("", scale: .clock(startSeconds: startSeconds)).text(seconds)) on day \(day)"
   }
 
-  private static func settings(_ scenario: JSONValue?) -> Scenario? {
-    guard let text = try? JSONText(parsing: scenario?.text() ?? "", source: "scenario") else { return nil }
-    return try? SettingsDecoder.decode(Scenario.self, from: text)
-  }
-
-  /// When an event of the scenario begins and ends, in seconds since the start; `nil` for what is none.
-  package func range(of event: JSONValue) -> ClosedRange<Double>? {
-    var found: [LineChart.Span] = []
-    Self.collect(event, name: "", on: clock, into: &found)
-    return found.first?.range
-  }
-
-  private static func collect(_ value: JSONValue, name: String, on clock: Clock, into spans: inout [LineChart.Span]) {
-    switch value {
-    case .array(let items): for item in items { collect(item, name: name, on: clock, into: &spans) }
-    case .object(let members):
-      var clock = clock
-      switch value["day"] {
-      case .text(let name)?: clock.day = .name(name)
-      case .integer(let number)?: clock.day = .number(Int(number))
-      default: break
-      }
-      if let at = value["at"].flatMap({ moment($0, on: clock) }) {
-        spans.append(span(members, name: name, at: at, on: clock))
-      }
-      // The points of an audience curve are no events.
-      for member in members where member.key != "curve" {
-        collect(member.value, name: member.key, on: clock, into: &spans)
-      }
-    case .null, .flag, .integer, .number, .text: break
+  /// Finds what has a time `at` and is no event of the month: steps of the cluster, uploads, and parts of a broadcast.
+  private static func collect(
+    _ value: JSONValue, name: String, on calendar: EventCalendar, day: NumberOrName?, into spans: inout [LineChart.Span]
+  ) {
+    for item in value.listItems { collect(item, name: name, on: calendar, day: day, into: &spans) }
+    guard case .object(let members) = value else { return }
+    var day = day
+    if case .text(let name)? = value["day"] { day = .name(name) }
+    if case .integer(let number)? = value["day"] { day = .number(Int(number)) }
+    if let at = value["at"],
+      let start = timeOfDay(at).map({ calendar.moment(.seconds($0), on: day).seconds }) ?? duration(at)
+    {
+      let length = lengths.compactMap { value[$0].flatMap(duration) }.reduce(0, +)
+      let action = value["action"]?.plainText
+      let noun = value["deadline"] != nil ? uploadWords : name.hasSuffix("s") ? String(name.dropLast()) : name
+      let targets = ([value["name"]].compactMap(\.self) + (value["nodes"]?.listItems ?? [])).map(\.plainText)
+      let isFailure = action.flatMap { ClusterHappening.Action(rawValue: $0) }?.isFault == true
+      let words = title(action.map { clusterWords + $0 } ?? noun, targets)
+      spans.append(LineChart.Span(words, start...start + length).of(kind: isFailure ? .failure : .event))
     }
-  }
-
-  private static func span(
-    _ members: [JSONValue.Member], name: String, at: Double, on clock: Clock
-  ) -> LineChart.Span {
-    var length = 0.0
-    var words = ""
-    var targets: [String] = []
-    for member in members where member.key != "at" {
-      if member.key == "until", let end = moment(member.value, on: clock) {
-        length = max(0, end - at)
-      } else if lengths.contains(member.key) {
-        length += duration(member.value) ?? 0
-      } else if member.key == "deadline" {
-        // What has a deadline is a title on its way to publication.
-        words = uploadWords
-      } else if member.key == "name", case .text(let text) = member.value {
-        targets.append(text)
-      } else if kinds.contains(member.key), case .text(let text) = member.value {
-        words = text == ProviderFailure.name ? "vendor" : text
-      } else if ["which", "nodes"].contains(member.key), case .array(let numbers) = member.value {
-        let names = numbers.map(\.plainText)
-        targets += names.count > 3 ? [names[0], "and \(names.count - 1) more"] : names
-      } else if ["site", "node", "target", "region", "component", "link", "tier"].contains(member.key) {
-        switch member.value {
-        case .text(let text): targets.append(text)
-        case .integer(let number): targets.append("\(member.key) \(number)")
-        default: break
-        }
-      }
+    // The points of an audience curve are no events.
+    for member in members where member.key != "curve" {
+      collect(member.value, name: member.key, on: calendar, day: day, into: &spans)
     }
-    if members.contains(where: { $0.key == "action" }) { words = clusterWords + words }
-    let title = words.isEmpty ? (name.hasSuffix("s") ? String(name.dropLast()) : name) : words
-    let text = ([title.replacing("_", with: " ").replacing("-", with: " ")] + targets).joined(separator: " ")
-    let isFailure = members.contains {
-      $0.key == "what" || $0.key == "action" && ClusterHappening.Action(rawValue: $0.value.plainText)?.isFault == true
-    }
-    return LineChart.Span(text, at...(at + length)).of(kind: isFailure ? .failure : .event)
-  }
-
-  /// Seconds since the start of a time of day (the next one after the start) or of a span.
-  private static func moment(_ value: JSONValue, on clock: Clock) -> Double? {
-    timeOfDay(value).map { clock.calendar.moment(.seconds($0), on: clock.day).seconds } ?? duration(value)
   }
 
   private static func timeOfDay(_ value: JSONValue) -> Double? {
@@ -238,4 +199,9 @@ extension LineChart.Span {
     span.kind = kind
     return span
   }
+}
+
+extension JSONValue {
+  /// Empty for anything but a list.
+  package var listItems: [JSONValue] { if case .array(let items) = self { items } else { [] } }
 }

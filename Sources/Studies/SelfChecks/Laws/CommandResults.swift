@@ -35,6 +35,15 @@ struct CommandResults {
     try rows("summary").first { $0["metric"] == name && $0["entity"] == entity }.flatMap { Double($0["value"]) }
   }
 
+  /// The values of a metric in timeseries.csv.
+  func series(_ name: String, of entity: String) throws -> [Double] {
+    var values: [Double] = []
+    try ResultFolder.readMetrics("\(folder)/timeseries.csv", isSeries: true) { row in
+      if row.key.metric == name, row.key.entity == entity { values.append(row.value) }
+    }
+    return values
+  }
+
   func value(_ name: String, of entity: String = "all") throws -> Double {
     guard let value = try metric(name, of: entity) else {
       throw Failure(description: "summary.csv has no \(name) of \(entity)")

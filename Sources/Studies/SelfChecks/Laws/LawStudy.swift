@@ -18,7 +18,8 @@ struct Law: Sendable {
     self.check = check
   }
 
-  static let all = ofBills + ofVendors + ofEvents + ofLiveAudiences + ofPurchases + ofChoices + ofFits + ofSteadyState
+  static let all =
+    ofBills + ofVendors + ofEvents + ofLiveAudiences + ofPurchases + ofChoices + ofFits + ofSteadyState + ofWorstHour
 }
 
 /// `simrun swarm --laws`: checks the bill, the purchase and the winner of a random platform.

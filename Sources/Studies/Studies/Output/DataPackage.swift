@@ -29,7 +29,7 @@ package struct DataPackage: Sendable {
     let ofRuns: [TableSchema] = [
       .summary, .timeseries, .bill, .clusterEvents, .ingest, CacheTable.schema, SessionTables.sessions, .audience,
       .incidents, .effects, .popularity, .sites, .hotTitles, SessionTables.requests, .frames, .frameStages,
-      .serviceEvents, .subsamples,
+      .serviceEvents, .subsamples, .load,
     ]
     let others: [TableSchema] = [
       Deployment.schema, .placement, .breakEven, .stress, .extraRuns, .baseline, .against, .againstSeries,

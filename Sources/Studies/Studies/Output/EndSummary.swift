@@ -37,7 +37,7 @@ package struct EndSummary: Sendable {
 
   private func screen(isVerbose: Bool, isBrief: Bool, width: Int) -> Screen {
     var screen = Screen(width: width)
-    let figures = MetricSummary(replications)
+    let figures = MetricSummary(replications).ofMonth
     let edge = scenario.cdn.edge
     var summary = RunSummary(figures: figures, backTest: backTest, media: media)
     if edge.placesFiles, edge.forecasterKind == .nightly {

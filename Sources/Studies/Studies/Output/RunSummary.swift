@@ -128,7 +128,7 @@ struct RunSummary {
 
   private var delivery: String? {
     // The peak is a five-minute mean, so it would contradict the limit of a link that was full for less.
-    let wasFull = figures.mean(Metrics.edgeLinks.fullTime) ?? 0 > 0
+    let wasFull = figures.mean(Metrics.edgeLinks.fullTime) ?? 0 > 0 || figures.mean(Metrics.edgeLinks.peakUse) ?? 0 > 1
     let hasEdge = figures.mean(Metrics.edge.byteHitRatio) != nil
     return phrases(
       [
@@ -150,9 +150,11 @@ struct RunSummary {
     }
     guard isUsed("all") else { return [] }
     let lines = figures.parts(metrics.concurrencyPeak).map(\.entity).filter(isUsed).map { name in
+      let isShort = figures.mean(metrics.peakUse, entity: name) ?? 0 > 1
       var phrases = [
         ("at most {} viewer{s}", metrics.concurrencyPeak), ("peak {}", metrics.peakTraffic),
-        ("{} of its capacity", metrics.peakUse), ("{} a month", Metrics.providerBills.monthlyBill),
+        ((isShort ? "demand " : "") + "{} of its capacity", metrics.peakUse),
+        ("{} a month", Metrics.providerBills.monthlyBill),
       ]
       let unused = Metrics.providerBills.unusedCommitment
       if figures.mean(unused, entity: name) ?? 0 > 0 { phrases.append(("{} of it unused commitment", unused)) }

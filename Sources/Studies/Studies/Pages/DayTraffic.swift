@@ -1,72 +1,70 @@
 import Findings
+import Platform
 import Reporting
 import Runs
+import Scenarios
+import SimEngine
 
-/// The measured traffic of a cache run's own sites and vendors, which it draws for one day.
+/// The demand on a cache run's own sites and vendors, which it draws for one day of the month.
 struct DayTraffic {
-  /// Gbit/s in each window; a capacity is NaN where it is unlimited or unknown.
-  private typealias Carrier = (name: String, traffic: [Double], capacity: [Double])
-
-  private let times: [Double]
-  private var carriers: [Carrier] = []
+  private let load: MonthLoad
   private let timeline: ScenarioTimeline
 
-  private static let ownName = "own sites"
-  private static let day = 86_400.0
+  /// A capacity further above the traffic would flatten the area.
+  private static let widestScale = 10.0
 
-  init(_ folder: ResultFolder, runs: [Int], timeline: ScenarioTimeline) {
-    func points(_ metric: Metric, _ entity: String) -> [[ChartPoint]] {
-      let series = folder.timeSeries(metric.component, metric.name, entity: entity)
-      return runs.compactMap { series?.points[$0].filter { $0.x > timeline.warmup } }.filter { !$0.isEmpty }
-    }
-    let vendors = Metrics.providers
-    let times = (points(Metrics.edgeLinks.traffic, "all") + points(vendors.traffic, "all")).first?.map(\.x) ?? []
-    func means(_ metric: Metric, _ entity: String) -> [Double] {
-      let all = points(metric, entity).filter { $0.count == times.count }
-      return times.indices.map { index in all.reduce(0) { $0 + $1[index].y } / Double(all.count) }
-    }
-    // A vendor with a capacity has a series for its total, beside one for each contract.
-    let whole = MetricSummary(folder: folder, runs: runs).parts(vendors.concurrencyPeak).map(\.entity)
-    let listed = folder.series.map(\.key).filter { $0.metric == vendors.traffic.name }.map(\.entity)
-    let names = listed.filter { name in
-      name != "all" && (whole.contains(name) || !whole.contains { listed.contains($0) && name.hasPrefix("\($0) ") })
-    }
-    let sources =
-      [("all", Metrics.edgeLinks.traffic, Metrics.edgeLinks.use)] + names.map { ($0, vendors.traffic, vendors.use) }
-    for (entity, traffic, use) in sources {
-      let sent = means(traffic, entity).map { $0.isFinite ? $0 : 0 }
-      let capacity = zip(sent, means(use, entity)).map { ($0 / $1).rounded(toDigits: 4) }
-      carriers.append((entity == "all" ? Self.ownName : entity, sent, capacity))
-    }
-    self.times = times
+  /// Takes the first of the runs; results of earlier releases have no traffic.
+  init(_ folder: ResultFolder, runs: [Int], timeline: ScenarioTimeline) throws {
+    let run = runs.first.map { folder.runs[$0] }
+    load = MonthLoad(
+      try folder.records(TableSchema.load.fileName).filter {
+        $0["configuration"] == run?.configuration && $0["replication"] == run?.replication
+      })
     self.timeline = timeline
   }
 
-  private func total(at index: Int) -> Double { carriers.reduce(0) { $0 + $1.traffic[index] } }
+  /// The own sites together, and each vendor.
+  private var carriers: [MonthLoad.Part] { load.parts.filter { $0.kind == .provider || $0 == MonthLoad.Part(.edge) } }
 
-  var peakTime: Double? { times.indices.max { total(at: $0) < total(at: $1) }.map { times[$0] } }
+  var peakTime: SimTime? {
+    let demand = load.series(.demand)
+    return demand.busiestWindow(of: RateSeries.instant).map { demand.periods[$0.lowerBound].lowerBound }
+  }
 
-  /// The day that contains a time, and the two hours on each side of it; `nil` without traffic.
-  func chart(_ title: String, around moment: Double) -> LineChart? {
-    let midnight = moment - (timeline.startSeconds + moment).truncatingRemainder(dividingBy: Self.day)
-    let range = min(midnight, moment - 7_200)...max(midnight + Self.day, moment + 7_200)
-    let shown = times.indices.filter { range.contains(times[$0]) }
-    let used = carriers.filter { carrier in shown.contains { carrier.traffic[$0] > 0 } }
-    guard shown.count > 1, !used.isEmpty else { return nil }
-    func series(_ name: String, _ value: (Int) -> Double) -> LineChart.Series {
-      LineChart.Series(name, shown.map { ChartPoint(times[$0], value($0)) })
+  /// The day around a time, or all that is listed; a day after the listed week is like that of an earlier week.
+  private func points(_ column: MonthLoad.Column, of carrier: MonthLoad.Part, around moment: SimTime?) -> [ChartPoint] {
+    let series = load.series(column, of: carrier)
+    let day = moment.map(timeline.calendar.day(around:)) ?? SimTime.zero..<SimTime.distantFuture
+    var shift = SimDuration.zero
+    while let moment, moment - shift >= .zero, !series.periods.contains(where: { $0.contains(moment - shift) }) {
+      shift += .week
     }
-    var chart = LineChart(
-      title, x: timeline.chartAxis, y: ChartAxis("traffic", unit: "Gbit/s"),
-      series: used.map { carrier in series(carrier.name) { carrier.traffic[$0] } }, isStacked: true)
-    let hasOwn = used[0].name == Self.ownName
-    var limits = hasOwn ? [series("own capacity") { used[0].capacity[$0] }] : []
-    if used.count > limits.count {
-      limits.append(series("total capacity") { index in used.reduce(0) { $0 + $1.capacity[index] } })
+    return zip(series.periods, series.rates).compactMap { period, rate in
+      day.overlaps(period.later(by: shift)) ? ChartPoint((period.upperBound + shift).seconds, rate) : nil
     }
-    // A capacity far above the traffic would flatten the areas.
-    let ceiling = 10 * chart.stackedPeak
-    chart.limits = limits.filter { $0.points.contains { $0.y <= ceiling } }
-    return chart
+  }
+
+  /// One strip for each carrier that has traffic, against its own capacity.
+  ///
+  /// - Parameter today: the side without a change, which is drawn as a line.
+  func strips(_ column: MonthLoad.Column = .demand, around moment: SimTime? = nil, beside today: DayTraffic? = nil)
+    -> [LineChart]
+  {
+    (carriers + (today?.carriers ?? []).filter { !carriers.contains($0) }).compactMap { carrier in
+      let before = today?.points(column, of: carrier, around: moment) ?? []
+      var demand = points(column, of: carrier, around: moment)
+      if demand.isEmpty { demand = before.map { ChartPoint($0.x, 0) } }
+      guard demand.count > 1, let peak = (demand + before).map(\.y).max(), peak > 0 else { return nil }
+      var chart = LineChart(
+        carrier.kind == .edge ? "own sites" : carrier.name, x: timeline.chartAxis,
+        y: ChartAxis("demand", unit: "Gbit/s"),
+        series: [.init(today == nil ? "demand" : "demand with it", demand)], isStacked: true)
+      let capacity = points(.capacity, of: carrier, around: moment)
+      if !before.isEmpty { chart.limits.append(.init("today", before)) }
+      if capacity.contains(where: { $0.y <= Self.widestScale * peak }) {
+        chart.limits.append(.init("capacity", capacity))
+      }
+      return chart
+    }
   }
 }

@@ -108,9 +108,9 @@ struct PlatformPicture {
   /// Sites that the scenario had fail in the window that ends at a moment.
   private func failedSites(among names: [String], by moment: Double, _ timeline: ScenarioTimeline) -> [String] {
     guard case .array(let failures)? = folder.manifest?["scenario"]?["failures"] else { return [] }
-    return failures.flatMap { failure -> [String] in
+    return zip(failures, timeline.failureTimes).flatMap { failure, range -> [String] in
       guard let what = failure["what"]?.plainText, what == "edge-site" || what == "edge-link",
-        let range = timeline.range(of: failure), range.lowerBound < moment, moment <= range.upperBound
+        range.lowerBound < moment, moment <= range.upperBound
       else { return [] }
       guard case .array(let which)? = failure["which"], !which.isEmpty else { return names }
       return which.compactMap { one in

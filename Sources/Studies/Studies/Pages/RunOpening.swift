@@ -37,7 +37,7 @@ struct RunOpening {
     let whole = try wholeTimeline(&plotter, spans: spans)
     if let whole { charts.append(.init(name: "timeline", chart: whole)) }
 
-    let day = busiestDay(spans: spans)
+    let day = try busiestDay()
     if let day { charts.append(.init(name: "busiest-day", chart: day)) }
     let firstChart: [ReportPage.Item] = day.map { [.wide($0)] } ?? []
     let today = stored.isChanged ? [] : TodayCheck(summary.figures).facts(subject: "the run")
@@ -66,12 +66,12 @@ struct RunOpening {
       + [("What happened", events), ("The whole platform", platform)].filter { !$0.1.isEmpty }.map { .init($0, $1) }
   }
 
-  private func busiestDay(spans: [LineChart.Span]) -> TimelineChart? {
+  private func busiestDay() throws -> TimelineChart? {
     guard timeline.isCacheRun, !isOverlay else { return nil }
-    let traffic = DayTraffic(folder, runs: runs, timeline: timeline)
-    guard var chart = traffic.peakTime.flatMap({ traffic.chart("The busiest day", around: $0) }) else { return nil }
-    chart.spans = spans.filter { $0.kind != .warmup }
-    return TimelineChart("The busiest day", charts: [chart], stripHeight: 230)
+    var strips = try DayTraffic(folder, runs: runs, timeline: timeline).strips()
+    for index in strips.indices { strips[index].spans = effects.marking(timeline.monthSpans) }
+    return strips.isEmpty
+      ? nil : TimelineChart("The busiest day", charts: strips, stripHeight: strips.count > 1 ? 150 : 230)
   }
 
   private func events(repeatsHeadline: Bool) -> [ReportPage.Item] {

@@ -49,7 +49,7 @@ package struct RunReport {
   func page() throws -> (page: ReportPage, charts: [ReportFiles.NamedChart]) {
     var charts: [ReportFiles.NamedChart] = []
     let configuration = folder.configurations.first ?? ""
-    let figures = MetricSummary(folder: folder, runs: group.runs)
+    let figures = MetricSummary(folder: folder, runs: group.runs).ofMonth
     let summary = RunSummary(figures: figures, backTest: try RecordBackTest(storedIn: folder))
     let effects = try FailureEffects(timeline, figures: figures) { name in
       try folder.records("\(name).csv").filter { $0["configuration"] == configuration }

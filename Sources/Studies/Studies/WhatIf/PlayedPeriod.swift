@@ -7,100 +7,120 @@ import Scenarios
 import SimEngine
 import TextFormats
 
-/// The minutes of a cache run in which its new events begin, as a short run with simulated players.
+/// The worst time of a what-if question, as a short run with simulated players.
 struct PlayedPeriod {
   let measured: Range<SimTime>
+  /// `20:30 to 21:35`.
+  let time: String
+  /// Which part of the new events or of the month it is, in words for a sentence; `nil` if it has the events whole.
+  let part: String?
+  let remarks: [String]
+  /// Both sides start before this, and before the events that are under way.
   private let start: SimTime
+  /// The new failures that began earlier; they are played from the measured period on, so that their start counts.
+  private let postponed: [Occurrence]
 
-  /// A crowd has arrived, and the viewers of a failed site have moved, well within this time.
-  private static let longestEvent = SimDuration.seconds(3_600)
+  private static let hour = SimDuration.seconds(3_600)
   private static let margin = SimDuration.seconds(300)
-  /// The run reaches this far for other events, so that it stays shorter than a day.
+  /// The run reaches this far for other new events.
   private static let reach = SimDuration.seconds(10 * 3_600)
+  /// A crowd is played up to its first hour that is within this share of the busiest.
+  private static let plateau = 0.1
 
-  /// `nil` without events.
-  init?(of events: [Occurrence], in scenario: Scenario) {
-    guard let first = events.map(\.span.lowerBound).min() else { return nil }
-    let ends = events.filter { $0.span.lowerBound < first + Self.reach }.map {
-      min($0.span.upperBound + Self.margin, $0.span.lowerBound + Self.longestEvent)
+  /// - Parameters:
+  ///   - events: those that the change adds; without any, the month's busiest hour is played.
+  ///   - changed: the cache run with the change.
+  init(of events: [Occurrence], sides: [Scenario], changed: Replication) {
+    let (load, calendar) = (MonthLoad(changed), sides[1].calendar)
+    let demand = load.series()
+    func clock(_ time: SimTime) -> Substring { calendar.dayAndTime(atSeconds: time.seconds).time.prefix(5) }
+    let spans = events.map { Self.playedSpan(of: $0, in: sides[1], load) }
+    let peak = load.busiestStart(for: Self.hour) ?? .zero + sides[1].warmup
+    let worst = spans.max { Self.peak(of: demand, in: $0) < Self.peak(of: demand, in: $1) } ?? peak..<peak + Self.hour
+    let measured = spans.filter { abs(($0.lowerBound - worst.lowerBound) / Self.reach) < 1 }.reduce(worst) {
+      min($0.lowerBound, $1.lowerBound)..<max($0.upperBound, $1.upperBound)
     }
-    measured = first..<ends.reduce(first, max)
-    let underway = scenario.occurrences.map(\.span).filter { $0.contains(first) && first < $0.lowerBound + Self.reach }
-    start = max(.zero, underway.map(\.lowerBound).reduce(first, min) - Self.margin * 2)
+    postponed = events.filter {
+      $0.event.kind == .failure && $0.span.overlaps(measured) && $0.span.lowerBound < measured.lowerBound
+    }
+    remarks = postponed.isEmpty ? [] : ["Players see the outage as if it began at \(clock(measured.lowerBound))."]
+    let crowds = sides.flatMap { Self.occurrences(of: $0, in: measured) }.filter { $0.event.kind != .failure }
+    start = max(.zero, crowds.map(\.span.lowerBound).reduce(measured.lowerBound, min) - Self.margin)
+    self.measured = measured
+    time = "\(clock(measured.lowerBound)) to \(clock(measured.upperBound))"
+    let isWhole = !events.isEmpty && events.allSatisfy { $0.span.clamped(to: measured) == $0.span }
+    let isHour = measured.seconds <= (Self.hour + Self.margin).seconds
+    part = isWhole ? nil : isHour ? "in \(events.count == 1 ? "its" : "the") busiest hour" : "from \(time)"
   }
 
-  /// The short run of one side, with warm caches, ample upstream links and no back end.
+  private static func peak(of demand: RateSeries, in span: Range<SimTime>) -> Double {
+    zip(demand.periods, demand.rates).reduce(0) { $1.0.overlaps(span) ? max($0, $1.1) : $0 }
+  }
+
+  /// All of a short event, the busiest hour of an outage, or a crowd from its arrival through its busiest hour.
+  private static func playedSpan(of event: Occurrence, in scenario: Scenario, _ load: MonthLoad) -> Range<SimTime> {
+    let span = event.span
+    guard span.seconds > (hour + margin).seconds else { return span.lowerBound..<span.upperBound + margin }
+    func start(in period: Range<SimTime>) -> SimTime? {
+      let start = max(period.lowerBound, span.lowerBound)
+      return period.contains(start) && start + hour <= span.upperBound ? start : nil
+    }
+    guard event.event.kind == .failure, let number = event.event.number else {
+      let demand = load.series()
+      let window = demand.busiestWindow(
+        of: hour, tolerance: plateau, canStart: { start(in: demand.periods[$0]) != nil })
+      return span.lowerBound..<(window.flatMap { start(in: demand.periods[$0.lowerBound]) } ?? span.lowerBound) + hour
+    }
+    // Only a site is still listed with its viewers while it is down.
+    let site = load.parts.first { $0.kind == .edge && scenario.failures[number].kind.which == [.name($0.name)] }
+    let first = load.busiestStart(of: site ?? .init(), for: hour, start: start) ?? span.lowerBound
+    return first..<first + hour
+  }
+
+  /// The events of a side in a period, each once.
+  private static func occurrences(of scenario: Scenario, in period: Range<SimTime>) -> [Occurrence] {
+    (scenario.occurrences + scenario.regularOccurrences(in: period)).reduce(into: []) { found, next in
+      if next.span.overlaps(period), !found.contains(where: { $0.event.isSame(as: next.event) }) { found.append(next) }
+    }
+  }
+
+  /// The short run of one side, without its back end; it has values that its text does not.
   ///
   /// - Parameters:
-  ///   - run: its cache run, which gives the size of the audience.
+  ///   - run: a cache run, which gives the size of the audience.
   ///   - players: about how many are simulated at once; many sites get more.
-  func scenario(of file: ScenarioFile, after run: Replication, players: Double) throws -> ScenarioFile {
+  ///   - hasHistory: whether the caches are as old as in the cache run, instead of prefilled.
+  func scenario(of file: ScenarioFile, after run: Replication, players: Double, hasHistory: Bool = false)
+    -> ScenarioFile
+  {
     let scenario = file.scenario
-    let moved = scenario.starting(earlierBy: .zero - start.sinceStart)
-    var edits = events(of: file)
-    edits.set("fidelity", "fast")
-    edits.set("start", moved.start.nanoseconds, .clockTime)
-    edits.set("weekday", .text(moved.weekday.rawValue))
-    edits.set("warmup", (measured.lowerBound - start).nanoseconds, .duration)
-    edits.set("duration", (measured.upperBound - start).nanoseconds, .duration)
-    var earlier = SimDuration.seconds(3 * 3_600)
-    if scenario.viewers.recording != nil {
-      edits.set("viewers.record.start", moved.recordStart.nanoseconds, .clockTime)
-      edits.set("viewers.record.skip_days", .integer(Int64(moved.viewers.record.skipDays)))
-      earlier = min(earlier, moved.recordOffset)
+    var events = Self.occurrences(of: scenario, in: measured)
+    for (index, event) in events.enumerated() where event.event.kind == .failure {
+      let isPostponed = postponed.contains { $0.event.isSame(as: event.event) && $0.span == event.span }
+      events[index].span = event.span.clamped(to: (isPostponed ? measured.lowerBound : start)..<SimTime.distantFuture)
     }
-    edits.set("viewers.earlier", earlier.nanoseconds, .duration)
-    edits.set("viewers.sample_rate", .integer(sampleRate(of: scenario, after: run, players: players)))
-    edits.set("cdn.history", "0s")
-    for tier in scenario.cdn.tiers where tier.cache.prefill == .empty { edits.set("\(tier.key).prefill", "popular") }
-    // Caches without their history would fill these links, and the cache run has the true load on them.
-    let ample: JSONValue = "1000Tbit/s"
-    if !scenario.providerPoints.contains(where: \.isOrigin) { edits.set("network.origin_link", ample) }
-    for tier in scenario.cdn.tiers where tier.key != "cdn.edge" { edits.set("\(tier.key).link", ample) }
-    for key in ["services", "cluster", "ingest", "today"] { edits.set(key, .null) }
-    edits.set("output", ["session_sample": 0])
-    edits.set("player.frame_sample", 0)
-    var played = try file.with(edits.overrides(from: "the run with simulated players"))
-    played.purpose.isCutShort = true
+    let short = scenario.playedRun(of: start..<measured.upperBound, with: events, hasHistory: hasHistory)
+    var played = file.changed {
+      $0 = short.scenario
+      $0.warmup = measured.lowerBound - short.start
+      $0.viewers.chosenSampleRate = .number(sampleRate(of: scenario, after: run, players: players))
+      $0.output.interval = OutputSettings().interval
+      ($0.ingest, $0.today) = (nil, nil)
+    }
+    played.purpose = RunPurpose(isCutShort: true)
     return played
   }
 
-  /// Keeps the continuous channels, and the events that begin in the run; their time of day now places these.
-  private func events(of file: ScenarioFile) -> ScenarioEdits {
-    let root = file.document.root.value
-    let kept = file.scenario.occurrences.filter { (start..<measured.upperBound).contains($0.span.lowerBound) }
-    func undated(_ item: JSONValue?, _ kind: ScenarioEvent.Kind, _ number: Int?) -> JSONValue? {
-      guard var item, let event = kept.first(where: { $0.event.kind == kind && $0.event.number == number })?.event
-      else { return nil }
-      for key in ["day", "every", "advertising"] { item[key] = nil }
-      if kind == .live { item["start"] = .text(Quantity.text(baseUnits: event.timeOfDay.nanoseconds, .clockTime)) }
-      return item
-    }
-    let failures = (root["failures"]?.listItems ?? []).enumerated().compactMap { undated($1, .failure, $0) }
-    let channels = (root["live"]?.listItems ?? []).enumerated().compactMap { number, item -> JSONValue? in
-      guard !file.scenario.live[number].isEvent else { return undated(item, .live, number) }
-      var channel = item
-      for key in ["start", "advertising"] { channel[key] = nil }
-      for key in ["at", "half_time"] { channel["audience"]?[key] = nil }
-      return channel
-    }
-    var edits = ScenarioEdits()
-    edits.set("failures", .array(failures))
-    edits.set("live", .array(channels))
-    edits.set("viewers.premiere", undated(root["viewers"]?["premiere"], .premiere, nil) ?? .null)
-    for (number, region) in (root["regions"]?.listItems ?? []).enumerated() {
-      edits.set("regions.\(number).premiere", undated(region["premiere"], .premiere, number) ?? .null)
-    }
-    return edits
-  }
-
-  private func sampleRate(of scenario: Scenario, after run: Replication, players: Double) -> Int64 {
-    let gbps = run.traffic(in: start.seconds...(measured.upperBound + scenario.output.interval).seconds).map(\.y).max()
+  private func sampleRate(of scenario: Scenario, after run: Replication, players: Double) -> Int {
+    let demand = MonthLoad(run).series()
+    // A side without the new event may not list its day.
+    let listed = demand.periods.contains(where: measured.overlaps) ? measured : .zero..<SimTime.distantFuture
+    let gbps = Self.peak(of: demand, in: listed) * PlatformScale(scenario: scenario).keptShare
     let viewersPerGbps = (run.value(Metrics.usage.peakViewers) ?? 0) / (run.value(Metrics.usage.peakTraffic) ?? 0)
     let shares = scenario.cdn.edge.siteShares.prefix(scenario.simulatedEdgeSites)
     // The smallest site gets enough players, unless it is tiny.
     let smallSites = min(shares.reduce(0, +) / (shares.min() ?? 1), 4 * Double(shares.count))
-    let rate = (gbps ?? 0) * viewersPerGbps / max(players, 1.5 * Double(ViewerSample.leastPlayers) * smallSites)
-    return rate >= 1 ? Int64(min(rate, Double(ViewerSettings.highestSampleRate))) : 1
+    let rate = gbps * viewersPerGbps / max(players, 1.5 * Double(ViewerSample.leastPlayers) * smallSites)
+    return rate >= 1 ? Int(min(rate, Double(ViewerSettings.highestSampleRate))) : 1
   }
 }

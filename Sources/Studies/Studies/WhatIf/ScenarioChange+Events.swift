@@ -1,12 +1,12 @@
-import Findings
+import Platform
 import Reporting
 package import Runs
-import ScenarioFiles
+package import ScenarioFiles
 import Scenarios
 package import SimEngine
 package import TextFormats
 
-/// When an event or an outage happens; what is `nil` defaults to the busiest hour of the busiest day.
+/// When an event or an outage happens; what is `nil` defaults to the busiest time of the month.
 package struct EventTime {
   package var at: SimDuration?
   package var day: NumberOrName?
@@ -16,98 +16,120 @@ package struct EventTime {
 }
 
 extension ScenarioChange {
-  /// Makes today's run, which is needed only for a default time.
-  package typealias TodayRun = () throws -> Replication
+  /// Today's scenario, and where to run the month that gives a default time.
+  package typealias Today = (file: ScenarioFile, scheduler: RunScheduler)
 
   /// Adds a live event that is packaged like the first channel.
-  package mutating func addEvent(viewers: Int64, _ time: EventTime, today: TodayRun) throws {
+  package mutating func addEvent(viewers: Int64, _ time: EventTime, today: Today) throws {
     let taken = scenario.live.map(\.name)
     let name = (1...).lazy.map { $0 == 1 ? "event" : "event-\($0)" }.first { !taken.contains($0) } ?? ""
     let model = file.document.root["live"]?.value.listItems.first ?? ["segment": "4s", "latency": "20s"]
     var event: JSONValue = ["name": .text(name), "audience": ["viewers": .integer(viewers)]]
     for key in ["segment", "chunk", "delay", "window", "latency", "delivery", "parts"] { event[key] = model[key] }
     let words = "a live event of \(DisplayNumber.count(Double(viewers))) viewer\(viewers == 1 ? "" : "s")"
-    try add(event, as: "live.\(taken.count)", timeKeys: ("start", "length"), time, words, today: today)
+    try add(
+      event, as: "live.\(taken.count)", timeKeys: ("start", "length"), time, atPeakOf: .init(), words, today: today)
   }
 
-  package mutating func addOutage(of name: String, _ time: EventTime, today: TodayRun) throws {
-    let kinds: [any FailureKind.Type] = [
-      EdgeSiteFailure.self, ProviderFailure.self, RegionalCacheFailure.self, ShieldFailure.self, OriginFailure.self,
+  /// - Parameter server: the number of the one server of a site that fails.
+  package mutating func addOutage(of name: String, server: Int?, _ time: EventTime, today: Today) throws {
+    let kinds: [(failure: any FailureKind.Type, link: PlatformLink.Kind)] = [
+      (EdgeSiteFailure.self, .edge), (ProviderFailure.self, .provider), (RegionalCacheFailure.self, .regional),
+      (ShieldFailure.self, .shield), (OriginFailure.self, .origin),
     ]
-    let targets = kinds.filter { scenario.cdn.edge.ownsSites || !$0.victims.needOwnSites }.flatMap { kind in
-      (0..<kind.victims.count(scenario)).map { (name: kind.victims.name?(scenario, $0) ?? kind.name, kind: kind) }
+    let targets = kinds.filter { scenario.cdn.edge.ownsSites || !$0.failure.victims.needOwnSites }.flatMap {
+      kind, link in
+      (0..<kind.victims.count(scenario)).map {
+        (name: kind.victims.name?(scenario, $0) ?? kind.name, kind: kind, link: link, number: $0)
+      }
     }
-    guard let kind = targets.first(where: { $0.name == name })?.kind else {
+    guard let target = targets.first(where: { $0.name == name }) else {
       throw unknown("site, vendor or cache", name, among: targets.map(\.name))
     }
-    let isNamed = kind.victims.name != nil
-    var failure: JSONValue = ["what": .text(kind.name)]
-    if isNamed { failure["which"] = [.text(name)] }
-    let number = scenario.failures.count
-    let words = "\(isNamed ? "" : "the ")\(name) down"
-    try add(failure, as: "failures.\(number)", timeKeys: ("at", "duration"), time, words, today: today)
-    guard !scenario.failuresLeftOut.contains(number) else {
+    guard target.number < target.kind.victims.simulated?(scenario) ?? .max else {
       throw error("scale.fraction leaves \(name) out", "--set scale.fraction=1")
     }
+    let isNamed = target.kind.victims.name != nil
+    var failure: JSONValue = ["what": .text(server == nil ? target.kind.name : EdgeServerFailure.name)]
+    if isNamed { failure["which"] = [.text(name)] }
+    var words = "\(isNamed ? "" : "the ")\(name) down"
+    if let server {
+      guard target.link == .edge else { throw error("only the servers of a site can fail one by one") }
+      let count = scenario.cdn.edge.cache(ofSite: target.number).servers
+      guard (0..<count).contains(server) else {
+        throw error("\(name) has no server \(server)", "it has \(count), numbered from 0")
+      }
+      failure["servers"] = [.integer(Int64(server))]
+      words = "server \(server) of \(words)"
+    }
+    try add(
+      failure, as: "failures.\(scenario.failures.count)", timeKeys: ("at", "duration"), time,
+      atPeakOf: .init(target.link, name), words, today: today)
   }
 
   private mutating func add(
-    _ item: JSONValue, as path: String, timeKeys: (start: String, length: String), _ time: EventTime, _ words: String,
-    today: TodayRun
+    _ item: JSONValue, as path: String, timeKeys: (start: String, length: String), _ time: EventTime,
+    atPeakOf part: MonthLoad.Part, _ words: String, today: Today
   ) throws {
-    let at = try time.at ?? (scenario.start + busiestHour(of: today())).remainder(of: .day)
-    var edits = ScenarioEdits()
-    edits.set(path, item)
-    edits.set("\(path).\(timeKeys.start)", at.nanoseconds, .clockTime)
-    edits.set("\(path).\(timeKeys.length)", time.length.nanoseconds, .duration)
-    var when = Quantity.text(baseUnits: at.nanoseconds, .clockTime)
-    switch try time.day ?? busiestDay(at: at, today: today) {
-    case .name(let weekday)?:
-      edits.set("\(path).day", .text(weekday))
-      when += " on \(weekday.capitalisedFirst)"
-    case .number(let number)?:
-      edits.set("\(path).day", .integer(Int64(number)))
-      if scenario.duration >= .day || time.day != nil { when += " on day \(number)" }
-    case nil: break
+    file = try WhatIfStudy.file(file, over: today.file.scenario, like: today.file.scenario)
+    func edits(at clock: SimDuration, on day: NumberOrName?) -> ScenarioEdits {
+      var edits = ScenarioEdits()
+      edits.set(path, item)
+      edits.set("\(path).\(timeKeys.start)", clock.nanoseconds, .clockTime)
+      edits.set("\(path).\(timeKeys.length)", time.length.nanoseconds, .duration)
+      if case .name(let weekday)? = day { edits.set("\(path).day", .text(weekday)) }
+      if case .number(let number)? = day { edits.set("\(path).day", .integer(Int64(number))) }
+      return edits
     }
-    try apply(edits, "\(words) for \(DisplayNumber.duration(time.length.seconds)) from \(when)")
-  }
+    // This refuses a wrong day or length before anything runs.
+    let lastMinute = SimDuration.day - .seconds(60)
+    _ = try file.with(edits(at: time.at ?? lastMinute, on: time.day ?? .name("monday")).overrides(from: origin))
 
-  /// `nil` if all days are alike.
-  private func busiestDay(at clock: SimDuration, today: TodayRun) throws -> NumberOrName? {
     let calendar = scenario.calendar
-    if scenario.duration < .day {
-      return .number(calendar.dayAndTime(atSeconds: scenario.moment(clock).seconds).day)
+    let start = try start(of: time, atPeakOf: part, today: today)
+    let (clock, weekday) = (calendar.timeOfDay(at: start), calendar.weekday(at: start).rawValue)
+    let number = calendar.dayAndTime(atSeconds: start.seconds).day
+    // The most general day that moves neither this event nor another, so that the scenario suits other periods too.
+    let starts = (scenario.occurrences.map(\.span.lowerBound) + [start]).sorted()
+    let areDaysAlike = !scenario.hasUnlikeWeekdays && !scenario.hasDatedEvents && scenario.viewers.recording == nil
+    let days: [NumberOrName?] = time.day.map { [$0] } ?? (areDaysAlike ? [nil] : []) + [.name(weekday)]
+    let general = days.lazy.map { edits(at: clock, on: $0) }.first { [self] edits in
+      let changed = try? file.with(edits.overrides(from: origin)).scenario
+      return changed?.period == scenario.period && changed?.occurrences.map(\.span.lowerBound).sorted() == starts
     }
-    if scenario.viewers.recording != nil || scenario.liveCycleDays > 1 {
-      let day = try calendar.dayAndTime(atSeconds: busiestHour(of: today()).seconds).day
-      return .number(calendar.moment(clock, on: .number(day)) < .zero + scenario.warmup ? day + 1 : day)
-    }
-    let weekly = scenario.viewers.weekly
-    let busiest = Weekday.allCases.max { weekly[$0.number] < weekly[$1.number] }
-    return scenario.hasUnlikeWeekdays ? busiest.map { .name($0.rawValue) } : nil
+    var when = "\(Quantity.text(baseUnits: clock.nanoseconds, .clockTime)) on \(weekday.capitalisedFirst)"
+    if time.day == .number(number) || scenario.viewers.recording != nil { when += " (day \(number))" }
+    try apply(
+      general ?? edits(at: clock, on: .number(number)),
+      "\(words) for \(DisplayNumber.duration(time.length.seconds)) from \(when)")
   }
 
-  /// The start of the measured hour that has most traffic, on the hour or the half hour.
-  private func busiestHour(of run: Replication) -> SimDuration {
-    let traffic = run.traffic(in: scenario.warmup.seconds...scenario.duration.seconds)
-    let first = (scenario.warmup + (.zero - scenario.start - scenario.warmup).remainder(of: .seconds(1_800))).seconds
-    let hours = stride(from: first, through: scenario.duration.seconds - 3_600, by: 1_800).map { start in
-      let windows = traffic[traffic.partitioningIndex { $0.x > start }...].prefix { $0.x <= start + 3_600 }
-      return (start: start, sum: windows.reduce(0) { $0 + $1.y })
+  /// The busiest time of a resource, as far as the day and the time of day are left open.
+  private func start(of time: EventTime, atPeakOf part: MonthLoad.Part, today: Today) throws -> SimTime {
+    let calendar = scenario.calendar
+    let measuredFrom = SimTime.zero + scenario.warmup
+    if let at = time.at, let day = time.day {
+      let start = calendar.moment(at, on: day)
+      if case .name = day, start < measuredFrom { return start + .week }
+      return start
     }
-    return hours.max { $0.sum < $1.sum }.map { .seconds($0.start) } ?? scenario.warmup
-  }
-}
-
-extension Replication {
-  /// The Gbit/s from own sites and vendors, by the end of each window.
-  func traffic(in seconds: ClosedRange<Double>) -> [ChartPoint] {
-    let names = [Metrics.edgeLinks.traffic.name, Metrics.providers.traffic.name]
-    var sums: [Double: Double] = [:]
-    for row in timeseries where row.entity == "all" && row.value.isFinite && names.contains(row.metric) {
-      if let time = row.timeS, seconds.contains(time) { sums[time, default: 0] += row.value }
+    let load = try WhatIfStudy.load(of: self, beside: today.file, on: today.scheduler)
+    guard let day = time.day else {
+      let start = load.busiestStart(of: part, for: time.length) { period in
+        let wait = time.at.map { ($0 - calendar.timeOfDay(at: period.lowerBound)).remainder(of: .day) } ?? .zero
+        return period.contains(period.lowerBound + wait) ? period.lowerBound + wait : nil
+      }
+      return start ?? time.at.map { calendar.moment($0) } ?? measuredFrom
     }
-    return sums.sorted { $0.key < $1.key }.map { ChartPoint($0.key, $0.value) }
+    let midnight = calendar.moment(.zero, on: day)
+    // A numbered day that is not listed is like the same weekday of another week.
+    let isListed = load.series().periods.contains { $0.contains(midnight + .day / 2) }
+    let start = load.busiestStart(of: part, for: time.length) { period in
+      let clock = (period.lowerBound - midnight).remainder(of: .week)
+      guard clock < .day else { return nil }
+      guard case .number = day else { return period.lowerBound }
+      return (isListed ? midnight + clock == period.lowerBound : midnight + clock >= .zero) ? midnight + clock : nil
+    }
+    return start ?? max(.zero, midnight)
   }
 }

@@ -33,6 +33,10 @@ extension ScenarioChange {
     if let overflow = cdn.givenOverflow, overflow.share > 0, overflow.regions.isEmpty || !ownsSites {
       edits.set("cdn.overflow.share", 0)
     }
+    if scenario.titleRouting != nil {
+      edits.set("cdn.hot_titles", .null)
+      remarks.append("The shares replace the routing by title (cdn.hot_titles).")
+    }
     if ownsSites != cdn.edge.ownsSites { edits.set("cdn.edge.owned", .flag(ownsSites)) }
     let words = wanted.map { name, share in
       let isOwn = names.firstIndex(of: name) == own

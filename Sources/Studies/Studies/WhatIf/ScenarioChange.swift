@@ -1,12 +1,13 @@
 import Advice
 import Reporting
+import Runs
 package import ScenarioFiles
 import Scenarios
 import TextFormats
 
 /// A scenario with the changes of a what-if question, each made of ordinary settings.
 package struct ScenarioChange {
-  package private(set) var file: ScenarioFile
+  package internal(set) var file: ScenarioFile
   /// Each change in words that follow "with".
   private(set) var phrases: [String]
   /// What a change has left as it was, in sentences.
@@ -27,8 +28,16 @@ package struct ScenarioChange {
 
   package mutating func set(_ overrides: [ScenarioOverride]) throws {
     guard !overrides.isEmpty else { return }
+    let before = file.document.root.value
     file = try file.with(overrides)
-    phrases += overrides.map { DifferenceAnswer.words(for: $0, in: file) }
+    phrases += overrides.map { override in
+      let old = override.path.split { ".[]".contains($0) }.reduce(before as JSONValue?) { group, key in
+        let items = (group?.listItems ?? []).enumerated()
+        return group?[String(key)] ?? items.first { "\($0)" == key || $1["name"] == .text(String(key)) }?.element
+      }
+      let path = ResultFiles.Configuration(file).named(override.path)
+      return SettingWords.change(path, to: override.value, isNew: [nil, .null, []].contains(old)).shortened(to: 80)
+    }
   }
 
   package mutating func grow(by growth: Double) throws {
@@ -49,11 +58,11 @@ package struct ScenarioChange {
 
   package mutating func dropRungs(above bitsPerSecond: Int64) throws {
     var edits = ScenarioEdits()
-    edits.set("catalog.max_rate", bitsPerSecond, .bitRate)
+    edits.set("catalog.max_rate", min(bitsPerSecond, scenario.catalog.maxBitsPerSecond ?? .max), .bitRate)
     try apply(edits, "no rung above \(DisplayNumber.amount(Double(bitsPerSecond), "bit/s"))")
   }
 
-  /// Encodes all titles in a codec, which a share of each device class then prefers.
+  /// Encodes all titles in a codec, which a share of each device class then plays, unless it has a smaller one.
   package mutating func addCodec(_ name: String, deviceShare: Double, rate: Double?) throws {
     let codecs = scenario.catalog.codecs.isEmpty ? [CodecSettings()] : scenario.catalog.codecs
     let known = codecs.firstIndex { $0.name.lowercased() == name.lowercased() }
@@ -63,7 +72,7 @@ package struct ScenarioChange {
     }
     let key = "catalog.codecs.\(known ?? codecs.count)"
     let codec = known.map { codecs[$0].name } ?? name.lowercased()
-    var edits = splittingDevices(deviceShare, preferring: codec, among: codecs)
+    var edits = splittingDevices(deviceShare, adding: codec, at: rate, among: codecs)
     if scenario.catalog.codecs.isEmpty { edits.set("catalog.codecs", [["name": .text(codecs[0].name)]]) }
     edits.set("\(key).name", .text(codec))
     edits.set("\(key).rate", .number(rate))
@@ -73,7 +82,7 @@ package struct ScenarioChange {
   }
 
   /// Divides each class in two, which keep its weight in each region, its players and its inference times.
-  private func splittingDevices(_ share: Double, preferring codec: String, among codecs: [CodecSettings])
+  private func splittingDevices(_ share: Double, adding codec: String, at rate: Double, among codecs: [CodecSettings])
     -> ScenarioEdits
   {
     let parts = [(share: 1 - share, codecs: [String](), suffix: ""), (share, [codec], share < 1 ? "-\(codec)" : "")]
@@ -88,11 +97,13 @@ package struct ScenarioChange {
       ? [(any, JSONValue.object([]))] : Array(zip(scenario.viewers.devices, written))
     {
       let others = device.preferredCodecs(among: codecs.map(\.name), rates: codecs.map(\.rate)).filter { $0 != codec }
+      // The first codec of the catalog is what the question replaces, even by a larger one.
+      let smaller = others.prefix { name in codecs.dropFirst().contains { $0.name == name && $0.rate < rate } }
       for (part, weight) in zip(parts, weights(device.share)) {
         var copy = json
         copy["name"] = .text(device.name + part.suffix)
         copy["share"] = weight
-        copy["codecs"] = .array((part.codecs + others).withoutRepeats.map { .text($0) })
+        copy["codecs"] = .array((Array(smaller) + part.codecs + others).withoutRepeats.map { .text($0) })
         classes.append(copy)
       }
     }
@@ -140,9 +151,4 @@ struct ScenarioEdits {
   func overrides(from origin: String) -> [ScenarioOverride] {
     values.map { ScenarioOverride(path: $0.path, value: $0.value.text(), origin: origin) }
   }
-}
-
-extension JSONValue {
-  /// Empty for anything but a list.
-  var listItems: [JSONValue] { if case .array(let items) = self { items } else { [] } }
 }

@@ -19,7 +19,7 @@ struct WhatIfReport {
     let table = ReportPage.Item.markedTable(answer.table())
     let remarks = answer.remarks + (answer.playCommand.map { ["\(DifferenceAnswer.playHint) \($0)"] } ?? [])
     let notes = [.facts(answer.facts())] + remarks.map(ReportPage.Item.remark) + answer.warnings.pageItems()
-    let chart = chart
+    let chart = try chart()
     let scenarios = [("changed.json", "the scenario with the change"), ("today.json", "the same without it")]
     let sections: [ReportPage.Section] = [
       .init("", [.lead(answer.sentence), .sideBySide([table], notes)] + (chart.map { [.wide($0)] } ?? [])),
@@ -32,27 +32,20 @@ struct WhatIfReport {
     try ReportFiles.write(page, chart.map { [.init(name: "busiest-day", chart: $0)] } ?? [], to: directory)
   }
 
-  /// The day of the first new event, or else the busiest, with one scale and one colour for each vendor.
-  private var chart: TimelineChart? {
+  /// The day of the first new outage or event, or else the busiest, with each vendor against its capacity.
+  private func chart() throws -> TimelineChart? {
     let timeline = ScenarioTimeline(scenario: folder.manifest?["scenario"])
-    let traffic = WhatIfStudy.names.map { DayTraffic(folder, runs: folder.runs(of: $0), timeline: timeline) }
-    guard let moment = events.map(\.span.lowerBound.seconds).min() ?? traffic[1].peakTime else { return nil }
-    var charts = zip(["Traffic today", "Traffic with it"], traffic).compactMap { $1.chart($0, around: moment) }
-    guard charts.count == 2 else { return nil }
-    let names = charts.flatMap(\.series).map(\.name).withoutRepeats
-    let top = charts.map(\.stackedPeak).max() ?? 1
-    for side in charts.indices {
-      charts[side].yAxis.range = 0...1.08 * top
-      for (index, area) in charts[side].series.enumerated() {
-        charts[side].series[index].style = names.firstIndex(of: area.name)
-      }
-    }
-    charts[1].spans = events.map {
+    let traffic = try WhatIfStudy.names.map { try DayTraffic(folder, runs: folder.runs(of: $0), timeline: timeline) }
+    let moment = events.first?.span.lowerBound ?? traffic[1].peakTime
+    var charts = traffic[1].strips(events.isEmpty ? .demand : .weeklyDemand, around: moment, beside: traffic[0])
+    let spans = events.map {
       let isFailure = $0.event.kind == .failure
       var span = LineChart.Span(isFailure ? "outage" : "event", $0.span.lowerBound.seconds...$0.span.upperBound.seconds)
       span.kind = isFailure ? .failure : .event
       return span
     }
-    return TimelineChart("A day of traffic, today and with the change", charts: charts, stripHeight: 190)
+    for index in charts.indices { charts[index].spans = spans }
+    return charts.isEmpty
+      ? nil : TimelineChart("A day of traffic, today and with the change", charts: charts, stripHeight: 170)
   }
 }

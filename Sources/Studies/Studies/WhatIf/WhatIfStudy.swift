@@ -23,24 +23,19 @@ package struct WhatIfStudy {
   private static let mostCacheRuns = 10.0
 
   package init(today: ScenarioFile, change: ScenarioChange) throws {
-    var period = today.scenario
-    let changed = try Self.file(change.file, over: period, like: today.scenario).scenario
-    let measured = SimTime.zero + period.warmup..<SimTime.zero + period.duration
-    let events = Self.newEvents(of: changed, beside: period)
-    if changed.duration != period.duration || changed.warmup != period.warmup {
-      period = changed
-    } else if events.contains(where: { !measured.contains($0.span.lowerBound) }) {
-      period = changed.cacheRun(
-        measuring: period.duration - period.warmup, after: period.warmup, events: .measured(withFailures: true))
-    }
-    for event in events {
-      guard case .number? = event.event.day else { continue }
-      while event.span.lowerBound >= .zero + period.duration { period.duration += .day }
-    }
+    // The month has the events after the run, so only one in the warm-up gives both sides another period.
+    let period = try Self.file(change.file, over: today.scenario, like: today.scenario).scenario
     let files = try Self.sharingViewers([today, change.file]).map {
       try Self.file($0, over: period, like: today.scenario)
     }
-    sides = try CompareStudy.sharingRates(files.map { Configuration([], file: $0) }).map(\.file)
+    sides = try CompareStudy.sharingRates(files.map { Configuration([], file: $0) }).map { side in
+      var file = side.file
+      // Both have the ordinary days of today's own run, and thus its bill.
+      let requested = today.purpose.requestedPeriod ?? today.scenario.period
+      file.purpose.requestedPeriod = requested == file.scenario.period ? nil : requested
+      file.purpose.listsWeek = true
+      return file
+    }
     self.change = change
   }
 
@@ -62,7 +57,7 @@ package struct WhatIfStudy {
   }
 
   /// A scenario whose text states its whole period, so that a plain run of that text gives the same results.
-  private static func file(_ file: ScenarioFile, over period: Scenario, like today: Scenario) throws -> ScenarioFile {
+  static func file(_ file: ScenarioFile, over period: Scenario, like today: Scenario) throws -> ScenarioFile {
     let scenario = file.scenario
     var edits = ScenarioEdits()
     edits.set("fidelity", "caches")
@@ -90,10 +85,16 @@ package struct WhatIfStudy {
     }
   }
 
-  /// Today's run alone; the store keeps it for the study.
-  package static func run(today: ScenarioFile, on scheduler: RunScheduler) throws -> Replication {
-    try run([RunSource(name: names[0], file: WhatIfStudy(today: today, change: .init(today)).sides[0])], on: scheduler)[
-      0]
+  /// The month with the changes so far; without any, that is today's run, which the store keeps for the study.
+  static func load(of change: ScenarioChange, beside today: ScenarioFile, on scheduler: RunScheduler) throws
+    -> MonthLoad
+  {
+    let sides = try WhatIfStudy(today: today, change: change).sides
+    var changed = sides[1]
+    changed.purpose.needsOnlyDemand = true
+    let source =
+      change.phrases.isEmpty ? RunSource(name: names[0], file: sides[0]) : RunSource(name: "demand", file: changed)
+    return MonthLoad(try run([source], on: scheduler)[0])
   }
 
   private static func run(_ sources: [RunSource], on scheduler: RunScheduler) throws -> [Replication] {
@@ -115,7 +116,8 @@ package struct WhatIfStudy {
       answer.remarks.append("Other sites draw other viewers, so small differences are chance.")
     }
     let events = Self.newEvents(of: sides[1].scenario, beside: sides[0].scenario)
-    if let period = PlayedPeriod(of: events, in: sides[1].scenario) {
+    if !events.isEmpty {
+      let period = PlayedPeriod(of: events, sides: sides.map(\.scenario), changed: runs[1])
       try play(period, after: runs, on: scheduler, into: &answer)
     } else if playCommand == nil {
       answer.remarks.append("--play has no effect without an event or an outage.")
@@ -149,13 +151,8 @@ package struct WhatIfStudy {
     if let plugin = sides.lazy.compactMap(\.scenario.pluginSetting).first {
       return answer.remarks.append("Players cannot be simulated with \(plugin).")
     }
-    let samples: [[ScenarioFile]]
-    do {
-      samples = try Self.sampleSizes.map { players in
-        try zip(sides, cacheRuns).map { try period.scenario(of: $0, after: $1, players: players) }
-      }
-    } catch let error as InputError {
-      return answer.remarks.append("Players cannot be simulated: \(error.diagnostics[0]).")
+    let samples = Self.sampleSizes.map { players in
+      zip(sides, cacheRuns).map { period.scenario(of: $0, after: $1, players: players) }
     }
     func seconds(_ file: ScenarioFile) -> Double {
       RunTime(scenario: file.scenario, pattern: file.pattern, sample: file.viewerSample, purpose: file.purpose).seconds

@@ -77,7 +77,7 @@ package struct Headroom: Sendable {
     let topology = load.topology
     // The warm-up of a very large record has periods of an hour, which are too long for a trial.
     let candidates = [Array(accounts.periods.indices), load.ordinaryPeriods].map { periods in
-      periods.filter { accounts.periods[$0].seconds < 1_800 }
+      Set(periods.filter { accounts.periods[$0].seconds < 1_800 })
     }
     let regions = topology.sites.map {
       load.scenario.viewers.recording == nil ? load.scenario.regionNumber(ofSite: $0) : $0
@@ -91,8 +91,9 @@ package struct Headroom: Sendable {
         : load.scenario.cdn.edge.listed.isEmpty && topology.regionals.contains(failed)
           ? Array(topology.regionals) : [failed]
       if peaks[peers] == nil {
-        let rates = accounts.rates(.sent, of: peers)
-        peaks[peers] = Set(candidates.compactMap { $0.max { rates[$0] < rates[$1] } }).sorted()
+        let sent = accounts.series(.sent, of: peers)
+        let windows = candidates.compactMap { sent.busiestWindow(of: RateSeries.instant, canStart: $0.contains) }
+        peaks[peers] = Set(windows.map(\.lowerBound)).sorted()
       }
       return peaks[peers, default: []].flatMap { number in
         let period = accounts.periods[number]

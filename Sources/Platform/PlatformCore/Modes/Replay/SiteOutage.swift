@@ -16,7 +16,10 @@ package struct SiteOutage: Sendable {
 
   /// `nil` if some viewers find no place, or only a link that the outage overloads.
   package init?(of site: Int, in load: NormalLoad) {
-    let hour = Self.busiestHour(of: site, in: load.accounts)
+    let sent = load.accounts.series(.sent, of: [site])
+    guard let hour = sent.busiestWindow(of: .seconds(3_600)), sent.rates[hour].contains(where: { $0 > 0 }) else {
+      return nil
+    }
     let topology = load.topology
     let viewerLinks = Array(topology.sites) + topology.vendors + topology.shared
     var servesEveryone = true
@@ -34,24 +37,6 @@ package struct SiteOutage: Sendable {
     }
     asBuilt = periods(isAmple: false)
     ample = periods(isAmple: true)
-    guard servesEveryone, !hour.isEmpty else { return nil }
-  }
-
-  /// The consecutive periods, of an hour at most, in which a site sends most.
-  private static func busiestHour(of site: Int, in accounts: TrafficAccounts) -> Range<Int> {
-    let periods = accounts.periods
-    var busiest = (hour: 0..<0, bytes: 0.0)
-    for first in periods.indices {
-      let limit = periods[first].lowerBound + .seconds(3_600)
-      var end = first + 1
-      while end < periods.count, periods[end].lowerBound == periods[end - 1].upperBound,
-        periods[end].upperBound <= limit
-      {
-        end += 1
-      }
-      let bytes = accounts.rows[first..<end].reduce(0) { $0 + $1[site].sent }
-      if bytes > busiest.bytes { busiest = (first..<end, bytes) }
-    }
-    return busiest.hour
+    guard servesEveryone else { return nil }
   }
 }

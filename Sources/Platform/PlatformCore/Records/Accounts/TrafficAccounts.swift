@@ -14,6 +14,8 @@ package struct TrafficAccounts: Sendable {
     case written
     /// The live part of `sent`.
     case live
+    /// What a place sends, and what its full link holds back.
+    case wanted
   }
 
   package static var interval: SimDuration { .seconds(300) }
@@ -40,11 +42,16 @@ package struct TrafficAccounts: Sendable {
         case .filled: sum + row[link].filled
         case .upstream: sum + row[link].fetched + row[link].filled
         case .live: sum + row[link].live
+        case .wanted: sum + row[link].sent + row[link].throttled
         case .written: sum + row[link].stored + row[link].filled
         }
       }
       return bytes * 8 / periods[index].seconds
     }
+  }
+
+  package func series(_ flow: Flow, of links: [Int]) -> RateSeries {
+    RateSeries(periods: periods, rates: rates(flow, of: links))
   }
 
   /// The requests of some links together in each period; the flow is `sent`, `upstream` or `transit`.
@@ -68,6 +75,16 @@ package struct TrafficAccounts: Sendable {
     }
   }
 
+  /// The highest utilisation of a link, and the bit/s that cause it.
+  package func peakLoad(of link: Int) -> (use: Double, rate: Double) {
+    let links = [link]
+    return rows.indices.reduce((use: 0, rate: 0)) { peak, index in
+      prefetch(links, after: index)
+      let use = rows[index][link].utilisation
+      return use > peak.use ? (use, rows[index][link].sent * 8 / periods[index].seconds) : peak
+    }
+  }
+
   /// Starts to load the first of some links in a later period; the rows of a large platform lie far apart.
   @inline(always)
   private func prefetch(_ links: [Int], after period: Int) {
@@ -84,7 +101,7 @@ package struct TrafficAccounts: Sendable {
     self[periods.indices.filter { isIncluded(periods[$0]) }]
   }
 
-  subscript(indices: [Int]) -> TrafficAccounts {
+  package subscript(indices: [Int]) -> TrafficAccounts {
     TrafficAccounts(topology: topology, periods: indices.map { periods[$0] }, rows: indices.map { rows[$0] })
   }
 
@@ -134,7 +151,7 @@ package struct TrafficAccounts: Sendable {
   }
 
   /// The five-minute periods of some days.
-  static func periods(from start: SimTime, days: Int) -> [Range<SimTime>] {
+  package static func periods(from start: SimTime, days: Int) -> [Range<SimTime>] {
     (0..<Int64(days * periodsPerDay)).map { start + interval * $0..<start + interval * ($0 + 1) }
   }
 }

@@ -1,0 +1,140 @@
+import PlatformCore
+import Scenarios
+import SimEngine
+
+extension TableSchema {
+  package static let load = TableSchema(
+    "load", "the traffic of the month's busiest day, against the capacities",
+    notes: "Written by cache runs, for the whole platform. The day may lie after the run. what-if lists over a week, "
+      + "and adds each site, each cache above the sites, and the origin.",
+    fields: [
+      .number("start_s", "The start of the period, since the start of the run."), .number("end_s", "Its end."),
+      .text("kind", "platform, edge, provider, regional, shield or origin."),
+      .text("entity", "Its name, or all."),
+      .number(
+        "demand_gbps",
+        "What viewers ask of it, including what a full link holds back. A single site has at least its own viewers. "
+          + "A cache above the sites has their misses, and the origin also all live traffic."),
+      .number("weekly_demand_gbps", "The same with a recurring event only once on each weekday that always has it."),
+      .number("capacity_gbps", "What a site or vendor can carry then; empty if that is unlimited."),
+    ])
+}
+
+extension PlatformResults {
+  /// A week and a day, so that each evening is whole once.
+  private static let listedTime = SimDuration.day * 8
+  /// With more sites than these, each has a row for every half hour only.
+  private static let mostDetailedSites = 20
+
+  /// load.csv.
+  package var loadTables: [ComponentTable] {
+    guard isCachesOnly, isComplete else { return [] }
+    var (busiest, weekly) = monthOnTimeline
+    var parts: [(kind: PlatformLink.Kind?, name: String, links: [Int])] = [(nil, "all", Array(topology.places))]
+    if !ownSites.isEmpty { parts.append((.edge, "all", Array(sites))) }
+    for kind: PlatformLink.Kind in purpose.listsWeek ? [.provider, .edge, .regional, .shield, .origin] : [.provider] {
+      parts += links(of: kind).map { (kind, topology.links[$0].name, [$0]) }
+    }
+    if !purpose.listsWeek {
+      let day = scenario.calendar.day(around: worstTime(in: busiest))
+      (busiest, weekly) = (busiest.filter(day.overlaps), weekly.filter(day.overlaps))
+    }
+    var table = ComponentTable(.load)
+    for (kind, name, links) in parts {
+      let isSite = kind == .edge && name != "all"
+      let unit = 1e9 * (name == "all" ? scale.keptShare : topology.links[links[0]].keptShare)
+      let limited = kind == .edge || kind == .provider && topology.links[links[0]].capacity.isFinite
+      let capacities = zip(busiest.periods, busiest.rows).map { period, row in
+        limited ? links.reduce(0) { $0 + row[$1].possible } * 8 / period.seconds : .nan
+      }
+      let columns = [busiest, weekly].map { demand(at: links, of: kind, isSite: isSite, in: $0) } + [capacities]
+      let step = isSite && sites.count > Self.mostDetailedSites ? 6 : 1
+      for first in stride(from: 0, to: capacities.count, by: step) {
+        let span = first..<min(first + step, capacities.count)
+        let times = [busiest.periods[first].lowerBound, busiest.periods[span.upperBound - 1].upperBound]
+        let rates = columns.map { (step == 1 ? $0[first] : $0[span].reduce(0, +) / Double(span.count)) / unit }
+        let key: [ComponentTable.Field] = [
+          .number(times[0].seconds), .number(times[1].seconds), .text(kind?.rawValue ?? "platform"), .text(name),
+        ]
+        table.rows.append(key + rates.map { .number($0.isFinite ? ($0 * 1e6).rounded() / 1e6 : nil) })
+      }
+    }
+    return [table]
+  }
+
+  /// The peak of the most overloaded site or vendor, or else that of the platform.
+  private func worstTime(in month: TrafficAccounts) -> SimTime {
+    let loads = (Array(ownSites) + topology.vendors).map { (use: month.peakLoad(of: $0).use, link: $0) }
+    var series = month.series(.demand, of: Array(topology.places))
+    if let worst = loads.max(by: <), worst.use >= ResourceUse.full {
+      let wanted = month.rates(.wanted, of: carriers(of: [worst.link]))
+      let uses = zip(wanted, month.rows).map { $1[worst.link].possible > 0 ? $0 / $1[worst.link].possible : 0 }
+      series = RateSeries(periods: month.periods, rates: zip(uses, month.periods).map { $0 * $1.seconds })
+    }
+    return series.busiestWindow(of: RateSeries.instant).map { month.periods[$0.lowerBound].lowerBound } ?? .zero
+  }
+
+  private func carriers(of links: [Int]) -> [Int] {
+    links.flatMap { topology.places.contains($0) ? [$0] : topology.links[$0].members }
+  }
+
+  private func demand(at links: [Int], of kind: PlatformLink.Kind?, isSite: Bool, in month: TrafficAccounts) -> [Double]
+  {
+    guard let kind else { return month.rates(.demand, of: links) }
+    guard kind == .edge || kind == .provider else {
+      // Nobody waits for a fill, but every live viewer depends on the origin.
+      let misses = month.rates(.fetched, of: topology.links.indices.filter { topology.links[$0].parent == links[0] })
+      return kind == .origin ? zip(misses, month.rates(.live, of: Array(topology.places))).map(+) : misses
+    }
+    let wanted = month.rates(.wanted, of: carriers(of: links))
+    guard isSite else { return wanted }
+    let own = 1 - scenario.providerShares(ofSite: links[0]).reduce(0) { $0 + $1.share }
+    return zip(wanted, month.rates(.demand, of: links)).map { max($0, own * $1) }
+  }
+
+  /// The month on the time axis of the run: its events, its measured period, and then ordinary days.
+  ///
+  /// A recurring event is on each of its weekdays; `weekly` has only the repeats that a new event would meet.
+  private var monthOnTimeline: (busiest: TrafficAccounts, weekly: TrafficAccounts) {
+    let (events, cycle, repeats) = (month.events, month.ordinary.cycle, month.repeats)
+    func isFree(_ period: Range<SimTime>) -> Bool {
+      let next = events.periods.partitioningIndex { $0.upperBound > period.lowerBound }
+      return next == events.periods.count || !events.periods[next].overlaps(period)
+    }
+    func slot(_ time: SimDuration, in length: SimDuration) -> Int {
+      Int(time.remainder(of: length) / TrafficAccounts.interval)
+    }
+    var weekly = month.loads.measured.filter(isFree)
+    let occurrences = scenario.occurrences
+    let spans =
+      [SimTime.zero + scenario.warmup..<SimTime.zero + scenario.warmup + Self.listedTime]
+      + occurrences.map { scenario.calendar.day(around: $0.span.lowerBound) }
+    let end = spans.map(\.upperBound).reduce(reached, max)
+    for period in TrafficAccounts.periods(from: .zero, days: cycle.periods.isEmpty ? 0 : Int(end.sinceStart / .day) + 1)
+    where period.lowerBound >= reached && spans.contains(where: period.overlaps) && isFree(period) {
+      let length = TrafficAccounts.interval * Int64(cycle.periods.count)
+      weekly.periods.append(period)
+      weekly.rows.append(cycle.rows[slot(period.lowerBound - cycle.periods[0].lowerBound, in: length)])
+    }
+    var busiest = weekly
+    let rates = repeats.rates(.demand, of: Array(topology.places))
+    let variants = Dictionary(grouping: rates.indices) { slot(repeats.periods[$0].lowerBound.sinceStart, in: .week) }
+    // The weekday of a first occurrence already has the event.
+    let regular = scenario.regularOccurrences(in: .zero..<end).filter { later in
+      !occurrences.contains {
+        $0.event.isSame(as: later.event) && ($0.span.lowerBound - later.span.lowerBound).remainder(of: .week) == .zero
+      }
+    }
+    for (index, period) in weekly.periods.enumerated()
+    where !rates.isEmpty && period.seconds == TrafficAccounts.interval.seconds {
+      guard let choices = variants[slot(period.lowerBound.sinceStart, in: .week)]?.sorted(by: { rates[$0] < rates[$1] })
+      else { continue }
+      busiest.rows[index] = repeats.rows[choices[choices.count - 1]]
+      if regular.contains(where: { $0.span.overlaps(period) }) { weekly.rows[index] = repeats.rows[choices[0]] }
+    }
+    busiest.append(events)
+    weekly.append(events)
+    let order = weekly.periods.indices.sorted { weekly.periods[$0].lowerBound < weekly.periods[$1].lowerBound }
+    return (busiest[order], weekly[order])
+  }
+}
