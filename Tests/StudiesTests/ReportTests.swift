@@ -66,9 +66,9 @@ struct ReportTests {
       scratch, summary: [["viewers,all,sessions,,7"]], series: [series],
       manifest: """
         {"scenario": {"duration": "10min", "failures": [
-          {"at": "2min", "what": "origin-link", "duration": "1min"},
-          {"at": "5min", "what": "edge-site", "which": ["south"], "duration": "1min"},
-          {"at": "7min", "what": "edge-site", "which": ["north"], "duration": "1min"}]}}
+          {"at": "00:02", "what": "origin-link", "duration": "1min"},
+          {"at": "00:05", "what": "edge-site", "which": ["south"], "duration": "1min"},
+          {"at": "00:07", "what": "edge-site", "which": ["north"], "duration": "1min"}]}}
         """)
   }
 
@@ -270,10 +270,10 @@ struct ReportTests {
     let timeline = ScenarioTimeline(scenario: scenario)
     #expect(
       timeline.spans.map(\.name) == [
-        "warm-up, not counted", "upload finale", "edge link 3", "session cluster: crash 2", "premiere",
+        "warm-up, not counted", "upload finale", "edge link 3", "premiere", "session cluster: crash 2",
         "live match",
       ])
-    #expect(timeline.spans.map(\.range) == [0...1800, 600...600, 2700...4500, 5400...5400, 5400...6000, 7200...9000])
+    #expect(timeline.spans.map(\.range) == [0...1800, 600...600, 2700...4500, 5400...6000, 5400...5400, 7200...9000])
     #expect(timeline.axis.text(5400) == "00:30")
   }
 
