@@ -7,7 +7,7 @@ extension Law {
     Law("one-bill", check: todayHasOneBill),
   ]
 
-  /// A cache run from Monday to Wednesday of a platform with a vendor, and a weekly match, a busy weekend or both.
+  /// A cache run of Monday and Tuesday, for a platform with a vendor, and a weekly match, a busy weekend or both.
   private struct ShortRun {
     let trial: LawTrial
     let platform: RandomPlatform
@@ -16,10 +16,12 @@ extension Law {
     let failing: (name: String, metric: String)
     let minutes: Int
 
-    init(_ trial: LawTrial) {
+    /// - Parameter isSmall: few viewers and titles, and prices by the GB, so that the bill depends on the drawn catalog.
+    init(_ trial: LawTrial, isSmall: Bool = false) {
       let platform = trial.platform.ample.with {
         $0.event = $0.hasWeekend && $0.event == nil ? nil : .match
         ($0.matchEveryDays, $0.eventDay, $0.weekday) = (7, $0.eventDay ?? $0.weekday, "monday")
+        ($0.matchSegment, $0.audience) = ("6s", isSmall ? 0.1 : 1)
         if $0.vendors.isEmpty { $0.vendors = [.init(name: "acme", contract: .flat, price: 0.012)] }
         if !$0.sites.isEmpty { $0.vendors[0].share = 0.3 }
         for number in $0.vendors.indices { $0.vendors[number].capacity = 10 }
@@ -29,12 +31,13 @@ extension Law {
       let sites = site.map { [(platform.name(ofSite: $0), "edge_gbps")] } ?? []
       failing = keys.pick(sites + [("acme", "provider_gbps")])
       minutes = keys.pick([30, 60, 120])
+      if isSmall { keys.settings = ["catalog.titles=30", "catalog.complexity_cv=0.5", "cdn.prices={}"] }
       settings = keys.settings + ["fidelity=caches", "start=00:00", "warmup=1d", "cdn.history=0s"]
       self.trial = trial
       self.platform = platform
     }
 
-    func simrun(_ verb: String, days: Int = 3, _ options: String...) throws -> CommandResults {
+    func simrun(_ verb: String, days: Int = 2, _ options: String...) throws -> CommandResults {
       try trial.simrun(verb, platform, days: nil, set: settings + ["duration=\(days)d"], with: options)
     }
 
@@ -77,7 +80,7 @@ extension Law {
   }
 
   private static func todayHasOneBill(_ trial: LawTrial) throws {
-    let run = ShortRun(trial)
+    let run = ShortRun(trial, isSmall: true)
     let bill = try run.simrun("run").cost
     try trial.expect("today's bill in what-if", run.outage.cost, equals: bill, within: 0.01)
     let share = "cdn.providers.\(run.platform.vendors.count - 1).share=0.6"
