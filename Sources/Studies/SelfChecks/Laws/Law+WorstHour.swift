@@ -21,7 +21,8 @@ extension Law {
       let platform = trial.platform.ample.with {
         $0.event = $0.hasWeekend && $0.event == nil ? nil : .match
         ($0.matchEveryDays, $0.eventDay, $0.weekday) = (7, $0.eventDay ?? $0.weekday, "monday")
-        ($0.matchSegment, $0.audience) = ("6s", isSmall ? 0.1 : 1)
+        // Live viewers on varying lines would take most of the time.
+        ($0.line, $0.matchSegment, $0.audience) = (nil, "6s", isSmall ? 0.1 : 1)
         if $0.vendors.isEmpty { $0.vendors = [.init(name: "acme", contract: .flat, price: 0.012)] }
         if !$0.sites.isEmpty { $0.vendors[0].share = 0.3 }
         for number in $0.vendors.indices { $0.vendors[number].capacity = 10 }
@@ -32,7 +33,10 @@ extension Law {
       failing = keys.pick(sites + [("acme", "provider_gbps")])
       minutes = keys.pick([30, 60, 120])
       if isSmall { keys.settings = ["catalog.titles=30", "catalog.complexity_cv=0.5", "cdn.prices={}"] }
-      settings = keys.settings + ["fidelity=caches", "start=00:00", "warmup=1d", "cdn.history=0s"]
+      settings =
+        keys.settings.filter { !$0.hasPrefix("viewers.access") } + [
+          "fidelity=caches", "start=00:00", "warmup=1d", "cdn.history=0s",
+        ]
       self.trial = trial
       self.platform = platform
     }
