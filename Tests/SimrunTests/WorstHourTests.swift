@@ -83,7 +83,8 @@ struct WorstHourTests {
       ("games.json --outage alpha:on=20,for=10min", "15:.. on Saturday .day 20"),
       ("games.json --event 20:for=10min", "15:[0-2][05] on Saturday"),
       ("games.json --event 900:at=10:00,for=20min --outage alpha:for=10min --set live=[]", "down for 10 min from 10:"),
-      ("sites.json --outage west:for=2h", "from 0[2-6]:"), ("sites.json --outage east:for=2h", "from (19|2.):"),
+      ("sites.json --outage west:for=2h --set viewers.memberships=6000", "from 0[2-6]:"),
+      ("sites.json --outage east:for=2h --set viewers.memberships=6000", "from (19|2.):"),
     ])
   func slowTierDefaultTime(question: String, time: String) throws {
     let answer = try run("what-if \(question)")
