@@ -94,7 +94,9 @@ def check_prices(page: Page, folder: Path) -> list[str]:
     for name, old in differences(folder, "price").items():
         if new[name] != old:
             page.locator(f'.prices input[value="{max(old):g}"]').fill(str(max(new[name])))
-    return check_bills(page, repriced)
+    shown = page.locator(".lead").inner_text().partition("the month costs")[2]
+    is_updated = bool(shown) and f"the month costs{shown}</p>" in (repriced / "report.html").read_text(encoding="utf-8")
+    return check_bills(page, repriced) + ([] if is_updated else [f"after the edit, the month costs{shown}"])
 
 
 def check(browser: Browser, file: Path, width: int, scripts: bool) -> list[str]:

@@ -11,7 +11,8 @@ enum ReportVerb {
     "report", "Regenerate the report page of a results folder.",
     discussion: """
       Reads run.json and the tables of a run or a comparison, and writes report.html and charts/*.svg beside \
-      them. The curves of further folders are drawn over those of the first. Nothing is simulated.
+      them. The curves of further folders are drawn over those of the first. Nothing is simulated. For a folder of \
+      what-if or headroom, it names the command that remakes the page.
       """,
     operands: [
       Operand("DIR", "A results folder, and others to overlay.", count: 1...6, completion: .folder)
@@ -23,12 +24,12 @@ enum ReportVerb {
     ], action: run)
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
-    let folders = try invocation.operands("DIR").map { try ResultFolder($0) }
-    if case .array(let arguments)? = folders[0].manifest?["argv"], arguments.first == "what-if" {
-      throw invocation.error(
-        "the page of what-if cannot be made from its tables",
-        suggestion: "repeat that command; it reuses its cache runs")
+    let paths = invocation.operands("DIR")
+    for (index, path) in paths.enumerated() {
+      // The runs of what-if can be drawn over those of another folder.
+      try refuse(index == 0 ? ["what-if", "headroom"] : ["headroom"], in: path, invocation)
     }
+    let folders = try paths.map { try ResultFolder($0) }
     let currency = try Currency(commonTo: folders)
     let directory = try OutputDirectory(folders[0].path)
     try directory.replacePage(in: currency) { stage in
@@ -41,6 +42,18 @@ enum ReportVerb {
     folders[0].warnings.show()
     printText(directory.path(of: "report.html"))
     return .success
+  }
+
+  /// Refuses the folder of a command whose page needs more than its tables, and says how to make that page again.
+  private static func refuse(_ verbs: [String], in path: String, _ invocation: Invocation) throws {
+    var arguments = OutputDirectory.files(at: path).contains("headroom.csv") ? ["headroom", "SCENARIO", "--out", path] : []
+    if case .array(let stored)? = try RunManifest.readIfIntact(in: path)?.root.value["argv"] {
+      arguments = stored.map(\.plainText).filter { $0 != "--no-html" }
+    }
+    guard let verb = arguments.first, verbs.contains(verb) else { return }
+    throw invocation.error(
+      "the page of \(verb) cannot be made from the tables in \(path)",
+      suggestion: "this command remakes it: \(ArgumentLine.text(["simrun"] + arguments))")
   }
 
   /// The page of a comparison, with the options that it was made with; `nil` for the folder of a run.

@@ -120,14 +120,14 @@ package struct FailureMeasure: Sendable {
   ) { Sample(sum: Double($0.origin.link.carriedBytes), base: Double($0.totals.carriedBytes), units: $0.viewers) }
   package static let rebuffering = FailureMeasure(
     name: "rebuffer_ratio", unit: "", words: "rebuffering", concernsViewers: true, better: .less,
-    kind: .shareOfViewingTime, least: (0.0005, 0.25)
+    kind: .shareOfViewingTime, least: Tolerance.rebuffering.bounds
   ) {
     let stalled = Double($0.totals.stallNs)
     return Sample(sum: stalled, base: stalled + Double($0.totals.playNs), units: $0.playedViewers)
   }
   static let bitrate = FailureMeasure(
     name: "mean_bitrate_kbps", unit: "kbit/s", words: "bit rate", concernsViewers: true, better: .more,
-    kind: .overViewers { 0.5 * $0 }, least: (0, 0.03)
+    kind: .overViewers { 0.5 * $0 }, least: Tolerance.bitRate.bounds
   ) { Sample(sum: $0.totals.playedKbit, base: Double($0.totals.playNs) / 1e9, units: $0.playedViewers) }
   package static let startup = FailureMeasure(
     name: "startup_mean_s", unit: "s", words: "start-up time", concernsViewers: true, better: .less,

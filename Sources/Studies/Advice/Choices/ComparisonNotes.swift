@@ -22,8 +22,9 @@ extension ComparisonResults {
       "shadow-link-full",
       "a link was full, so viewers would request less than in the cache runs that rank the designs. Compare without "
         + "--shadow")
+    let decisions = contains(Metrics.monthCaches.prefillShare) ? Decision.all(of: self, by: .cost) : []
     return failures + (hasShadows && wasLinkFull ? [fullLink] : []) + (backTest?.warnings ?? [])
-      + PrefillCheck.warnings(of: self) + configurations.flatMap(\.warnings)
+      + PrefillCheck.warnings(of: decisions.flatMap(\.assessments)) + configurations.flatMap(\.warnings)
   }
 
   private var wasLinkFull: Bool {
@@ -53,25 +54,11 @@ extension RankedChoices {
   /// The line `Today`, and `Assumed` if any default matters to this comparison.
   package func assumed(isBrief: Bool = false) -> [Fact] {
     guard showsBill else { return [] }
-    let keys = settings.paths
-    func varies(_ prefixes: String...) -> Bool { keys.contains { key in prefixes.contains(where: key.hasPrefix) } }
-    let cacheKeys = ["policy", "disk", "disk_factor", "admission", "forecaster", "regional", "shield", "hot_titles"]
-    let shown = rows.map { designs[$0.design] }
-    let owners = shown.filter { $0.replications.first?.value(Metrics.edgeLinks.use)?.isFinite == true }
-    let variesLadder = varies("catalog.rungs", "catalog.rate_factor", "catalog.max_rate")
-    let all: [(AnswerTopic, Bool)] = [
-      (.bitRate, variesLadder || varies("player", "catalog.codecs", "catalog.manifest")),
-      (.cacheChoice, keys.contains { $0.split(separator: ".").contains { cacheKeys.contains(String($0)) } }),
-      (.codecChoice, varies("catalog.codecs")), (.ladderChoice, variesLadder),
-      (.ownOrVendor, !owners.isEmpty && owners.count < shown.count),
-    ]
     let today = self.today
     let check = designs.contains(where: \.isChanged) ? nil : today?.facts(subject: "the unchanged scenario")
-    return (check ?? [])
-      + Assumptions(
-        designs: shown.map { .init(name: $0.name, figures: MetricSummary($0.replications), defaults: $0.defaults) },
-        topics: Set(all.filter(\.1).map(\.0)), subject: subject, today: today
-      ).facts(isBrief: isBrief)
+    var assumptions = Assumptions.ofChoice(among: rows.map { designs[$0.design] }, subject: subject)
+    assumptions.today = today
+    return (check ?? []) + assumptions.facts(isBrief: isBrief)
   }
 
   /// The peaks of a part of the viewers are higher by chance, and so is the capacity that they seem to need.

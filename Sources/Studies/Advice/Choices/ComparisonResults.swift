@@ -69,7 +69,7 @@ package struct ComparisonResults: Sendable {
       configuration.replications.map { replication in
         var known: [PlatformMetric: Double] = [:]
         for row in replication.summary where row.entity == "all" { known[PlatformMetric(row)] = row.value }
-        return metrics.map { known[$0] ?? .nan }
+        return metrics.map { known[$0] ?? replication.absentValue(of: $0.metric) }
       }
     }
     let deviations = configurations.map { $0.replications.count == 1 ? Self.deviations(in: $0.replications[0]) : [:] }
@@ -137,9 +137,9 @@ package struct ComparisonResults: Sendable {
   /// Replaces the one value of each configuration by those of its subsamples, if all that have the metric have these.
   private static func spread(_ values: [[Double]], by deviations: [[Double]?]) -> [[Double]] {
     guard let some = deviations.compactMap(\.self).first,
-      zip(values, deviations).allSatisfy({ $1?.count == some.count || $0.count == 1 && $0[0].isNaN })
+      zip(values, deviations).allSatisfy({ $1?.count == some.count || $0.count == 1 && ($0[0].isNaN || $0[0] == 0) })
     else { return values }
-    return zip(values, deviations).map { values, deviations in (deviations ?? some).map { values[0] + $0 } }
+    return zip(values, deviations).map { values, deviations in (deviations ?? some.map { _ in 0 }).map { values[0] + $0 } }
   }
 
   /// The value of a metric in each replication, or each subsample, of each configuration; NaN where nothing was observed.

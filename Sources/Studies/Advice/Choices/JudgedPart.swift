@@ -152,10 +152,11 @@ extension ComparisonResults {
 }
 
 extension Decision {
-  /// Whether the winner's services lose more viewers than those of the reference, by over 0.1 % of the sessions.
+  /// Whether the winner's services lose more viewers than those of the reference.
   var winnerLosesViewers: Bool {
     guard let winner, candidates.variesServices else { return false }
     let lost = figures(of: Metrics.serviceUse.lostViewers)
-    return lost[winner] - lost[reference] > 0.001 * figures(of: Metrics.arrivals.sessions)[reference]
+    let sessions = figures(of: Metrics.arrivals.sessions)[reference]
+    return lost[winner] - lost[reference] > Tolerance.lostSessions.amount(at: sessions)
   }
 }

@@ -140,7 +140,7 @@ package struct RankedChoices {
         design: places[candidate], figures: figures.map { $0[candidate] }, score: scores[candidate],
         reference: scores[decision.reference],
         isReference: candidate == decision.reference,
-        isContender: candidate == decision.winner || decision.rivals.contains(candidate),
+        isContender: candidate == decision.winner || (decision.hasIntervals ? decision.rivals : decision.twins).contains(candidate),
         objection: decision.objections[candidate], upgrade: decision.upgrades[candidate])
     }
   }
@@ -153,10 +153,11 @@ package struct RankedChoices {
     let (all, reference) = (results.configurations.indices, results.own ?? results.baseline)
     let scores = all.map { own[$0]?.scores[0] ?? .nan }
     let order = rankings.first.map { first in Self.order(all, by: first.metric) { scores[$0] } } ?? Array(all)
+    let contenders = (rankings.first?.subset?.contenders ?? []).prefix(rankings.first?.hasIntervals == true ? .max : 1)
     return order.map { index in
       Row(
         design: index, figures: rankings.map { $0.means[index] }, score: scores[index], reference: scores[reference],
-        isReference: index == reference, isContender: rankings.first?.subset?.contenders.contains(index) == true,
+        isReference: index == reference, isContender: contenders.contains(index),
         objection: own[index]?.objections[0], upgrade: own[index]?.upgrades[0])
     }
   }

@@ -67,8 +67,8 @@ package struct Deployment {
     }
   }
 
-  /// The lines of the result; a configuration that costs more than today's is only on the page.
-  package var facts: [Fact] { steps.filter { $0.fact.label == PlacementPlan.label || !($0.saving < 0) }.map(\.fact) }
+  /// The lines of the result; a configuration that costs more than today's, or saves next to nothing, is only on the page.
+  package var facts: [Fact] { steps.filter { $0.fact.label == PlacementPlan.label || $0.saving == 0 || !($0.saving < 12 * $0.decision.negligibleSaving) }.map(\.fact) }
 
   package static func facts(storedIn folder: ResultFolder) throws -> [Fact] {
     try folder.records(fileName).map { Fact($0["step"], $0["text"]) }

@@ -28,8 +28,10 @@ package struct BreakEven {
     var ranges: [Price: BreakEven] = [:]
     for other in (decision.eligible + [decision.reference]).withoutRepeats where other != winner {
       let (best, bill) = decision.bills(winner, other)
-      let gap = bill.total - best.total
       let rounding = 1e-9 * best.total
+      var gap = bill.total - best.total
+      // A candidate that already saves a little wins once that saving is worth a change.
+      if gap < -rounding, decision.twins.contains(other) { gap += decision.negligibleSaving }
       for price in (best.prices + bill.prices).withoutRepeats {
         let slope = best.monthly(price) - bill.monthly(price)
         guard abs(slope) > rounding else { continue }

@@ -13,6 +13,8 @@ package struct Decision {
     let guardsViewers: Bool
     /// `false` where only parts without a price are chosen, so that bills differ by chance alone.
     var showsBill = true
+
+    static let cost = Criterion(metric: Metrics.monthlyCost.total, guardsViewers: true)
   }
 
   /// The varied assumptions; empty if there are none.
@@ -23,8 +25,9 @@ package struct Decision {
   package let members: [Int]
   package let settings: VariedSettings
   let criterion: Criterion
-  /// The first runs of each candidate, and then its repetitions with other catalogs.
+  /// The first runs of each candidate, and then its repetitions with other catalogs, at the level of today's bill.
   package let runs: [[Replication]]
+  let assessments: [Assessment]
   /// Why a candidate is not eligible.
   let objections: [Int: Objection]
   /// What each candidate over a limit has to buy.
@@ -37,8 +40,10 @@ package struct Decision {
   package private(set) var winner: Int?
   /// The candidates that are not significantly worse than the winner.
   private(set) var rivals: [Int] = []
-  /// The rivals with exactly the winner's result, which no further run would tell apart.
+  /// The rivals that have the winner's result or save next to nothing more, so that further runs would decide nothing.
   private(set) var twins: [Int] = []
+  /// The cheapest candidate, if its further changes save too little to be recommended.
+  private(set) var marginal: Int?
 
   /// The winner's saving, where the demand is recorded.
   package private(set) var recordedSaving: RecordedSaving?
@@ -104,12 +109,13 @@ package struct Decision {
       configuration.replications
         + candidates.extra.replications(of: configuration.name).filter { $0.number >= candidates.replications }
     }
-    let rule = RankingRule(candidates, runs: runs, by: criterion)
+    assessments = Assessment.all(of: candidates, runs: runs, by: criterion)
+    let rule = RankingRule(assessments, guardsViewers: criterion.guardsViewers)
     let repeated = runs.indices.filter { runs[$0].count > candidates.replications }
-    self.runs = runs
     objections = rule.objections
-    upgrades = rule.upgrades
+    upgrades = assessments.reduce(into: [:]) { $0[$1.design] = $1.upgrades.design }
     isRepeated = repeated.contains(candidates.baseline) && repeated.contains { rule.objections[$0] == nil }
+    self.runs = isRepeated ? runs.map(BillLevel(today: runs[candidates.baseline]).applied) : runs
     let surcharges = criterion.metric == Metrics.monthlyCost.total ? upgrades.mapValues(\.monthly) : [:]
     firstRanking = Ranking(criterion.metric, of: candidates, excluding: Set(objections.keys), surcharges: surcharges)
     pickWinner()
@@ -120,11 +126,17 @@ package struct Decision {
     let subset = BestSubset(values, wantsLess: criterion.metric.better == .less)
     guard criterion.metric.better != nil, let first = subset.ranked.first?.alternative else { return }
     // A change that gains nothing is not worth making, unless it stays within the limits.
-    let equals = subset.ranked.filter { $0.deficit?.mean ?? 0 <= 1e-9 * abs(values[first][0]) }.map(\.alternative)
+    var equals = subset.ranked.filter { $0.deficit?.mean ?? 0 <= 1e-9 * abs(values[first][0]) }.map(\.alternative)
     func effort(_ index: Int) -> (Int, Int) {
       (upgrades[index] == nil ? 0 : 1, keys(thatDiffer: reference, index).count)
     }
-    let best = equals.min { effort($0) < effort($1) } ?? first
+    let leader = equals.min { effort($0) < effort($1) } ?? first
+    let simpler = nearlyCheapest(in: subset).filter { effort($0).0 <= effort(leader).0 && effort($0).1 < effort(leader).1 }
+    let best = simpler.min { effort($0).1 < effort($1).1 } ?? leader
+    if best != leader {
+      marginal = leader
+      equals = subset.ranked.map(\.alternative).prefix { $0 != best }
+    }
     // A candidate that was not repeated is taken to be as uncertain as the runner-up.
     let margin = subset.ranked.dropFirst().first?.deficit?.halfWidth ?? 0
     let unrepeated = (firstRanking.subset?.ranked ?? [])
@@ -134,7 +146,7 @@ package struct Decision {
     twins = equals.filter { $0 != best }
     // The interval of the saving decides about the reference, so that the two never disagree.
     var beatsReference = change(criterion.metric, to: best)?.difference.interval?.contains(0) == false
-    var contenders = subset.contenders + unrepeated
+    var contenders = subset.contenders + twins + unrepeated
     recordedSaving = RecordedSaving(self)
     shapes = ShapeOutcomes(self)
     if let shapes {
@@ -147,6 +159,22 @@ package struct Decision {
       contenders.append(reference)
     }
     rivals = contenders.withoutRepeats.filter { $0 != best && !($0 == reference && beatsReference) }
+  }
+
+  /// The monthly saving up to which no change is recommended.
+  var negligibleSaving: Double {
+    Tolerance.bill.amount(at: candidates.configurations[reference].replications.mean(Metrics.monthlyCost.total))
+  }
+
+  /// The candidates that cost next to nothing more than the cheapest, without changes that save as little themselves.
+  private func nearlyCheapest(in subset: BestSubset) -> [Int] {
+    guard isByCost else { return [] }
+    let least = negligibleSaving
+    let today = subset.ranked.first { $0.alternative == reference }?.deficit?.mean ?? .infinity
+    return subset.ranked.filter {
+      let deficit = $0.deficit?.mean ?? 0
+      return deficit < least && ($0.alternative == reference || today - deficit >= least)
+    }.map(\.alternative)
   }
 
   /// Whether further runs could change the winner; a noisy rival that trails a beaten reference does not count.
@@ -179,7 +207,7 @@ package struct Decision {
   /// record. A candidate without these runs keeps its place between those that have them.
   package func figures(of metric: Metric) -> [Double] {
     func mean(_ runs: [Replication]) -> Double {
-      let values = runs.map { $0.value(metric) ?? .nan }
+      let values = runs.map { $0.value(metric) ?? $0.absentValue(of: metric.name) }
       return values.allSatisfy(\.isFinite) ? Estimate(known: values).mean : .nan
     }
     let isCost = metric == Metrics.monthlyCost.total
@@ -224,7 +252,7 @@ package struct Decision {
   /// The monthly cost includes the upgrade.
   package func values(of metric: Metric) -> [[Double]] {
     var values = candidates.values(of: metric)
-    if isRepeated { values = runs.map { $0.count == runs[reference].count ? $0.map { $0.value(metric) ?? .nan } : [] } }
+    if isRepeated { values = runs.map { $0.count == runs[reference].count ? $0.map { $0.value(metric) ?? $0.absentValue(of: metric.name) } : [] } }
     guard metric == Metrics.monthlyCost.total else { return values }
     return values.enumerated().map { index, bills in bills.map { $0 + upgradeCost(of: index) } }
   }
@@ -250,11 +278,8 @@ package struct Decision {
   /// The bills of two candidates, over the replications that both have.
   package func bills(_ one: Int, _ other: Int) -> (PricedBill, PricedBill) {
     if one == winner, other == reference, let recorded = recordedSaving { return recorded.bills }
-    let count = min(runs[one].count, runs[other].count)
-    return (
-      PricedBill(runs[one].prefix(count), with: upgrades[one]),
-      PricedBill(runs[other].prefix(count), with: upgrades[other])
-    )
+    guard runs[one].count == runs[other].count else { return (assessments[one].bills.design, assessments[other].bills.design) }
+    return (PricedBill(runs[one][...], with: upgrades[one]), PricedBill(runs[other][...], with: upgrades[other]))
   }
 
   /// The candidates that are worth further runs: the reference, the best two, the best with fewer changes, those

@@ -77,7 +77,11 @@ extension Recommendation {
 
   var oracle: String? {
     guard decision.showsBill, decision.candidates.isOracle(decision.reference) else { return nil }
-    return "The reference places files by an oracle, so its cost is a bound that cannot be built. "
+    return Self.oracleDoubt(of: "The reference")
+  }
+
+  static func oracleDoubt(of design: String) -> String {
+    "\(design) places files by an oracle, so its cost is a bound that cannot be built. "
       + "For the nightly forecast, add --set cdn.edge.forecaster=nightly."
   }
 

@@ -101,7 +101,7 @@ package struct Recommendation {
   package var facts: [Fact] {
     guard let winner else { return [] }
     let facts: [(String, String?)] = [
-      ("Popularity", popularity), ("Quality", quality(winner)), ("Simpler", simpler),
+      ("Popularity", popularity), ("Quality", quality(winner)), ("Simpler", simpler), ("Marginal", marginal(winner)),
       ("Viewers", effectOnViewers(winner)),
       ("Trade-off", timeoutCosts(winner)), ("Certainty", certainty),
       ("Limit", limits(winner)),
@@ -135,13 +135,20 @@ package struct Recommendation {
     }
     let costs = decision.rankedCosts
     let unpriced = costs.indices.filter { decision.objections[$0]?.isOnly(.limit) == true }
-    if decision.isByCost, let rival = unpriced.min(by: { costs[$0] < costs[$1] }), costs[rival] < 0.999 * costs[best],
+    if decision.isByCost, let rival = unpriced.min(by: { costs[$0] < costs[$1] }), costs[rival] < costs[best] - decision.negligibleSaving,
       let upgrade = decision.upgrades[rival]
     {
       let budget = currency.text(costs[best] - costs[rival] + upgrade.monthly)
       clauses.append("\(decision.words(rival)) wins if adding \(upgrade.items) costs under \(budget) a month")
     }
     return clauses.isEmpty ? nil : clauses.joined(separator: "; ")
+  }
+
+  private func marginal(_ best: Int) -> String? {
+    let costs = decision.rankedCosts
+    return decision.marginal.map {
+      "\(decision.words($0)) would save \(currency.text(12 * (costs[best] - costs[$0]))) a year, \(RunWarning.negligible)"
+    }
   }
 
   /// The design with fewer changes, and whether it is as good.
@@ -188,18 +195,12 @@ package struct Recommendation {
     guard decision.showsBill, best != reference,
       results.contains(Metrics.edge.byteHitRatio) || results.contains(Metrics.providers.bytes)
     else { return nil }
-    let metrics = [Metrics.playback.rebufferRatio, Metrics.startupDelays.mean]
-    let changes = metrics.compactMap { metric in decision.change(metric, to: best).map { (metric, $0) } }
-    // Without intervals, a change of under a per cent counts as none.
-    let notable = changes.compactMap { metric, change -> String? in
-      guard let share = change.relativeDifference, abs(share) >= (change.difference.halfWidth == nil ? 0.01 : 0.001),
-        abs(change.difference.mean) > change.difference.halfWidth ?? 0
-      else { return nil }
-      return "\(metric.phrase) \(share < 0 ? "falls" : "rises") by \(DisplayNumber.percent(abs(share), digits: 2))"
+    let notable = decision.assessments[best].viewerChanges.map {
+      "\($0.metric.phrase) \($0.verb)" + ($0.today > 0 ? " by \(DisplayNumber.percent(abs($0.design / $0.today - 1), digits: 2))" : "")
     }
     if !notable.isEmpty { return notable.joined(separator: ", ") }
     // The doubts of the comparison say where viewers were not simulated.
-    guard !changes.isEmpty else { return nil }
+    guard decision.change(Metrics.playback.rebufferRatio, to: best) != nil else { return nil }
     let points = decision.figures(of: Metrics.playback.pictureQuality)
     return "no significant change in rebuffering"
       + (ViewerHarm.differ([points[best], points[reference]])

@@ -19,8 +19,8 @@ package struct RecordedSaving {
     var saving: Double { 12 * (bills.old.total - bills.new.total) }
 
     /// The yearly saving in the upgrades and in some parts of the bill.
-    func saving(in parts: [CostPart]) -> Double {
-      parts.compactMap(MonthlyCostMetrics.metric).reduce(12 * (bills.old.upgradeCost - bills.new.upgradeCost)) {
+    func saving(in parts: [Metric]) -> Double {
+      parts.reduce(12 * (bills.old.upgradeCost - bills.new.upgradeCost)) {
         sum, metric in
         let costs = [bills.old, bills.new].map { $0.mean(metric) }.map { $0.isFinite ? $0 : 0 }
         return sum + 12 * (costs[0] - costs[1])
@@ -28,8 +28,6 @@ package struct RecordedSaving {
     }
   }
 
-  /// The parts of a bill that no traffic changes.
-  private static let fixedParts: [CostPart] = [.storage, .servers, .ports, .fixed, .encoding, .originStorage]
   /// The logarithmic half-width if the two halves agree.
   private static let leastSpread = 0.25
   /// The same for a record with only one week: the median of the least steady record that was studied.
@@ -78,8 +76,8 @@ package struct RecordedSaving {
 
   /// What other weeks may save, in dollars a year; this is no confidence interval.
   package var range: ClosedRange<Double> {
-    let fixed = mean { $0.saving(in: Self.fixedParts) }
-    let ends = Self.ends(of: perYear - fixed, halves: parts.map { $0.saving - $0.saving(in: Self.fixedParts) })
+    let fixed = mean { $0.saving(in: Metric.fixedCosts) }
+    let ends = Self.ends(of: perYear - fixed, halves: parts.map { $0.saving - $0.saving(in: Metric.fixedCosts) })
     return fixed + min(ends.0, ends.1)...fixed + max(ends.0, ends.1)
   }
 
@@ -107,7 +105,7 @@ package struct RecordedSaving {
   }
 
   /// The saving that does not grow with the audience; fills follow the catalog.
-  private var withoutAudience: Double { mean { $0.saving(in: Self.fixedParts + [.fill]) } }
+  private var withoutAudience: Double { mean { $0.saving(in: Metric.fixedCosts + Metric.costs(.fill)) } }
 
   /// The factor on the audience at which the saving would vanish if traffic were proportional to it.
   package var proportionalBreakEven: Double? {

@@ -35,7 +35,7 @@ package struct ShapeOutcomes {
         return criterion.better == .less ? value + (decision.isByCost ? decision.upgradeCost(of: index) : 0) : -value
       }
       if let best = decision.eligible.min(by: { scores[$0] < scores[$1] }),
-        scores[best] < scores[winner] - 1e-9 * abs(scores[winner])
+        scores[best] < scores[winner] - (decision.isByCost ? decision.negligibleSaving : 1e-9 * abs(scores[winner]))
       {
         winners.append((shape, best))
       }

@@ -15,7 +15,7 @@ package struct Assumptions {
 
   let designs: [Design]
   /// What the question adds to the topics that the figures show.
-  package let topics: Set<AnswerTopic>
+  package var topics: Set<AnswerTopic>
   var hasBill = true
   /// What the designs with some names are called.
   package var subject: ([String]) -> String = { _ in "" }
@@ -25,6 +25,29 @@ package struct Assumptions {
 
   /// A part of the bill above this share is worth naming.
   private static let notableShare = 0.05
+  /// Designs whose byte hit ratios are further apart use their caches differently, whatever was varied.
+  private static let notableHitRatios = 0.02
+
+  /// Those of a choice between designs.
+  static func ofChoice(among sides: [ResultFiles.Configuration], subject: @escaping ([String]) -> String) -> Assumptions {
+    let designs = sides.map { Design(name: $0.name, figures: MetricSummary($0.replications), defaults: $0.defaults) }
+    let keys = VariedSettings(sides.map(\.settings)).paths
+    func varies(_ prefixes: String...) -> Bool { keys.contains { key in prefixes.contains(where: key.hasPrefix) } }
+    let cacheKeys = ["policy", "disk", "disk_factor", "admission", "forecaster", "regional", "shield", "hot_titles"]
+    let variesCaches = keys.contains { $0.split(separator: ".").contains { cacheKeys.contains(String($0)) } }
+    let hitRatios = designs.compactMap { $0.figures.mean(Metrics.monthCaches.byteHitRatio) }
+    let owners = designs.count { $0.figures.mean(Metrics.edgeLinks.use) != nil }
+    let variesLadder = varies("catalog.rungs", "catalog.rate_factor", "catalog.max_rate", "catalog.manifest")
+    let all: [(AnswerTopic, Bool)] = [
+      (.bitRate, variesLadder || varies("player", "catalog.codecs")),
+      (.cacheChoice, variesCaches || spread(of: hitRatios) > notableHitRatios),
+      (.codecChoice, varies("catalog.codecs")), (.ladderChoice, variesLadder),
+      (.ownOrVendor, owners > 0 && owners < designs.count),
+    ]
+    return Assumptions(designs: designs, topics: Set(all.filter(\.1).map(\.0)), subject: subject)
+  }
+
+  private static func spread(of values: [Double]) -> Double { (values.max() ?? 0) - (values.min() ?? 0) }
 
   /// Those of a run, whose summary shows peaks and a bit rate.
   package static func ofRun(_ figures: MetricSummary, defaults: [AssumedDefault]) -> Assumptions {
@@ -45,10 +68,12 @@ package struct Assumptions {
   /// - Parameter isBrief: whether it describes only two defaults, and lists the keys of the rest.
   package func facts(isBrief: Bool = false) -> [Fact] {
     let settled = settledKeys
-    let all = designs.flatMap { design in found(in: design).map { (design: design.name, assumed: $0) } }
+    let effects = priceEffects
+    let all = designs.flatMap { design in found(in: design, effects: effects).map { (design: design.name, assumed: $0) } }
       .filter { !settled.contains($0.assumed.key) }
     let byKey = Dictionary(grouping: all, by: \.assumed.key)
-    let items = all.map(\.assumed.key).withoutRepeats.map { key in
+    let ordered = all.map(\.assumed.key).withoutRepeats.sorted { effects[$0] ?? 0 > effects[$1] ?? 0 }
+    let items = ordered.map { key in
       let own = byKey[key] ?? []
       let names = own.map(\.design).withoutRepeats
       let words = own.map(\.assumed.words).withoutRepeats.prefix(3).joined(separator: " and ")
@@ -63,10 +88,10 @@ package struct Assumptions {
     }
     let texts = groups.map { "\($0.words) (\(Self.list($0.keys)))" }
     if isBrief, groups.count > 3 {
-      // What costs nothing can decide a comparison by itself, so it keeps its words first.
-      let order =
-        (groups.indices.filter { groups[$0].words.hasPrefix("free ") || groups[$0].words.hasPrefix(Self.unconverted) }
-        + groups.indices).withoutRepeats
+      // What costs nothing can decide a comparison by itself, so it follows the price with the largest effect.
+      let free = groups.indices.filter { groups[$0].words.hasPrefix("free ") || groups[$0].words.hasPrefix(Self.unconverted) }
+      let largest = effects[ordered[0]] == nil ? [] : [0]
+      let order = (largest + free + Array(groups.indices)).withoutRepeats
       let rest = order.dropFirst(2).sorted().flatMap { groups[$0].keys }
       let brief = order.prefix(2).map { texts[$0] } + ["more defaults (\(Self.list(rest)))"]
       return [Fact("Assumed", brief.joined(separator: ", "))]
@@ -84,6 +109,20 @@ package struct Assumptions {
     return parts.isEmpty ? [] : [Fact("Assumed", parts.joined(separator: "; "))]
   }
 
+  /// By the key of a price, how far apart the designs are in what they pay for it, relative to how far apart their bills are.
+  private var priceEffects: [String: Double] {
+    let bills = designs.map { PriceShares($0.figures) }
+    let negligible = Tolerance.bill.amount(at: bills.first?.total ?? 0)
+    func effect(of isMeant: (PriceShares.Item) -> Bool) -> Double? {
+      let amount = Self.spread(of: bills.map { $0.total * $0.prices.filter(isMeant).map(\.share).reduce(0, +) })
+      return amount > negligible ? amount / max(negligible, Self.spread(of: bills.map(\.total))) : nil
+    }
+    var effects: [String: Double] = [:]
+    for key in bills.flatMap(\.prices).map(\.key).withoutRepeats { effects[key] = effect { $0.key == key } }
+    effects["cdn.prices.owned.disk_per_tb"] = effect { $0.has(Self.diskRents) }
+    return effects
+  }
+
   /// The keys that are no longer guesses, because the scenario meets the figure that they decide.
   private var settledKeys: [String] {
     guard let today = today ?? designs.first.map({ TodayCheck($0.figures) }) else { return [] }
@@ -99,26 +138,31 @@ package struct Assumptions {
       .joined(separator: ", ")
   }
 
-  private func found(in design: Design) -> [AssumedDefault] {
+  private func found(in design: Design, effects: [String: Double]) -> [AssumedDefault] {
     let bill = PriceShares(design.figures)
     let topics = topics.union([.any]).union(hasBill ? Self.topics(of: design.figures, bill) : [])
-    let keys = design.defaults.filter { !topics.isDisjoint(with: $0.topics) }
+    let keys = design.defaults.filter { !topics.isDisjoint(with: $0.topics) }.map {
+      let isRented = $0.key.hasSuffix("_server") && bill.share(of: "server_month") > 0
+      return isRented ? AssumedDefault(key: $0.key, words: $0.words.replacing("free", with: "no purchase price of")) : $0
+    }
     let isMarked = bill.prices.contains { $0.isAssumed && !$0.isDefault }
     let marked = [AssumedDefault(key: "cdn.prices.assumed", words: "all prices")]
     guard hasBill else { return keys + (isMarked && !topics.isDisjoint(with: Self.purchases) ? marked : []) }
     // In a choice between caches, even a small price can decide.
-    let least = topics.contains(.cacheChoice) ? 0.001 : Self.notableShare
+    let least = topics.contains(.cacheChoice) ? Tolerance.bill.bounds.relative : Self.notableShare
     let namesDisks = keys.contains { $0.topics.contains(.diskCost) }
     let isUnconverted = design.figures.mean(Metrics.monthlyCost.unconvertedShare) ?? 0 > 0
     let words = isUnconverted ? Self.unconverted : "a cloud's list prices"
     let listed = bill.prices.filter {
       guard !isUnconverted else { return $0.isDefault && $0.share > 0 }
-      return $0.isDefault && $0.share > least && !(namesDisks && $0.has("storage_per_gb_month", "disk_write_per_gb"))
+      let matters = $0.share > least || effects[$0.key] ?? 0 > Self.notableShare
+      return $0.isDefault && matters && !(namesDisks && $0.has(Self.diskRents))
     }
     return keys + design.figures.parts(Metrics.unpriced.bytes).map { Self.free($0.entity) }
       + listed.map { AssumedDefault(key: $0.key, words: words) } + (isMarked ? marked : [])
   }
 
+  private static let diskRents = ["storage_per_gb_month", "disk_write_per_gb"]
   private static let unconverted = "default prices in dollars, not converted"
   private static let purchases: Set<AnswerTopic> = [.serverCost, .portCost, .diskCost, .reservationCost]
 

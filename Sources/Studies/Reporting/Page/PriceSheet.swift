@@ -4,14 +4,28 @@ import TextFormats
 ///
 /// Each line is proportional to its price, so the script only scales and adds.
 package struct PriceSheet: Sendable {
-  package typealias Line = (subject: String, unit: String, price: Double, today: Double, changed: Double)
+  /// `upgrades` is what the upgrade of the changed side costs at this price, minus that of today.
+  package typealias Line = (subject: String, unit: String, price: Double, today: Double, changed: Double, upgrades: Double)
 
   private let lines: [Line]
   private let currency: Currency
+  private let negligibleShare: Double
 
-  package init(_ lines: [Line], in currency: Currency) {
+  /// - Parameter negligibleShare: bills that differ by a smaller share are the same.
+  package init(_ lines: [Line], in currency: Currency, negligibleShare: Double) {
     self.lines = lines
     self.currency = currency
+    self.negligibleShare = negligibleShare
+  }
+
+  /// The difference of the bills for the first sentence of the page, in which the script replaces it.
+  package var clause: String {
+    let least = negligibleShare * lines.map(\.today).reduce(0, +)
+    let extra = lines.map { $0.changed - $0.today }.reduce(0, +)
+    let amounts = [extra, lines.map(\.upgrades).reduce(extra, +)].map {
+      abs($0) > least ? "\(currency.text(abs($0))) \($0 > 0 ? "more" : "less")" : "the same"
+    }
+    return "the month costs \(amounts[0])" + (amounts[1] == amounts[0] ? "" : ", or \(amounts[1]) after upgrades")
   }
 
   var html: String {
@@ -30,7 +44,7 @@ package struct PriceSheet: Sendable {
     }
     let rows = lines.map { line in
       """
-      <tr data-costs="\(line.today) \(line.changed)"><td><label><span>\(SVGText.escaped(line.subject))</span>\(symbol)\
+      <tr data-costs="\(line.today) \(line.changed) \(line.upgrades)"><td><label><span>\(SVGText.escaped(line.subject))</span>\(symbol)\
       <input type="number" min="0" step="any" value="\(NumberText.shortest(line.price))" autocomplete="off" required \
       readonly> <small>\(SVGText.escaped(line.unit))</small></label></td>\(cells(line.today, line.changed))</tr>
 
@@ -38,8 +52,9 @@ package struct PriceSheet: Sendable {
     }
     let heads = ["today", "with it", "difference"].map { "<th class=\"number\">\($0)</th>" }.joined()
     return """
-      <div class="table brief prices" data-symbol="\(symbol)" data-decimals="\(hasCents ? 2 : 0)">
-      <p class="remark" hidden>Edit a price to recompute both bills. The rest of the page keeps the scenario's prices.</p>
+      <div class="table brief prices" data-symbol="\(symbol)" data-decimals="\(hasCents ? 2 : 0)" \
+      data-negligible="\(negligibleShare)" data-clause="\(SVGText.escaped(clause))">
+      <p class="remark" hidden>Edit a price to recompute both bills and the headline. The rest keeps the scenario's prices.</p>
       <table>
       <thead><tr><th>price</th>\(heads)</tr></thead>
       <tbody>
@@ -52,14 +67,24 @@ package struct PriceSheet: Sendable {
 
   static let script = """
     for (const sheet of document.querySelectorAll(".prices")) {
-      const {symbol, decimals} = sheet.dataset, format = {minimumFractionDigits: decimals, maximumFractionDigits: decimals};
+      const {symbol, decimals, negligible, clause} = sheet.dataset;
+      const format = {minimumFractionDigits: decimals, maximumFractionDigits: decimals};
       const money = amount => isFinite(amount) ? symbol + Math.abs(amount).toLocaleString("en", format) : "?";
       const show = (row, [today, changed]) => {
         const sign = money(changed - today) == money(0) ? "" : changed < today ? "-" : changed > today ? "+" : "";
         [money(today), money(changed), sign + money(changed - today)].forEach((text, i) => row.cells[i + 1].textContent = text);
       };
+      const lead = document.querySelector(".lead"), sentence = lead.textContent;
+      const rounded = size => size >= 1e9 ? size / 1e9 + " billion" : size >= 1e6 ? size / 1e6 + " million"
+        : size.toLocaleString("en", {maximumSignificantDigits: 3}).replace(/[.].$/, "$&0");
+      const headline = ([today, changed, upgrades]) => {
+        const [billed, total] = [changed - today, changed - today + upgrades].map(extra => !isFinite(extra) ? "?"
+          : Math.abs(extra) <= negligible * today ? "the same"
+          : symbol + rounded(+Math.abs(extra).toPrecision(3)) + (extra > 0 ? " more" : " less"));
+        return `the month costs ${billed}` + (total == billed ? "" : `, or ${total} after upgrades`);
+      };
       sheet.oninput = () => {
-        const totals = [0, 0];
+        const totals = [0, 0, 0];
         for (const row of sheet.querySelector("tbody").rows) {
           const field = row.querySelector("input"), factor = field.validity.valid ? field.value / field.defaultValue : NaN;
           const costs = row.dataset.costs.split(" ").map(cost => cost * factor);
@@ -67,6 +92,7 @@ package struct PriceSheet: Sendable {
           show(row, costs);
         }
         show(sheet.querySelector("tfoot tr"), totals);
+        lead.textContent = sentence.replace(clause, () => headline(totals));
       };
       for (const field of sheet.querySelectorAll("input")) field.readOnly = false;
       sheet.querySelector("p").hidden = false;

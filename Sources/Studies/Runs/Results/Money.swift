@@ -1,4 +1,4 @@
-import Findings
+package import Findings
 package import Reporting
 package import Scenarios
 import TextFormats
@@ -32,5 +32,23 @@ extension Currency {
     throw InputError(
       InputPlace(source: other.source, path: "cdn.prices.currency"),
       "costs in \(other.currency) cannot be compared with costs in \(all[0].currency), because nothing is converted")
+  }
+}
+
+extension Metric {
+  /// The monthly costs that no traffic changes, and those that misses and fills cause.
+  package static let fixedCosts = costs(.storage, .servers, .ports, .fixed, .encoding, .originStorage)
+  package static let upstreamCosts = costs(.midgress, .fill, .diskWrites, .backbone, .originTransit)
+
+  package static func costs(_ parts: CostPart...) -> [Metric] { parts.compactMap(MonthlyCostMetrics.metric(of:)) }
+}
+
+extension Replication {
+  private static let costNames = Set(
+    Metrics.all.filter { $0.unit == "$" && ![Metrics.today.bill, Metrics.cost.perViewerHour].contains($0) }.map(\.name))
+
+  /// What stands for a metric that the run lacks: 0 for a cost that its bill does not have, and otherwise NaN.
+  package func absentValue(of metric: String) -> Double {
+    Self.costNames.contains(metric) && value(Metrics.monthlyCost.total)?.isFinite == true ? 0 : .nan
   }
 }

@@ -40,6 +40,24 @@ extension MetricSummary {
         text?.replace(", up to", with: ", with a demand of up to", maxReplacements: 1)
       }
       return text.map { RunWarning(code, configuration: configuration, $0 + advice) }
+    }.map { (warning: RunWarning) in warning.weighed(stake: stake(of: warning.code), bill: mean(Metrics.monthlyCost.total) ?? 0) }
+  }
+
+  /// The most money a month that a warning is about; `nil` if it concerns viewers, or traffic without a price.
+  private func stake(of code: String) -> Double? {
+    let limits = Metrics.visitLimits
+    switch code {
+    case RunWarning.unusedCapacity:
+      return parts(Metrics.unused.monthly).map(\.value).reduce(0, +)
+    case "instant-overflow" where mean(limits.overflowSwing) ?? 0 > 0:
+      // The overflow may double.
+      let paid = mean(Metrics.providerBills.monthlyBill) ?? 0
+      return paid > 0 || mean(Metrics.providers.bytes) == 0 ? paid : nil
+    case "server-spill":
+      let paid = Metric.upstreamCosts.compactMap { mean($0) }.reduce(0, +)
+      return paid > 0 ? mean(limits.spilled).map { paid * $0 / (1 - $0) } : nil
+    default:
+      return nil
     }
   }
 
@@ -73,6 +91,17 @@ extension RunWarning {
     names.count > 3 ? "\(names.count) configurations" : names.joined(separator: " and ")
   }
 
+  /// The end of the text of a warning that only run.json has.
+  package static let negligible = "under \(DisplayNumber.percent(Tolerance.bill.bounds.relative)) of the bill"
+
+  package var isShown: Bool { !text.hasSuffix(Self.negligible) }
+
+  /// The same warning, which says so if it is about a negligible amount of money.
+  package func weighed(stake: Double?, bill: Double) -> RunWarning {
+    guard let stake, stake < Tolerance.bill.amount(at: bill) else { return self }
+    return RunWarning(code, configuration: configuration, "\(text); this concerns \(Self.negligible)")
+  }
+
   static let unusedCapacity = "paid-but-unused"
   package static let coldCache = "cold-cache"
   package static let failedPlugin = "plugin-failed"
@@ -88,7 +117,7 @@ extension [RunWarning] {
   package func lines(isComplete: Bool = false, naming: (([String]) -> String)? = nil) -> [String] {
     let ofMetrics = isComplete ? [] : MetricSummary.warningKinds.map(\.code)
     let keys = map { [$0.code, ofMetrics.contains($0.code) ? "" : $0.text] }
-    let groups = Dictionary(grouping: indices) { keys[$0] }
+    let groups = Dictionary(grouping: indices.filter { self[$0].isShown }) { keys[$0] }
     return keys.withoutRepeats.compactMap { groups[$0]?.map { self[$0] } }.map { warnings in
       let name = naming ?? RunWarning.list
       let names = warnings.compactMap(\.configuration).filter { $0 != ResultFiles.baseName }
@@ -102,9 +131,10 @@ extension [RunWarning] {
   package func pageItems(naming: (([String]) -> String)? = nil) -> [ReportPage.Item] {
     let lines = lines(naming: naming)
     let paragraphs = lines.map { ReportPage.Item.warning($0.capitalisedFirst + ".") }
-    guard count > lines.count else { return paragraphs }
+    let shown = filter(\.isShown)
+    guard shown.count > lines.count else { return paragraphs }
     let columns = ["code", "configuration", "text"]
-    let table = Table(columns, texts: map { [$0.code, $0.configuration ?? "all", $0.text] }, named: columns)
-    return paragraphs + [.foldedTable("All \(count) warnings", table)]
+    let table = Table(columns, texts: shown.map { [$0.code, $0.configuration ?? "all", $0.text] }, named: columns)
+    return paragraphs + [.foldedTable("All \(shown.count) warnings", table)]
   }
 }

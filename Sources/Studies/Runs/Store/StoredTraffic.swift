@@ -53,7 +53,7 @@ struct StoredTraffic {
   mutating func add(_ replications: [Replication], of source: RunSource) {
     for run in replications {
       runs["\(source.input) \(run.number)"] = run.traffic.map {
-        ["unpriced_input": .text(source.unpricedInput), "quantities": $0.json]
+        ["unpriced_input": .text(source.unpricedInput), "quantities": $0.json, "tables": .array(run.tables.map { .text($0.name) })]
       }
     }
   }
@@ -74,7 +74,12 @@ struct StoredTraffic {
   /// A run from the tables, at the prices of a source; `nil` if it has to be simulated again.
   func reusing(_ stored: Replication, madeFrom input: String, for source: RunSource) -> Replication? {
     var run = stored
-    run.traffic = Quantities(json: runs["\(input) \(run.number)"]?["quantities"])
+    let entry = runs["\(input) \(run.number)"]
+    run.traffic = Quantities(json: entry?["quantities"])
+    // The folder also has the tables that only other runs made.
+    if case .array(let names)? = entry?["tables"] {
+      run.tables = names.compactMap { name in stored.tables.first { $0.name == name.plainText } }
+    }
     guard input != source.input else { return run }
     let scenario = source.file.scenario
     let identity = RunIdentity(seed: UInt64(scenario.seed), replication: run.number)

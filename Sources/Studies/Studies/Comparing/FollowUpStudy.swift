@@ -184,7 +184,7 @@ struct FollowUpStudy {
         let name = decision.name(candidate)
         guard let file = known[name]?.file else { return }
         if audience == 1, period == file.scenario.warmup.seconds..<file.scenario.duration.seconds {
-          for run in decision.runs[candidate].prefix(study.replications) {
+          for run in decision.candidates.configurations[candidate].replications {
             results.extra.add(run, of: part.name(of: name), under: nil, input: "")
           }
           continue

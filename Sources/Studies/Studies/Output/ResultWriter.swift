@@ -57,6 +57,7 @@ package struct ResultWriter {
     names.append(ResultFiles.manifestName)
     if scenario?.kind == .platform { names.append("bill.csv") }
     if scenario?.cdn.edge.listed.isEmpty == false { names.append("sites.csv") }
+    if kind == .whatIf { names += WhatIfStudy.scenarioNames }
     if hasPage { names.append(ReportFiles.pageName) }
     var isRepeat = false
     if kind != .headroom, case .array(let runs)? = try RunManifest.readIfIntact(in: directory.path)?.root.value["runs"]

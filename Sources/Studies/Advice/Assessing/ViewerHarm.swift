@@ -1,24 +1,25 @@
+import Findings
 import Reporting
 import Runs
 import SimEngine
 
-/// The tolerances within which a configuration does no more harm than another.
+/// Tests whether a configuration does more harm than another, beyond the tolerance and the noise.
 enum ViewerHarm {
   /// The values of the best and of the other configuration, by replication.
   typealias Pair = (best: [Double], other: [Double])
 
-  /// The share of an event's traffic that a design may hold back beyond the best one; it costs about a point of quality.
-  static let toleratedThrottling = 0.03
+  /// In points of 100.
+  static let shownQualityChange = 0.1
+  private static let poissonDeviations = 3.0
 
   /// Whether some video qualities are far enough apart to be shown.
   static func differ(_ qualities: [Double]) -> Bool {
     let known = qualities.filter(\.isFinite)
-    return (known.max() ?? 0) - (known.min() ?? 0) >= 0.1
+    return (known.max() ?? 0) - (known.min() ?? 0) >= shownQualityChange
   }
 
-  /// Whether a share is higher than the best one by a tenth of that, and by some amount.
-  static func isHigher(_ shares: Pair, byMoreThan least: Double) -> Bool {
-    certainChange(shares).map { best, change in change > 0.1 * best && change > least } ?? false
+  static func isHigher(_ shares: Pair, beyond tolerance: Tolerance) -> Bool {
+    certainChange(shares).map { best, change in change > tolerance.amount(at: best) } ?? false
   }
 
   /// `nil` unless video quality is lower by more than the tolerated points.
@@ -27,9 +28,8 @@ enum ViewerHarm {
     return "video quality \(DisplayNumber.significant(-change, digits: 2)) points lower"
   }
 
-  /// `nil` unless rebuffering is both 10 % and 0.01 points higher.
   static func reason(rebuffering: Pair) -> String? {
-    guard isHigher(rebuffering, byMoreThan: 0.0001), let (_, change) = certainChange(rebuffering) else { return nil }
+    guard isHigher(rebuffering, beyond: .rebuffering), let (_, change) = certainChange(rebuffering) else { return nil }
     return "rebuffering \(DisplayNumber.significant(100 * change, digits: 2)) points higher"
   }
 
@@ -49,22 +49,22 @@ enum ViewerHarm {
     let more = Estimate(known: counts.other).mean
     guard more - fewer > least else { return nil }
     let exceedsInterval = counts.best.count > 1 && certainChange(counts) != nil
-    let exceedsNoise = more - fewer > 3 * (weight * (more + fewer)).squareRoot()
+    let exceedsNoise = more - fewer > poissonDeviations * (weight * (more + fewer)).squareRoot()
     return exceedsInterval || exceedsNoise && zip(counts.best, counts.other).allSatisfy(<) ? more - fewer : nil
   }
 
-  /// `nil` unless late publication loses more plays, by over 0.1 % of the sessions.
+  /// `nil` unless late publication loses more plays.
   ///
   /// Late titles are rare and lose many plays at once, so the mean counts even if its interval includes zero.
   static func reason(lostPlays: Pair, of sessions: Double) -> String? {
     let change = Estimate(known: lostPlays.other).mean - Estimate(known: lostPlays.best).mean
-    guard change > 0.001 * sessions else { return nil }
+    guard change > Tolerance.lostSessions.amount(at: sessions) else { return nil }
     return "\(DisplayNumber.significant(change, digits: 2)) more plays lost to late publication"
   }
 
-  /// The rise in a count of titles; `nil` unless it is over 5 % of all titles.
+  /// The rise in a count of titles; `nil` within the tolerance.
   static func gap(in counts: Pair, ofTitles titles: Double) -> Double? {
-    guard let (_, change) = certainChange(counts), change > max(1, 0.05 * titles) else { return nil }
+    guard let (_, change) = certainChange(counts), change > Tolerance.lateTitles.amount(at: titles) else { return nil }
     return change
   }
 

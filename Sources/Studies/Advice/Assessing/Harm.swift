@@ -7,6 +7,7 @@ import SimEngine
 /// One way in which a design can be worse than another, and that money does not cure.
 struct Harm {
   let kind: Objection.Kind
+  let metric: Metric
   /// The one of some designs that the others must match; `nil` where they only have to match the reference.
   var standard: ([Int]) -> Int? = { _ in nil }
   /// How a design is worse than a standard; `nil` within the tolerance or the noise.
@@ -42,9 +43,11 @@ extension ComparisonResults {
     _ kind: Objection.Kind, in metric: Metric, leaders: [Metric]? = nil,
     excess: @escaping (ViewerHarm.Pair) -> String?
   ) -> Harm {
-    let values = values(of: metric)
+    // A design without failures or events has no such shares, and serves everyone.
+    let absent = Metrics.unserved.all.contains(metric) ? 0 : Double.nan
+    let values = values(of: metric).map { $0.map { $0.isNaN ? absent : $0 } }
     return Harm(
-      kind: kind, standard: { best(by: leaders ?? [metric], among: $0) }, excess: { excess((values[$1], values[$0])) })
+      kind: kind, metric: metric, standard: { best(by: leaders ?? [metric], among: $0) }, excess: { excess((values[$1], values[$0])) })
   }
 
   private static func percent(_ shares: [Double]) -> String {
@@ -92,12 +95,12 @@ extension ComparisonResults {
     }
     let ofRequests = shown.filter { $0.name == Metrics.gatewayCalls.failedShare.name }.map { metric in
       let failures = harm(.work, in: metric) { shares in
-        ViewerHarm.isHigher(shares, byMoreThan: 0.001) ? "\(Self.percent(shares.other)) of requests failed" : nil
+        ViewerHarm.isHigher(shares, beyond: .failedShare) ? "\(Self.percent(shares.other)) of requests failed" : nil
       }
       // A design that turns viewers away has fewer requests that could fail.
       let viewers = lostAtStart
       return Harm(
-        kind: .work, standard: failures.standard,
+        kind: .work, metric: metric, standard: failures.standard,
         excess: { design, standard in viewers.excess(standard, design) == nil ? failures.excess(design, standard) : nil
         })
     }
@@ -108,23 +111,23 @@ extension ComparisonResults {
 
   private var unservedViewers: Harm {
     let periods = [
-      (Metrics.unserved.shareInOutages, 0.001, "the demand in the outage"),
-      (Metrics.unserved.share, 0.0001, "the month's demand"),
+      (Metrics.unserved.shareInOutages, Tolerance.failedShare, "the demand in the outage"),
+      (Metrics.unserved.share, .unservedInMonth, "the month's demand"),
     ]
-    let harms = periods.map { metric, least, period in
+    let harms = periods.map { metric, tolerance, period in
       harm(.viewers, in: metric) { shares in
-        ViewerHarm.isHigher(shares, byMoreThan: least) ? "\(Self.percent(shares.other)) of \(period) unserved" : nil
+        ViewerHarm.isHigher(shares, beyond: tolerance) ? "\(Self.percent(shares.other)) of \(period) unserved" : nil
       }
     }
     return Harm(
-      kind: .viewers, standard: harms[1].standard,
+      kind: .viewers, metric: Metrics.unserved.share, standard: harms[1].standard,
       excess: { design, standard in harms.lazy.compactMap { $0.excess(design, standard) }.first })
   }
 
   /// A cache run has no video quality that would show this.
   private var throttledViewers: Harm {
     harm(.viewers, in: Metrics.unserved.throttledShare) { shares in
-      guard ViewerHarm.isHigher(shares, byMoreThan: ViewerHarm.toleratedThrottling) else { return nil }
+      guard ViewerHarm.isHigher(shares, beyond: .throttling) else { return nil }
       return "\(Self.percent(shares.other)) of an event's traffic throttled"
     }
   }
@@ -132,25 +135,26 @@ extension ComparisonResults {
   /// The services exist to start sessions, so their designs must match the best one, and have no relative tolerance.
   private var lostAtStart: Harm {
     let metric = Metrics.viewers.leftAtStartup
-    var harm = lostViewers(metric, "before the start", tolerance: variesServices ? 0 : 0.1)
+    var harm = lostViewers(metric, "before the start", isStrict: variesServices)
     if variesServices { harm.standard = { best(by: [metric], among: $0) } }
     return harm
   }
 
-  private var lostInPlayback: Harm { lostViewers(Metrics.viewers.leftInStall, "while rebuffering", tolerance: 0.1) }
+  private var lostInPlayback: Harm { lostViewers(Metrics.viewers.leftInStall, "while rebuffering") }
 
-  private func lostViewers(_ metric: Metric, _ when: String, tolerance: Double) -> Harm {
+  private func lostViewers(_ metric: Metric, _ when: String, isStrict: Bool = false) -> Harm {
     let lost = values(of: metric)
     let sessions = Ranking(Metrics.arrivals.sessions, of: self).means
     let sampleRate = values(of: Metrics.viewerSample.rate).joined().filter(\.isFinite).max() ?? 1
     return Harm(
-      kind: .viewers,
+      kind: .viewers, metric: metric,
       excess: { design, standard in
         // Scenario files may have different audiences.
-        let expected = lost[standard].map { $0 * sessions[design] / sessions[standard] }
+        let expected = lost[standard].map { $0 * sessions[design] / max(1, sessions[standard]) }
+        let usualShare = isStrict ? 0 : Estimate(known: expected).mean / sessions[design]
         let more = ViewerHarm.moreLostViewers(
           (expected, lost[design]), weight: sampleRate / Double(replications),
-          beyond: max(0.001 * sessions[design], tolerance * Estimate(known: expected).mean))
+          beyond: sessions[design] * Tolerance.failedShare.amount(at: usualShare))
         return more.map { "\(DisplayNumber.count($0.rounded(.up))) more viewers lost \(when)" }
       })
   }
