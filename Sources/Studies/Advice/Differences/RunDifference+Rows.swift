@@ -21,11 +21,19 @@ extension RunDifference {
     var note = ""
     let text: (Double) -> String
 
-    /// Whether it differs by more than a share of its value, and by more than an absolute amount.
-    func differs(by share: Double = 0.01, atLeast least: Double = 0) -> Bool {
-      guard today.isFinite, changed.isFinite else { return changed > least }
-      return abs(changed - today) > max(least, share * abs(today)) && text(today) != text(changed)
+    func differs(beyond least: Tolerance = Tolerance()) -> Bool {
+      guard today.isFinite, changed.isFinite else { return changed > 0 || importance == .essential }
+      return abs(changed - today) > least.amount(at: today) && text(today) != text(changed)
     }
+  }
+
+  /// The differences that are worth a row; they judge nothing.
+  private enum Shown {
+    static let amount = Tolerance(relative: 0.01)
+    static let hitRatio = Tolerance(absolute: 0.005)
+    /// It comes from a sample of the segments.
+    static let originPeak = Tolerance(relative: 0.1)
+    static let percentages = Tolerance.bill.bounds.relative..<10
   }
 
   /// - Parameter absent: the value of a side that does not have the metric.
@@ -45,14 +53,12 @@ extension RunDifference {
 
   private static func relativeChange(_ values: [Double]) -> String {
     let change = values[1] / values[0] - 1
-    guard (0.000_5..<10).contains(abs(change)) else { return "" }
+    guard Shown.percentages.contains(abs(change)) else { return "" }
     return (change > 0 ? "+" : "") + DisplayNumber.percent(change, digits: change < -0.99 ? 3 : 2)
   }
 
   var bill: Row { row("Bill a month", Metrics.monthlyCost.total, .essential) }
-  var hitRatio: Row { row("Byte hit ratio", Metrics.monthCaches.byteHitRatio) }
-  var quality: Row { row("Video quality (estimate)", Metrics.playback.pictureQuality) }
-  var throttled: Row { row("Held back by full links", Metrics.unserved.throttledShare, absent: 0) }
+  var target: Double { changed.mean(Metrics.capacity.target) ?? 1 }
 
   var unserved: Row {
     let hours = [today, changed].map { ($0.mean(Metrics.unserved.share) ?? 0) * ($0.mean(Metrics.usage.hours) ?? 0) }
@@ -70,79 +76,44 @@ extension RunDifference {
     return row(label, Metrics.providers.peakTraffic, of: name, absent: 0)
   }
 
-  /// The rows of two cache runs that change or are at a limit, and the bill.
+  /// The rows of two cache runs that change; the bill is the last.
   var monthRows: [Row] {
     let usage = Metrics.usage
-    let rates = [today, changed].map { 8 * ($0.mean(usage.traffic) ?? 0) / (3_600 * ($0.mean(usage.hours) ?? 0)) }
     let demand = [
       row("Peak viewers", usage.peakViewers), row("Peak traffic", usage.peakTraffic, .detail),
       row("Traffic a month", usage.traffic),
-      Row(label: "Mean bit rate", today: rates[0], changed: rates[1], note: Self.relativeChange(rates)) {
-        DisplayNumber.amount($0, "bit/s")
-      },
     ]
     let costs = vendors.map { row("Paid to \($0)", Metrics.providerBills.monthlyBill, of: $0, .detail, absent: 0) }
     let unused = row("Unused commitments", Metrics.providerBills.unusedCommitment, absent: 0)
-    var rows = (demand + vendors.map(peak)).filter { $0.differs() }
-    rows += [quality].filter { $0.differs(by: 0, atLeast: 0.5) }
-    rows += [hitRatio].filter { $0.differs(by: 0, atLeast: 0.005) }
-    rows += [row("Origin peak", Metrics.origin.peakTraffic, .detail)].filter { $0.differs(by: 0.1) }
-    rows += limits + [unserved].filter { $0.differs(atLeast: 1) }
-    return rows + (costs + [unused]).filter { $0.differs() } + [bill]
+    let quality = row("Video quality (estimate)", Metrics.playback.pictureQuality)
+    let groups: [([Row], Tolerance)] = [
+      (demand + vendors.map(peak), Shown.amount), ([quality], Tolerance(absolute: ViewerHarm.shownQualityChange)),
+      ([row("Byte hit ratio", Metrics.monthCaches.byteHitRatio)], Shown.hitRatio),
+      ([row("Origin peak", Metrics.origin.peakTraffic, .detail)], Shown.originPeak), (limits, .load),
+      ([unserved], Shown.amount), (costs + [unused], Shown.amount), ([bill], Tolerance()),
+    ]
+    return groups.flatMap { rows, least in rows.filter { $0.differs(beyond: least) } }
   }
 
-  /// Of each kind of resource, the one that is busiest with the change, if it is above the target on either side.
-  var limits: [Row] {
-    let target = changed.mean(Metrics.capacity.target) ?? 1
-    var rows: [Row] = []
-    for metric in Metrics.all {
+  /// Of each kind of resource, the busiest with the change if it is above the target on either side, and today's worst overload.
+  private var limits: [Row] {
+    let sides = [today.loads, changed.loads]
+    return Metrics.all.flatMap { metric -> [Row] in
       for case .use(let words) in metric.shown {
-        let label = String(changed.placed(words, metric).trimmingPrefix("the ")).capitalisedFirst
-        var row = row(label, metric, of: changed.parts(metric).first?.entity ?? "all")
-        guard row.changed.isFinite, row.changed > target || row.today > target else { continue }
-        row.note = row.changed > 1.005 ? "OVERLOADED" : row.changed >= 0.995 ? "FULL" : ""
-        row.importance = row.note.isEmpty ? .normal : .essential
-        rows.append(row)
+        let loads = sides.map { $0.filter { $0.metric == metric } }
+        let entities = (loads[1].prefix(1) + loads[0].prefix(1).filter(\.isOverloaded)).map(\.entity).withoutRepeats
+        return entities.compactMap { entity in
+          let pair = loads.map { $0.first { $0.entity == entity } }
+          guard pair.contains(where: { $0?.use ?? 0 > target }) else { return nil }
+          return Row(
+            label: String(words.replacing("{where}", with: entity).trimmingPrefix("the ")).capitalisedFirst,
+            today: pair[0]?.use ?? .nan, changed: pair[1]?.use ?? .nan,
+            importance: pair.contains { $0?.isOverloaded == true } ? .essential : .normal,
+            note: pair[1]?.isOverloaded == true ? "OVERLOADED" : pair[1]?.isFull == true ? "FULL" : ""
+          ) { DisplayNumber.percent($0) }
+        }
       }
-    }
-    return rows
-  }
-
-  /// The viewers of the changed side who leave or never start, beyond today's share; 0 within the sampling error.
-  var lostViewers: Double {
-    let viewers = Metrics.viewers
-    func sums(_ metrics: Metric...) -> [Double] { [today, changed].map { metrics.compactMap($0.total).reduce(0, +) } }
-    let rates = sums(Metrics.viewerSample.rate).map { max(1, $0) }
-    // The usual exits grow with the sessions at the start, and with the viewing time after it.
-    let kinds = [
-      (sums(viewers.leftAtStartup), sums(Metrics.arrivals.sessions)),
-      (sums(viewers.leftInStall, viewers.leftAfterJump), sums(Metrics.playback.hoursPlayed)),
-    ]
-    var excess = 0.0
-    var variance = 0.0
-    for (lost, exposure) in kinds {
-      let growth = exposure[1] / max(1, exposure[0])
-      excess += lost[1] - lost[0] * growth
-      variance += lost[1] * rates[1] + lost[0] * rates[0] * growth * growth
-    }
-    return excess > 2 * variance.squareRoot() ? excess : 0
-  }
-
-  /// The rows of two played runs that differ by more than their sampling errors.
-  var viewerRows: [Row] {
-    let metrics: [(String, Metric, least: Double)] = [
-      ("bit rate", Metrics.playback.meanBitrate, 0), ("rebuffering", Metrics.playback.rebufferRatio, 0.000_5),
-      ("start-up time", Metrics.startupDelays.mean, 0.2),
-    ]
-    return metrics.compactMap { label, metric, least in
-      let errors = [today, changed].compactMap { SamplingErrorMetrics.error(of: metric).flatMap($0.total) }
-      let noise = MetricSummary.studentOfSubsamples * errors.reduce(0) { $0 + $1 * $1 }.squareRoot()
-      let row = row(label, metric, .essential)
-      return row.differs(by: 0.03, atLeast: max(least, noise)) ? row : nil
+      return []
     }
   }
-}
-
-extension MetricSummary {
-  fileprivate func total(_ metric: Metric) -> Double? { mean(metric) }
 }

@@ -23,7 +23,7 @@ extension CompareStudy {
       guard file.scenario.kind == first.kind else {
         throw InputError(InputPlace(source: file.path, path: "kind"), "a cluster cannot be compared with a platform")
       }
-      let keys = differences(Scenario.settings.resolved(first), Scenario.settings.resolved(file.scenario), at: "")
+      let keys = first.keys(thatDifferFrom: file.scenario).filter { ScenarioKey($0).role == .assumption || $0 == "live" }
         .filter { key in [first, file.scenario].allSatisfy { matters(key, in: $0) } }
       guard !keys.isEmpty else { continue }
       WarningLog.post(
@@ -69,8 +69,14 @@ extension CompareStudy {
     guard key.hasPrefix("cdn.") else { return true }
     return scenario.cdn.edge.ownsSites && !UnusedKeys(scenario).all.contains { (key + ".").hasPrefix($0.key + ".") }
   }
+}
 
-  /// The assumptions other than prices in which two resolved scenarios differ.
+extension Scenario {
+  /// The keys other than prices and labels in which two scenarios differ.
+  func keys(thatDifferFrom other: Scenario) -> [String] {
+    Self.differences(Self.settings.resolved(self), Self.settings.resolved(other), at: "")
+  }
+
   private static func differences(_ one: JSONValue, _ other: JSONValue, at path: String) -> [String] {
     guard one != other,
       !["name", "description", "output", "vary", "replications", "today", "cdn.prices", "cdn.capacity"].contains(path)
@@ -85,7 +91,7 @@ extension CompareStudy {
     case (.array(let items), .array(let others)) where path == "live":
       guard items.count == others.count else { return [path] }
       return items.indices.flatMap { differences(items[$0], others[$0], at: "\(path).\($0)") }
-    default: return ScenarioKey(path).role == .assumption ? [path] : []
+    default: return [path]
     }
   }
 }

@@ -16,13 +16,14 @@ struct WhatIfReport {
   let folder: ResultFolder
 
   func write(to directory: OutputDirectory) throws {
-    let table = ReportPage.Item.markedTable(answer.table())
+    let table = answer.table()
     let remarks = answer.remarks + (answer.playCommand.map { ["\(DifferenceAnswer.playHint) \($0)"] } ?? [])
     let notes = [.facts(answer.facts())] + remarks.map(ReportPage.Item.remark) + answer.warnings.pageItems()
+    let body: [ReportPage.Item] = table.rows.isEmpty ? notes : [.sideBySide([.markedTable(table)], notes)]
     let chart = chart
     let scenarios = [("changed.json", "the scenario with the change"), ("today.json", "the same without it")]
     let sections: [ReportPage.Section] = [
-      .init("", [.lead(answer.sentence), .sideBySide([table], notes)] + (chart.map { [.wide($0)] } ?? [])),
+      .init("", [.lead(answer.sentence)] + body + (chart.map { [.wide($0)] } ?? [])),
       .init("The monthly bill", [.prices(answer.month.priceSheet)]),
       .init("Files", [.links(scenarios + DataPackage.simulation.links(to: folder.contains))], isFolded: true),
     ]

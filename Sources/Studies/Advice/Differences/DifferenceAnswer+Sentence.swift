@@ -1,0 +1,64 @@
+import Findings
+import Reporting
+import Runs
+
+extension DifferenceAnswer {
+  /// What is overloaded or lost, the largest change for viewers, and then the money.
+  package var sentence: String {
+    var effects = losses + namedChanges.map(words)
+    if effects.isEmpty, overload == nil, assessment.harms.isEmpty, let played, played.hasLikeAudiences {
+      effects = ["viewers see no difference\(played.scope)"]
+    }
+    let clauses = [overload, Purchase.list(effects + [month.priceSheet.clause]) + doubt]
+    return "With \(subject), \(clauses.compactMap(\.self).joined(separator: "; "))."
+  }
+
+  /// The harms of the month that the sentence has.
+  var namedHarms: [Metric] { [Metrics.unserved.share] + namedChanges.map(\.metric) }
+
+  private var overload: String? {
+    let all = assessment.overloads
+    guard let (load, isWorse) = all.first else {
+      return month.today.loads.first(where: \.isOverloaded).map { "\($0.name) is no longer overloaded" }
+    }
+    let others = all.count > 1 ? " (one of \(all.count) overloads)" : ""
+    return "\(load.name) is \(isWorse ? "" : "still ")overloaded: it needs \(load.need)\(others)"
+  }
+
+  private var losses: [String] {
+    var losses: [String] = []
+    if let played, let lost = played.lostViewers(inOutage: addsOutage) {
+      let count = DisplayNumber.count(lost.rounded(.up).rounded(toDigits: 2))
+      losses.append("about \(count) \(count == "1" ? "viewer gives" : "viewers give") up\(played.scope)")
+    }
+    if assessment.isHarmed(in: Metrics.unserved.share) {
+      losses.append("\(month.unserved.text(month.unserved.changed)) viewing hours are not served")
+    }
+    return losses
+  }
+
+  /// The largest change, and the largest loss if that change is a gain.
+  private var namedChanges: [ViewerChange] {
+    let ofMonth = assessment.pictureHarms
+    // A lower bit rate is the cause of such a harm, and no further one.
+    let ofPlayers = (played?.changes ?? []).filter {
+      $0.metric != Metrics.playback.meanBitrate || !assessment.isHarmed(in: Metrics.playback.pictureQuality)
+    }
+    // Where viewers are lost, the means of those who stay can improve.
+    let hasLosses = !losses.isEmpty || overloadsLink
+    let all = (ofMonth + ofPlayers).filter { $0.isWorse || !hasLosses }.sorted { $0.size > $1.size }
+    return all.prefix(1).filter { !$0.isWorse } + all.filter(\.isWorse).prefix(1)
+  }
+
+  private func words(for change: ViewerChange) -> String {
+    let text = month.row(change.words, change.metric).text
+    return "\(change.words) \(change.verb) from \(text(change.today)) to \(text(change.design))"
+  }
+
+  /// Follows the money.
+  private var doubt: String {
+    let kinds = assessment.doubts.map(\.kind.rawValue)
+    guard kinds.isEmpty else { return ", but only in theory: the new design is \(Purchase.list(kinds))" }
+    return PrefillCheck.warnings(of: [assessment]).contains(where: \.isShown) ? ", which may not last" : ""
+  }
+}
