@@ -149,6 +149,31 @@ struct WhatIfTests {
     #expect(answer.contains("estimated video quality falls from") == (tolerated == 1), "\(answer)")
   }
 
+  @Test("a reused folder equals a fresh one, is no output for its own scenarios, and names its command", .long)
+  func slowTierFolder() throws {
+    try ask("--set live=[] --outage south:for=10min")
+    try ask("--set live=[] --growth 50%")
+    try run("what-if tv.json --set live=[] --growth 50% -o new -j 1")
+    let (reused, fresh) = try (scratch.files("out"), scratch.files("new"))
+    #expect(reused.keys.sorted() == fresh.keys.sorted())
+    #expect(fresh.keys.filter { $0.hasSuffix(".csv") && fresh[$0] != reused[$0] } == [])
+    #expect(try call("what-if out/changed.json --outage south -o out").errors.unwrapped.contains("is an input"))
+    #expect(try scratch.files("out") == reused)
+    #expect(try call("report out").errors.contains("simrun what-if tv.json"))
+    try run("headroom tv.json --set live=[] -o plan -j 1")
+    #expect(try call("report plan").errors.contains("simrun headroom tv.json"))
+  }
+
+  @Test("players show what a cache run cannot", .long, arguments: [
+    ("--change live.one.latency=12s --change live.one.segment=2s", "live latency falls from"),
+    ("--set live=[] --change cdn.edge.disk=1GB", "start-up time rises from"),
+    ("--set live=[] --change network.origin_link=20Mbps", "the origin link is overloaded: .*(give up|rises|falls)"),
+  ])
+  func slowTierPlay(change: String, expected: String) throws {
+    let answer = try ask("--play --set viewers.memberships=12000 \(change)").unwrapped
+    #expect(try answer.contains(Regex(expected)), "\(answer)")
+  }
+
   @Test("a region keeps its own shares")
   func regionShares() throws {
     let answer = try ask(

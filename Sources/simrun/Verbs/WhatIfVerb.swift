@@ -43,7 +43,7 @@ enum WhatIfVerb {
     ],
     options: questions + ScenarioOptions.options.filter { !["until", "exact"].contains($0.name) }
       + PluginOptions.options + [
-        .flag("play", "Simulate the players of an event or an outage even if that takes over ten cache runs."),
+        .flag("play", "Simulate the players of the worst hour for any change, however long that takes."),
         .value("out", "DIR", short: "o", completion: .folder, "Output folder; reports/NAME-what-if by default."),
         ForceOption.folder, .flag("no-html", "No report.html and no chart."),
         .flag("quiet", short: "q", "No progress and no summary."), SummaryOption.verbose,
@@ -80,6 +80,8 @@ enum WhatIfVerb {
     }
     let finished = try StudyOptions.run(.whatIf, named: "\(today.scenario.name)-what-if", invocation) {
       scheduler, writer in
+      // A step may already simulate.
+      for name in WhatIfStudy.scenarioNames { try OpenedFiles.checkWritable(writer.directory.path(of: name)) }
       for (origin, step) in steps {
         change.origin = origin
         try step(&change) { try WhatIfStudy.run(today: today, on: scheduler) }

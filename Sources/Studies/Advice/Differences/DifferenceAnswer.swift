@@ -1,7 +1,7 @@
 import Findings
 package import Reporting
 package import Runs
-package import ScenarioFiles
+import ScenarioFiles
 import Scenarios
 import SimEngine
 package import TextFormats
@@ -44,10 +44,6 @@ package struct DifferenceAnswer {
   package var changesCaches: Bool { assumptions.topics.contains(.cacheChoice) }
   /// Whether the change overloads a link, or adds to its overload; players do not feel the ratings of hardware.
   package var overloadsLink: Bool { assessment.overloads.contains { $0.isWorse && !Metrics.hardware.all.contains($0.load.metric) } }
-
-  package static func words(for override: ScenarioOverride, in file: ScenarioFile) -> String {
-    SettingWords.setting(ResultFiles.Configuration(file).named(override.path), override.value).shortened(to: 80)
-  }
 
   /// - Parameter limit: the rows to keep, besides essential ones.
   package func table(limit: Int = .max) -> MarkedTable {

@@ -98,22 +98,18 @@ extension RunDifference {
   /// Of each kind of resource, the busiest with the change if it is above the target on either side, and today's worst overload.
   private var limits: [Row] {
     let sides = [today.loads, changed.loads]
-    return Metrics.all.flatMap { metric -> [Row] in
-      for case .use(let words) in metric.shown {
-        let loads = sides.map { $0.filter { $0.metric == metric } }
-        let entities = (loads[1].prefix(1) + loads[0].prefix(1).filter(\.isOverloaded)).map(\.entity).withoutRepeats
-        return entities.compactMap { entity in
-          let pair = loads.map { $0.first { $0.entity == entity } }
-          guard pair.contains(where: { $0?.use ?? 0 > target }) else { return nil }
-          return Row(
-            label: String(words.replacing("{where}", with: entity).trimmingPrefix("the ")).capitalisedFirst,
-            today: pair[0]?.use ?? .nan, changed: pair[1]?.use ?? .nan,
-            importance: pair.contains { $0?.isOverloaded == true } ? .essential : .normal,
-            note: pair[1]?.isOverloaded == true ? "OVERLOADED" : pair[1]?.isFull == true ? "FULL" : ""
-          ) { DisplayNumber.percent($0) }
-        }
-      }
-      return []
+    func busiest(_ loads: [ResourceLoad]) -> [ResourceLoad] {
+      loads.map(\.metric).withoutRepeats.compactMap { kind in loads.first { $0.metric == kind } }
+    }
+    return (busiest(sides[1]) + busiest(sides[0]).filter(\.isOverloaded)).map(\.words).withoutRepeats.compactMap { words in
+      let pair = sides.map { $0.first { $0.words == words } }
+      guard pair.contains(where: { $0?.use ?? 0 > target }) else { return nil }
+      return Row(
+        label: String(words.trimmingPrefix("the ")).capitalisedFirst,
+        today: pair[0]?.use ?? .nan, changed: pair[1]?.use ?? .nan,
+        importance: pair.contains { $0?.isOverloaded == true } ? .essential : .normal,
+        note: pair[1]?.isOverloaded == true ? "OVERLOADED" : pair[1]?.isFull == true ? "FULL" : ""
+      ) { DisplayNumber.percent($0) }
     }
   }
 }

@@ -1,0 +1,85 @@
+import Advice
+import Findings
+import Platform
+import Runs
+import ScenarioFiles
+import Scenarios
+import SimEngine
+
+extension WhatIfStudy {
+  /// The smaller sample of players is taken if the larger would take too long.
+  private static let sampleSizes = [800.0, 300]
+  /// Players are simulated if they are expected to take no longer than so many cache runs.
+  private static let mostCacheRuns = 10.0
+  /// Audiences are alike if their shares of live sessions are at most this far apart.
+  private static let likeLiveShares = 0.02
+  /// Of caches that start empty.
+  private static let leastHistory = SimDuration.week
+
+  /// Adds what viewers see to the answer, or else how to find out.
+  ///
+  /// Without `--play`, that is only for what a cache run cannot judge: events, full links and the latency of a channel.
+  /// - Parameter keys: those in which the sides differ.
+  func play(
+    _ events: [Occurrence], changing keys: [String], after cacheRuns: [Replication], on scheduler: RunScheduler,
+    into answer: inout DifferenceAnswer
+  ) throws {
+    let changesChannel = keys.contains { $0.hasPrefix("live.") && ScenarioKey($0).role == .choice }
+    guard playCommand == nil || !events.isEmpty || changesChannel || answer.overloadsLink else { return }
+    if let plugin = sides.lazy.compactMap(\.scenario.pluginSetting).first {
+      return answer.remarks.append("Players cannot be simulated with \(plugin).")
+    }
+    let period = PlayedPeriod(of: events, sides: sides.map(\.scenario), changed: cacheRuns[1])
+    let changesCaches = answer.changesCaches || keys.contains { Feature.of(key: $0)?.keepsRequests == true }
+    let hasHistory = changesCaches || cacheRuns.contains(where: Self.overloadsUpstream)
+    let samples = Self.sampleSizes.lazy.map { players in
+      Self.paired(
+        zip(sides, cacheRuns).map { side, run in
+          let file = period.scenario(of: side, after: run, players: players, hasHistory: hasHistory)
+          return changesCaches ? file.changed(Self.removePrefill) : file
+        })
+    }
+    let budget = playCommand == nil ? .infinity : Self.mostCacheRuns * Self.seconds(sides[0])
+    guard let files = samples.first(where: { $0.map(Self.seconds).reduce(0, +) <= budget }) else {
+      answer.playCommand = playCommand
+      return
+    }
+    let runs = try Self.run(zip(Self.names, files).map { RunSource(name: "\($0), played", file: $1) }, on: scheduler)
+    let liveShares = files.map { file in
+      let live = ViewerSample.expectedLive(file.scenario).sessions
+      return live / max(1, live + ViewerSample.expectedSessions(file.scenario))
+    }
+    answer.played = PlayedDifference(
+      RunDifference(results(of: runs)), time: period.time, part: period.part,
+      hasLikeAudiences: abs(liveShares[0] - liveShares[1]) <= Self.likeLiveShares)
+    answer.remarks += period.remarks
+  }
+
+  private static func overloadsUpstream(_ run: Replication) -> Bool {
+    let links = [Metrics.originLink.peakUse, Metrics.regional.peakUse, Metrics.shield.peakUse]
+    return MetricSummary([run]).loads.contains { $0.isOverloaded && links.contains($0.metric) }
+  }
+
+  /// An ideal prefill would give all policies the same content.
+  private static func removePrefill(from scenario: inout Scenario) {
+    scenario.setPrefill(.empty)
+    if scenario.viewers.recording == nil { scenario.cdn.history = max(scenario.cdn.history, leastHistory) }
+  }
+
+  /// Gives both sides the same segments, and the same players unless one has over twice the audience.
+  private static func paired(_ files: [ScenarioFile]) -> [ScenarioFile] {
+    let segmentRate = min(files[0].sampleRate, files[1].sampleRate)
+    let rates = files.map(\.viewerSampleRate).sorted()
+    let sharesPlayers = rates[1] <= 2 * rates[0]
+    return files.map { file in
+      file.changed {
+        $0.cdn.chosenSampleRate = segmentRate
+        if sharesPlayers { $0.viewers.chosenSampleRate = .number(rates[1]) }
+      }
+    }
+  }
+
+  private static func seconds(_ file: ScenarioFile) -> Double {
+    RunTime(scenario: file.scenario, pattern: file.pattern, sample: file.viewerSample, purpose: file.purpose).seconds
+  }
+}
