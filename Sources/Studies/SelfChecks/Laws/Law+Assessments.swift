@@ -1,0 +1,92 @@
+import Findings
+import Runs
+import SimEngine
+import TextFormats
+
+extension Law {
+  /// `what-if` says what `compare` finds, and an overload comes first.
+  static let ofAssessments: [Law] = [
+    Law("one-assessment", check: whatIfAgreesWithCompare), Law("overload-first", check: overloadIsNamed),
+  ]
+
+  /// A design with another capacity, and another cache or ladder; today's may be over a limit too.
+  private struct Question {
+    let trial: LawTrial
+    let settings: [String]
+    let changes: [String]
+    /// The option of a further question, which adds demand.
+    let demand: [String]
+
+    init(_ trial: LawTrial) {
+      var stream = RandomStream(
+        StreamKey(seed: UInt64(trial.platform.seed), replication: 0, entity: "swarm", purpose: "question"))
+      func pick<Value>(_ values: Value...) -> Value { values[stream.below(values.count)] }
+      let hasSites = !trial.platform.sites.isEmpty
+      let limit = hasSites ? "cdn.edge.server_throughput" : "cdn.providers.0.capacity"
+      let capacity = pick("\(limit)=500Mbit/s", "\(limit)=50Gbit/s", hasSites ? "network.edge_link_factor=0.3" : "\(limit)=2Gbit/s")
+      let ladder = pick("catalog.max_rate=2Mbit/s", "catalog.rate_factor=0.98")
+      let cache = pick("policy=hot-title-placement", "admission=promote:hits=3,buckets=100", "disk_factor=3")
+      changes = [capacity, hasSites ? pick(ladder, "cdn.edge.\(cache)", "cdn.edge.\(cache)") : ladder]
+      settings = pick([], ["\(limit)=800Mbit/s"])
+      demand = pick(["--growth", "100%"], ["--event", "2500:at=20:30,for=30min"])
+      self.trial = trial
+    }
+
+    var answer: CommandResults {
+      get throws { try trial.simrun("what-if", set: settings, with: changes.flatMap { ["--change", $0] }) }
+    }
+  }
+
+  private static func whatIfAgreesWithCompare(_ trial: LawTrial) throws {
+    let answer = try Question(trial).answer
+    let comparison = try trial.simrun(
+      "compare", file: "\(answer.folder)/today.json", days: nil,
+      with: ["\(answer.folder)/changed.json", "--replications", "1"])
+    let rows = try comparison.rows("ranking").sorted { $0["is_scenario"] > $1["is_scenario"] }
+    let bills = try answer.rows("difference").first { $0["metric"] == "cost_per_month" }
+    for (side, row) in zip(["today", "changed"], rows) {
+      trial.expect("the bill of \(side)", bills?.number(side) ?? .nan, equals: row.number("cost_per_month"), within: 1e-6)
+      // Only what-if names the vendors.
+      let order = row["upgrade"].firstMatch(of: #/; add (.*)/#)?.1.split(separator: "vendors") ?? []
+      trial.expect(order.allSatisfy { answer.output.contains($0) }, "what-if omits the upgrade of \(side): \(row["upgrade"])")
+    }
+    let amount = answer.firstSentence.matches(of: #/(?:costs|, or) (?:the same|\$([0-9,.]+) (more|less))/#).last
+    let extra = (amount?.1.flatMap { Double($0.filter { $0 != "," }) } ?? 0) * (amount?.2 == "less" ? -1 : 1)
+    trial.expect(
+      "the extra cost with the upgrades", extra,
+      equals: rows[1].number("ranked_cost_per_month") - rows[0].number("ranked_cost_per_month"), within: 0.005,
+      plus: Tolerance.bill.amount(at: rows[0].number("cost_per_month")))
+    let objections = [
+      ("video quality", #/video quality (?:falls|\S+ points lower)/#), ("unserved", #/are not served/#),
+      ("throttled", #/throttled/#), ("oracle", #/is an oracle/#), ("prefill", #/on its prefill/#),
+    ]
+    for (objection, words) in objections {
+      let isNamed = answer.output.contains(words)
+      trial.expect(
+        isNamed == rows[1]["objection"].contains(objection), "only \(isNamed ? "what-if" : "compare") objects: \(objection)")
+    }
+    let codes = try [answer, comparison].map { try $0.warnings.withoutRepeats.filter(doubts.contains).sorted() }
+    trial.expect(codes[0] == codes[1], "what-if warns of \(codes[0]), and compare of \(codes[1])")
+  }
+
+  /// The warnings that follow from results, and not from the options of a command.
+  private static let doubts = MetricSummary.warningKinds.map(\.code) + ["prefill"]
+
+  private static func overloadIsNamed(_ trial: LawTrial) throws {
+    let question = Question(trial)
+    for answer in try [question.answer, trial.simrun("what-if", set: question.settings, with: question.demand)] {
+      let overloads = try answer.rows("difference").filter {
+        $0["metric"].contains(#/^(overload|server|month_\w+)_utilisation/#) && $0.number("changed") > 1
+      }
+      guard let raised = overloads.first(where: { $0.number("changed") > max(1, $0.number("today")) + 0.05 }) else { continue }
+      let subject = answer.firstSentence.firstMatch(of: #/([^,]*) is overloaded/#)?.1 ?? ""
+      trial.expect(
+        overloads.contains { $0["entity"] != "all" && subject.contains($0["entity"]) },
+        "\(raised["metric"]) rises to \(raised["changed"]), but the answer is: \(answer.firstSentence)")
+    }
+  }
+}
+
+extension CommandResults {
+  fileprivate var firstSentence: Substring { output.firstMatch(of: #/With .*?\. /#)?.output ?? "" }
+}
