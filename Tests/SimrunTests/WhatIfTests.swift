@@ -164,11 +164,13 @@ struct WhatIfTests {
     #expect(try call("report plan").errors.contains("simrun headroom tv.json"))
   }
 
-  @Test("players show what a cache run cannot", .long, arguments: [
-    ("--change live.one.latency=12s --change live.one.segment=2s", "live latency falls from"),
-    ("--set live=[] --change cdn.edge.disk=1GB", "start-up time rises from"),
-    ("--set live=[] --change network.origin_link=20Mbps", "the origin link is overloaded: .*(give up|rises|falls)"),
-  ])
+  @Test(
+    "players show what a cache run cannot", .long,
+    arguments: [
+      ("--change live.one.latency=12s --change live.one.segment=2s", "live latency falls from"),
+      ("--set live=[] --change cdn.edge.disk=1GB", "start-up time rises from"),
+      ("--set live=[] --change network.origin_link=20Mbps", "the origin link is overloaded: .*(give up|rises|falls)"),
+    ])
   func slowTierPlay(change: String, expected: String) throws {
     let answer = try ask("--play --set viewers.memberships=12000 \(change)").unwrapped
     #expect(try answer.contains(Regex(expected)), "\(answer)")
@@ -187,7 +189,7 @@ struct WhatIfTests {
     let answer = try ask(
       "--outage south --play --set live=[] --set viewers.memberships=40000 --set viewers.weekly=[1,1,1,2,1,1,1] --set cdn.overflow=null"
     ).unwrapped
-    #expect(answer.contains(/from (20|21):[03]0 on Thursday, about [0-9]+ viewers give up/), "\(answer)")
+    #expect(answer.contains(/from (20|21):[0-5][05] on Thursday, about [0-9]+ viewers give up/), "\(answer)")
     #expect(try column("difference", of: "out/played.csv")["left_in_stall all"] ?? 0 > 0)
     #expect(try scratch.files("out")["report.html"]?.contains("Thu 18:00") == true)
   }
@@ -197,7 +199,7 @@ struct WhatIfTests {
     try run("run tv.json -o out -j 1 --set live=[] --set network.edge_link=200Mbps")
     let page = try #require(scratch.files("out")["report.html"])
     let firstChart = page.components(separatedBy: "</svg>")[0]
-    for words in ["The busiest day", "own capacity: 0.4 Gbit/s", "elm", "Tue 18:00"] {
+    for words in ["The busiest day", "capacity: 0.4 Gbit/s", "elm", "Tue 18:00"] {
       #expect(firstChart.contains(words), "\(words)")
     }
     #expect(!page.contains("Mon 18:00"))

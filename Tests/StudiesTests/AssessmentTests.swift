@@ -15,7 +15,10 @@ struct AssessmentTests {
   }
 
   private func price(_ key: String, monthly: Double) -> [MetricRow] {
-    [row(Metrics.prices.price, 1, of: "cdn.prices.\(key)"), row(Metrics.prices.monthly, monthly, of: "cdn.prices.\(key)")]
+    [
+      row(Metrics.prices.price, 1, of: "cdn.prices.\(key)"),
+      row(Metrics.prices.monthly, monthly, of: "cdn.prices.\(key)"),
+    ]
   }
 
   /// A run that pays for its misses, and perhaps for servers.
@@ -24,7 +27,8 @@ struct AssessmentTests {
     bill += price("midgress_per_gb", monthly: misses)
     if servers > 0 { bill += [row(Metric.costs(.servers)[0], servers)] + price("owned.server_month", monthly: servers) }
     return Replication(
-      number: UInt64(number), digest: 0, events: 0, isComplete: true, reached: .zero, summary: bill + rows, timeseries: [], tables: [])
+      number: UInt64(number), digest: 0, events: 0, isComplete: true, reached: .zero, summary: bill + rows,
+      timeseries: [], tables: [])
   }
 
   private func sides(_ runs: Replication...) -> [ResultFiles.Configuration] {
@@ -50,7 +54,8 @@ struct AssessmentTests {
   func order() {
     let quality = Metrics.playback.pictureQuality
     let overload = [
-      row(Metrics.hardware.serverUse, 1.2), row(Metrics.hardware.serverUse, 1.2, of: "north"), row(Metrics.capacity.servers, 1),
+      row(Metrics.hardware.serverUse, 1.2), row(Metrics.hardware.serverUse, 1.2, of: "north"),
+      row(Metrics.capacity.servers, 1),
       row(Metrics.capacity.monthly, 100), row(Metrics.prices.addedMonthly, 100, of: "cdn.prices.owned.server_month"),
     ]
     let both = sides(run(500, servers: 200, [row(quality, 90)]), run(460, servers: 100, overload + [row(quality, 80)]))
@@ -86,7 +91,8 @@ struct AssessmentTests {
     #expect(answer.sentence.hasSuffix("$50 less, but only in theory: the new design is an oracle."))
   }
 
-  @Test("the prefill is doubted by its measured share", arguments: [(0.8, 0.3, false), (0.85, 0.3, true), (0.8, 0.4, true)])
+  @Test(
+    "the prefill is doubted by its measured share", arguments: [(0.8, 0.3, false), (0.85, 0.3, true), (0.8, 0.4, true)])
   func prefill(hits: Double, share: Double, warns: Bool) {
     let caches = Metrics.monthCaches
     let both = sides(

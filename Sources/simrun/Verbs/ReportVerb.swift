@@ -46,7 +46,8 @@ enum ReportVerb {
 
   /// Refuses the folder of a command whose page needs more than its tables, and says how to make that page again.
   private static func refuse(_ verbs: [String], in path: String, _ invocation: Invocation) throws {
-    var arguments = OutputDirectory.files(at: path).contains("headroom.csv") ? ["headroom", "SCENARIO", "--out", path] : []
+    var arguments =
+      OutputDirectory.files(at: path).contains("headroom.csv") ? ["headroom", "SCENARIO", "--out", path] : []
     if case .array(let stored)? = try RunManifest.readIfIntact(in: path)?.root.value["argv"] {
       arguments = stored.map(\.plainText).filter { $0 != "--no-html" }
     }

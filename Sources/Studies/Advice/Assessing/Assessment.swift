@@ -21,7 +21,9 @@ struct Assessment {
   /// One for each design, today's included.
   ///
   /// - Parameter runs: the first runs of each design, and its repetitions.
-  static func all(of results: ComparisonResults, runs: [[Replication]], by criterion: Decision.Criterion) -> [Assessment] {
+  static func all(of results: ComparisonResults, runs: [[Replication]], by criterion: Decision.Criterion)
+    -> [Assessment]
+  {
     let today = results.baseline
     let upgrades = upgrades(of: results, runs: runs, by: criterion.metric)
     let harms = results.harms(guardsViewers: criterion.guardsViewers)
@@ -58,7 +60,8 @@ struct Assessment {
       Upgrade(for: runs, toleratesFailures: toleratesFailures, hasPrices: hasPrices)
     }
     // The largest plan grows with the number of runs, so it is taken from those that every design has.
-    return zip(runs, results.configurations).map { all, first in upgrade(all).map { upgrade(first.replications) ?? $0 } }
+    return zip(runs, results.configurations).map { all, first in upgrade(all).map { upgrade(first.replications) ?? $0 }
+    }
   }
 
   /// The first runs.

@@ -47,7 +47,8 @@ extension ComparisonResults {
     let absent = Metrics.unserved.all.contains(metric) ? 0 : Double.nan
     let values = values(of: metric).map { $0.map { $0.isNaN ? absent : $0 } }
     return Harm(
-      kind: kind, metric: metric, standard: { best(by: leaders ?? [metric], among: $0) }, excess: { excess((values[$1], values[$0])) })
+      kind: kind, metric: metric, standard: { best(by: leaders ?? [metric], among: $0) },
+      excess: { excess((values[$1], values[$0])) })
   }
 
   private static func percent(_ shares: [Double]) -> String {

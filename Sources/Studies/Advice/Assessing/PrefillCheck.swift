@@ -27,7 +27,9 @@ struct PrefillCheck {
     let mean = runs.mean
     let upstreamCost = Metric.upstreamCosts.map(mean).reduce(0, +)
     bill = mean(Metrics.monthlyCost.total)
-    missRatios = [Metrics.monthCaches.byteHitRatio, Metrics.regional.byteHitRatio, Metrics.shield.byteHitRatio].map { 1 - mean($0) }
+    missRatios = [Metrics.monthCaches.byteHitRatio, Metrics.regional.byteHitRatio, Metrics.shield.byteHitRatio].map {
+      1 - mean($0)
+    }
     share = mean(Metrics.monthCaches.prefillShare)
     monthlyBias = share > PrefillUse.negligibleShare ? upstreamCost * share / max(1e-6, 1 - share) : 0
     refusedShare = mean(Metrics.monthCaches.refusedShare)

@@ -32,7 +32,9 @@ extension Assessment {
     let quality = means(Metrics.playback.pictureQuality)
     return ViewerChange.measures.compactMap { metric, words, tolerance, spread -> ViewerChange? in
       let values = results.values(of: metric)
-      guard let paired = PairedComparison(known: values[results.baseline], alternative: values[design]) else { return nil }
+      guard let paired = PairedComparison(known: values[results.baseline], alternative: values[design]) else {
+        return nil
+      }
       let (old, new) = means(metric)
       // Without an interval, the noise follows from the number of players.
       let variance: Double = old * old / max(1, players[0]) + new * new / max(1, players[1])

@@ -140,7 +140,8 @@ package struct RankedChoices {
         design: places[candidate], figures: figures.map { $0[candidate] }, score: scores[candidate],
         reference: scores[decision.reference],
         isReference: candidate == decision.reference,
-        isContender: candidate == decision.winner || (decision.hasIntervals ? decision.rivals : decision.twins).contains(candidate),
+        isContender: candidate == decision.winner
+          || (decision.hasIntervals ? decision.rivals : decision.twins).contains(candidate),
         objection: decision.objections[candidate], upgrade: decision.upgrades[candidate])
     }
   }

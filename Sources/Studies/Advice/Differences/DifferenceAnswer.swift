@@ -43,7 +43,9 @@ package struct DifferenceAnswer {
   /// Whether the sides differ in what their caches hold.
   package var changesCaches: Bool { assumptions.topics.contains(.cacheChoice) }
   /// Whether the change overloads a link, or adds to its overload; players do not feel the ratings of hardware.
-  package var overloadsLink: Bool { assessment.overloads.contains { $0.isWorse && !Metrics.hardware.all.contains($0.load.metric) } }
+  package var overloadsLink: Bool {
+    assessment.overloads.contains { $0.isWorse && !Metrics.hardware.all.contains($0.load.metric) }
+  }
 
   /// - Parameter limit: the rows to keep, besides essential ones.
   package func table(limit: Int = .max) -> MarkedTable {
@@ -73,7 +75,7 @@ package struct DifferenceAnswer {
     let harms = assessment.harms.filter { !namedHarms.contains($0.harm.metric) }.map(\.text)
     let facts: [(String, String?)] = [
       (bill.label, bill.differs() ? nil : bill.text(bill.today)), ("Harm", harms.isEmpty ? nil : Purchase.list(harms)),
-      ("Investment", investment > 0 ? "\(bill.text(investment)), written off in the monthly cost\(payback)" : nil),
+      ("Investment", investment > 0 ? "\(bill.text(investment)), written off in the bill\(payback)" : nil),
       ("To buy", purchases),
     ]
     return facts.compactMap { label, text in text.map { Fact(label, $0) } } + assumptions.facts(isBrief: isBrief)

@@ -101,7 +101,8 @@ extension RunDifference {
     func busiest(_ loads: [ResourceLoad]) -> [ResourceLoad] {
       loads.map(\.metric).withoutRepeats.compactMap { kind in loads.first { $0.metric == kind } }
     }
-    return (busiest(sides[1]) + busiest(sides[0]).filter(\.isOverloaded)).map(\.words).withoutRepeats.compactMap { words in
+    return (busiest(sides[1]) + busiest(sides[0]).filter(\.isOverloaded)).map(\.words).withoutRepeats.compactMap {
+      words in
       let pair = sides.map { $0.first { $0.words == words } }
       guard pair.contains(where: { $0?.use ?? 0 > target }) else { return nil }
       return Row(

@@ -17,7 +17,9 @@ struct BillLevel {
     let mean = today.mean(Metrics.monthlyCost.total)
     let fixed = Metric.fixedCosts.map(today.mean).reduce(0, +)
     trafficFactor = (first - fixed) / (mean - fixed)
-    guard !Self.plausibleFactors.contains(trafficFactor) || mean - fixed <= Tolerance.bill.amount(at: mean) else { return }
+    guard !Self.plausibleFactors.contains(trafficFactor) || mean - fixed <= Tolerance.bill.amount(at: mean) else {
+      return
+    }
     trafficFactor = mean > 0 ? first / mean : 1
     fixedFactor = trafficFactor
   }
@@ -32,7 +34,8 @@ struct BillLevel {
       var scaled = run
       for (index, row) in run.summary.enumerated() where row.metric.hasPrefix(total) || row.metric == byPrice {
         let isFixed =
-          lines[row.entity]?.allSatisfy { $0.value == row.value } ?? Metric.fixedCosts.contains { $0.name == row.metric }
+          lines[row.entity]?.allSatisfy { $0.value == row.value }
+          ?? Metric.fixedCosts.contains { $0.name == row.metric }
         let fixed = row.metric == total ? Metric.fixedCosts.map([run].mean).reduce(0, +) : isFixed ? row.value : 0
         scaled.summary[index].value = fixed * fixedFactor + (row.value - fixed) * trafficFactor
       }

@@ -92,6 +92,7 @@ package struct Decision {
       candidates.extra = results.extra
       candidates.redrawsTitles = results.redrawsTitles
       candidates.hasUnlikeSites = results.hasUnlikeSites
+      candidates.hasEarlierRanking = results.hasEarlierRanking
       let assumed = roles.part(.assumption, of: configurations[0].settings)
       return Decision(candidates, members: members, assumptions: assumed, by: criterion)
     }
@@ -115,7 +116,8 @@ package struct Decision {
     objections = rule.objections
     upgrades = assessments.reduce(into: [:]) { $0[$1.design] = $1.upgrades.design }
     isRepeated = repeated.contains(candidates.baseline) && repeated.contains { rule.objections[$0] == nil }
-    self.runs = isRepeated ? runs.map(BillLevel(today: runs[candidates.baseline]).applied) : runs
+    let isScaled = isRepeated && !candidates.hasEarlierRanking
+    self.runs = isScaled ? runs.map(BillLevel(today: runs[candidates.baseline]).applied) : runs
     let surcharges = criterion.metric == Metrics.monthlyCost.total ? upgrades.mapValues(\.monthly) : [:]
     firstRanking = Ranking(criterion.metric, of: candidates, excluding: Set(objections.keys), surcharges: surcharges)
     pickWinner()
@@ -131,7 +133,9 @@ package struct Decision {
       (upgrades[index] == nil ? 0 : 1, keys(thatDiffer: reference, index).count)
     }
     let leader = equals.min { effort($0) < effort($1) } ?? first
-    let simpler = nearlyCheapest(in: subset).filter { effort($0).0 <= effort(leader).0 && effort($0).1 < effort(leader).1 }
+    let simpler = nearlyCheapest(in: subset).filter {
+      effort($0).0 <= effort(leader).0 && effort($0).1 < effort(leader).1
+    }
     let best = simpler.min { effort($0).1 < effort($1).1 } ?? leader
     if best != leader {
       marginal = leader
@@ -168,7 +172,7 @@ package struct Decision {
 
   /// The candidates that cost next to nothing more than the cheapest, without changes that save as little themselves.
   private func nearlyCheapest(in subset: BestSubset) -> [Int] {
-    guard isByCost else { return [] }
+    guard isByCost, !candidates.hasEarlierRanking else { return [] }
     let least = negligibleSaving
     let today = subset.ranked.first { $0.alternative == reference }?.deficit?.mean ?? .infinity
     return subset.ranked.filter {
@@ -252,7 +256,11 @@ package struct Decision {
   /// The monthly cost includes the upgrade.
   package func values(of metric: Metric) -> [[Double]] {
     var values = candidates.values(of: metric)
-    if isRepeated { values = runs.map { $0.count == runs[reference].count ? $0.map { $0.value(metric) ?? $0.absentValue(of: metric.name) } : [] } }
+    if isRepeated {
+      values = runs.map {
+        $0.count == runs[reference].count ? $0.map { $0.value(metric) ?? $0.absentValue(of: metric.name) } : []
+      }
+    }
     guard metric == Metrics.monthlyCost.total else { return values }
     return values.enumerated().map { index, bills in bills.map { $0 + upgradeCost(of: index) } }
   }
@@ -278,7 +286,9 @@ package struct Decision {
   /// The bills of two candidates, over the replications that both have.
   package func bills(_ one: Int, _ other: Int) -> (PricedBill, PricedBill) {
     if one == winner, other == reference, let recorded = recordedSaving { return recorded.bills }
-    guard runs[one].count == runs[other].count else { return (assessments[one].bills.design, assessments[other].bills.design) }
+    guard runs[one].count == runs[other].count else {
+      return (assessments[one].bills.design, assessments[other].bills.design)
+    }
     return (PricedBill(runs[one][...], with: upgrades[one]), PricedBill(runs[other][...], with: upgrades[other]))
   }
 

@@ -135,7 +135,8 @@ package struct Recommendation {
     }
     let costs = decision.rankedCosts
     let unpriced = costs.indices.filter { decision.objections[$0]?.isOnly(.limit) == true }
-    if decision.isByCost, let rival = unpriced.min(by: { costs[$0] < costs[$1] }), costs[rival] < costs[best] - decision.negligibleSaving,
+    if decision.isByCost, let rival = unpriced.min(by: { costs[$0] < costs[$1] }),
+      costs[rival] < costs[best] - decision.negligibleSaving,
       let upgrade = decision.upgrades[rival]
     {
       let budget = currency.text(costs[best] - costs[rival] + upgrade.monthly)
@@ -196,7 +197,8 @@ package struct Recommendation {
       results.contains(Metrics.edge.byteHitRatio) || results.contains(Metrics.providers.bytes)
     else { return nil }
     let notable = decision.assessments[best].viewerChanges.map {
-      "\($0.metric.phrase) \($0.verb)" + ($0.today > 0 ? " by \(DisplayNumber.percent(abs($0.design / $0.today - 1), digits: 2))" : "")
+      "\($0.metric.phrase) \($0.verb)"
+        + ($0.today > 0 ? " by \(DisplayNumber.percent(abs($0.design / $0.today - 1), digits: 2))" : "")
     }
     if !notable.isEmpty { return notable.joined(separator: ", ") }
     // The doubts of the comparison say where viewers were not simulated.

@@ -29,7 +29,8 @@ package struct Assumptions {
   private static let notableHitRatios = 0.02
 
   /// Those of a choice between designs.
-  static func ofChoice(among sides: [ResultFiles.Configuration], subject: @escaping ([String]) -> String) -> Assumptions {
+  static func ofChoice(among sides: [ResultFiles.Configuration], subject: @escaping ([String]) -> String) -> Assumptions
+  {
     let designs = sides.map { Design(name: $0.name, figures: MetricSummary($0.replications), defaults: $0.defaults) }
     let keys = VariedSettings(sides.map(\.settings)).paths
     func varies(_ prefixes: String...) -> Bool { keys.contains { key in prefixes.contains(where: key.hasPrefix) } }
@@ -69,8 +70,9 @@ package struct Assumptions {
   package func facts(isBrief: Bool = false) -> [Fact] {
     let settled = settledKeys
     let effects = priceEffects
-    let all = designs.flatMap { design in found(in: design, effects: effects).map { (design: design.name, assumed: $0) } }
-      .filter { !settled.contains($0.assumed.key) }
+    let all = designs.flatMap { design in found(in: design, effects: effects).map { (design: design.name, assumed: $0) }
+    }
+    .filter { !settled.contains($0.assumed.key) }
     let byKey = Dictionary(grouping: all, by: \.assumed.key)
     let ordered = all.map(\.assumed.key).withoutRepeats.sorted { effects[$0] ?? 0 > effects[$1] ?? 0 }
     let items = ordered.map { key in
@@ -89,7 +91,9 @@ package struct Assumptions {
     let texts = groups.map { "\($0.words) (\(Self.list($0.keys)))" }
     if isBrief, groups.count > 3 {
       // What costs nothing can decide a comparison by itself, so it follows the price with the largest effect.
-      let free = groups.indices.filter { groups[$0].words.hasPrefix("free ") || groups[$0].words.hasPrefix(Self.unconverted) }
+      let free = groups.indices.filter {
+        groups[$0].words.hasPrefix("free ") || groups[$0].words.hasPrefix(Self.unconverted)
+      }
       let largest = effects[ordered[0]] == nil ? [] : [0]
       let order = (largest + free + Array(groups.indices)).withoutRepeats
       let rest = order.dropFirst(2).sorted().flatMap { groups[$0].keys }
@@ -140,10 +144,11 @@ package struct Assumptions {
 
   private func found(in design: Design, effects: [String: Double]) -> [AssumedDefault] {
     let bill = PriceShares(design.figures)
-    let topics = topics.union([.any]).union(hasBill ? Self.topics(of: design.figures, bill) : [])
+    let topics = topics.union([.any]).union(hasBill ? Self.topics(of: design.figures.ofMonth, bill) : [])
     let keys = design.defaults.filter { !topics.isDisjoint(with: $0.topics) }.map {
       let isRented = $0.key.hasSuffix("_server") && bill.share(of: "server_month") > 0
-      return isRented ? AssumedDefault(key: $0.key, words: $0.words.replacing("free", with: "no purchase price of")) : $0
+      return isRented
+        ? AssumedDefault(key: $0.key, words: $0.words.replacing("free", with: "no purchase price of")) : $0
     }
     let isMarked = bill.prices.contains { $0.isAssumed && !$0.isDefault }
     let marked = [AssumedDefault(key: "cdn.prices.assumed", words: "all prices")]

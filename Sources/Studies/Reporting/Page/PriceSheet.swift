@@ -5,7 +5,9 @@ import TextFormats
 /// Each line is proportional to its price, so the script only scales and adds.
 package struct PriceSheet: Sendable {
   /// `upgrades` is what the upgrade of the changed side costs at this price, minus that of today.
-  package typealias Line = (subject: String, unit: String, price: Double, today: Double, changed: Double, upgrades: Double)
+  package typealias Line = (
+    subject: String, unit: String, price: Double, today: Double, changed: Double, upgrades: Double
+  )
 
   private let lines: [Line]
   private let currency: Currency

@@ -40,7 +40,9 @@ extension MetricSummary {
         text?.replace(", up to", with: ", with a demand of up to", maxReplacements: 1)
       }
       return text.map { RunWarning(code, configuration: configuration, $0 + advice) }
-    }.map { (warning: RunWarning) in warning.weighed(stake: stake(of: warning.code), bill: mean(Metrics.monthlyCost.total) ?? 0) }
+    }.map { (warning: RunWarning) in
+      warning.weighed(stake: stake(of: warning.code), bill: mean(Metrics.monthlyCost.total) ?? 0)
+    }
   }
 
   /// The most money a month that a warning is about; `nil` if it concerns viewers, or traffic without a price.

@@ -53,7 +53,10 @@ struct StoredTraffic {
   mutating func add(_ replications: [Replication], of source: RunSource) {
     for run in replications {
       runs["\(source.input) \(run.number)"] = run.traffic.map {
-        ["unpriced_input": .text(source.unpricedInput), "quantities": $0.json, "tables": .array(run.tables.map { .text($0.name) })]
+        [
+          "unpriced_input": .text(source.unpricedInput), "quantities": $0.json,
+          "tables": .array(run.tables.map { .text($0.name) }),
+        ]
       }
     }
   }

@@ -23,7 +23,8 @@ extension Law {
       func pick<Value>(_ values: Value...) -> Value { values[stream.below(values.count)] }
       let hasSites = !trial.platform.sites.isEmpty
       let limit = hasSites ? "cdn.edge.server_throughput" : "cdn.providers.0.capacity"
-      let capacity = pick("\(limit)=500Mbit/s", "\(limit)=50Gbit/s", hasSites ? "network.edge_link_factor=0.3" : "\(limit)=2Gbit/s")
+      let capacity = pick(
+        "\(limit)=500Mbit/s", "\(limit)=50Gbit/s", hasSites ? "network.edge_link_factor=0.3" : "\(limit)=2Gbit/s")
       let ladder = pick("catalog.max_rate=2Mbit/s", "catalog.rate_factor=0.98")
       let cache = pick("policy=hot-title-placement", "admission=promote:hits=3,buckets=100", "disk_factor=3")
       changes = [capacity, hasSites ? pick(ladder, "cdn.edge.\(cache)", "cdn.edge.\(cache)") : ladder]
@@ -45,10 +46,12 @@ extension Law {
     let rows = try comparison.rows("ranking").sorted { $0["is_scenario"] > $1["is_scenario"] }
     let bills = try answer.rows("difference").first { $0["metric"] == "cost_per_month" }
     for (side, row) in zip(["today", "changed"], rows) {
-      trial.expect("the bill of \(side)", bills?.number(side) ?? .nan, equals: row.number("cost_per_month"), within: 1e-6)
+      trial.expect(
+        "the bill of \(side)", bills?.number(side) ?? .nan, equals: row.number("cost_per_month"), within: 1e-6)
       // Only what-if names the vendors.
       let order = row["upgrade"].firstMatch(of: #/; add (.*)/#)?.1.split(separator: "vendors") ?? []
-      trial.expect(order.allSatisfy { answer.output.contains($0) }, "what-if omits the upgrade of \(side): \(row["upgrade"])")
+      trial.expect(
+        order.allSatisfy { answer.output.contains($0) }, "what-if omits the upgrade of \(side): \(row["upgrade"])")
     }
     let amount = answer.firstSentence.matches(of: #/(?:costs|, or) (?:the same|\$([0-9,.]+) (more|less))/#).last
     let extra = (amount?.1.flatMap { Double($0.filter { $0 != "," }) } ?? 0) * (amount?.2 == "less" ? -1 : 1)
@@ -63,7 +66,8 @@ extension Law {
     for (objection, words) in objections {
       let isNamed = answer.output.contains(words)
       trial.expect(
-        isNamed == rows[1]["objection"].contains(objection), "only \(isNamed ? "what-if" : "compare") objects: \(objection)")
+        isNamed == rows[1]["objection"].contains(objection),
+        "only \(isNamed ? "what-if" : "compare") objects: \(objection)")
     }
     let codes = try [answer, comparison].map { try $0.warnings.withoutRepeats.filter(doubts.contains).sorted() }
     trial.expect(codes[0] == codes[1], "what-if warns of \(codes[0]), and compare of \(codes[1])")
@@ -78,7 +82,9 @@ extension Law {
       let overloads = try answer.rows("difference").filter {
         $0["metric"].contains(#/^(overload|server|month_\w+)_utilisation/#) && $0.number("changed") > 1
       }
-      guard let raised = overloads.first(where: { $0.number("changed") > max(1, $0.number("today")) + 0.05 }) else { continue }
+      guard let raised = overloads.first(where: { $0.number("changed") > max(1, $0.number("today")) + 0.05 }) else {
+        continue
+      }
       let subject = answer.firstSentence.firstMatch(of: #/([^,]*) is overloaded/#)?.1 ?? ""
       trial.expect(
         overloads.contains { $0["entity"] != "all" && subject.contains($0["entity"]) },

@@ -23,8 +23,10 @@ extension CompareStudy {
       guard file.scenario.kind == first.kind else {
         throw InputError(InputPlace(source: file.path, path: "kind"), "a cluster cannot be compared with a platform")
       }
-      let keys = first.keys(thatDifferFrom: file.scenario).filter { ScenarioKey($0).role == .assumption || $0 == "live" }
-        .filter { key in [first, file.scenario].allSatisfy { matters(key, in: $0) } }
+      let keys = first.keys(thatDifferFrom: file.scenario).filter {
+        ScenarioKey($0).role == .assumption || $0 == "live"
+      }
+      .filter { key in [first, file.scenario].allSatisfy { matters(key, in: $0) } }
       guard !keys.isEmpty else { continue }
       WarningLog.post(
         RunWarning(

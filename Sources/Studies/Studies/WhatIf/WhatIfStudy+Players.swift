@@ -5,6 +5,7 @@ import Runs
 import ScenarioFiles
 import Scenarios
 import SimEngine
+import TextFormats
 
 extension WhatIfStudy {
   /// The smaller sample of players is taken if the larger would take too long.
