@@ -1,5 +1,6 @@
 import Findings
 import Runs
+import ScenarioFiles
 import SimEngine
 import TextFormats
 
