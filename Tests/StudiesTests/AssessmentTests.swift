@@ -85,6 +85,13 @@ struct AssessmentTests {
     #expect(sentence(played: today, changed, isAlike: false) == "With it, the month costs the same.")
   }
 
+  @Test("of a new live audience, only the missing viewers are lost")
+  func missingViewers() {
+    let crowd = [row(Metrics.viewers.leftInStall, 9_000), row(Metrics.liveAudience.mostMissing, 2_000)]
+    let text = sentence(played: [row(Metrics.viewers.leftInStall, 10)], crowd, isAlike: false)
+    #expect(text.hasPrefix("With it, about 2,000 viewers give up"))
+  }
+
   @Test("the saving of an oracle is not shown as real")
   func oracle() {
     let answer = DifferenceAnswer("it", sides(run(100), run(50, [row(Metrics.engine.oracle, 1)])))
@@ -137,7 +144,7 @@ struct AssessmentTests {
 
   @Test("a cost that one side lacks is 0, and equal cells make no row")
   func absentCost() {
-    let both = sides(run(100, servers: 50), run(150))
+    let both = sides(run(100, servers: 50, [row(Metrics.cacheRuns.cachesOnly, 1)]), run(150))
     let servers = Metric.costs(.servers)
     #expect(RunDifference(both).table.rows.first { $0[0] == .text(servers[0].name) }?[4] == .number(-50))
     #expect(compare(both).results.rows(metrics: servers).map(\.mean) == [50, 0])

@@ -35,7 +35,7 @@ enum WhatIfVerb {
     discussion: """
       Options can be combined. Both sides are cache runs with the same viewers and days. An event or an outage happens \
       once a month, by default at the busiest time of the platform or of what fails. Players are simulated for the worst \
-      hour of an event, an outage, an overloaded link or a changed live channel. Writes difference.csv, the scenarios \
+      hour of an event, an outage, a full upstream link or a changed live channel. Writes difference.csv, the scenarios \
       today.json and changed.json, the tables of both runs, and report.html, in which prices can be edited.
       """,
     operands: [

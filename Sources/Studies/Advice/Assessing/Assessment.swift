@@ -88,13 +88,11 @@ struct Assessment {
     return all.filter(\.isWorse) + all.filter { !$0.isWorse }
   }
 
-  /// The viewers who leave or never start, beyond today's share; `nil` unless that is a harm.
-  var lostViewers: Double? {
-    let exits = [Metrics.viewers.leftAtStartup, Metrics.viewers.leftInStall, Metrics.viewers.leftAfterJump]
-    guard exits.contains(where: isHarmed) else { return nil }
-    let sessions = means(Metrics.arrivals.sessions)
-    let growth = sessions.design / max(1, sessions.today)
-    return exits.map(means).reduce(0) { $0 + max(0, $1.design - $1.today * growth) }
+  /// The viewers whom some counts have beyond today's share; `nil` unless one of these is a harm.
+  func lostViewers(in counts: [Metric]) -> Double? {
+    guard counts.contains(where: isHarmed) else { return nil }
+    let growth = results.audience(of: design) / results.audience(of: results.baseline)
+    return counts.map(means).reduce(0) { $0 + max(0, $1.design - $1.today * growth) }
   }
 
   /// 0 where a side lacks the metric.

@@ -22,7 +22,7 @@ extension ComparisonResults {
     var harms = lostData + [unservedViewers]
     if variedPaths.contains(where: { $0.isEmpty || $0.hasPrefix("cluster") }) { harms.append(openOutage) }
     if guardsViewers || variesServices { harms.append(lostAtStart) }
-    if guardsViewers { harms += undoneWork + [lostPlays, lowerQuality, rebuffering, lostInPlayback] }
+    if guardsViewers { harms += undoneWork + [lostPlays, lowerQuality, rebuffering, lostInPlayback, missingLive] }
     return harms + [throttledViewers]
   }
 
@@ -38,14 +38,18 @@ extension ComparisonResults {
     return metrics.lazy.compactMap { Ranking($0, of: self, excluding: others).subset?.ranked.first?.alternative }.first
   }
 
+  /// A design without failures or live events lacks the metrics of their losses, and loses nothing.
+  private func harmValues(of metric: Metric) -> [[Double]] {
+    let isOfEvents = Metrics.unserved.all.contains(metric) || metric == Metrics.liveAudience.mostMissing && !hasShadows
+    return values(of: metric).map { $0.map { $0.isNaN && isOfEvents ? 0 : $0 } }
+  }
+
   /// - Parameter leaders: the metrics that choose the standard; by default the metric itself.
   private func harm(
     _ kind: Objection.Kind, in metric: Metric, leaders: [Metric]? = nil,
     excess: @escaping (ViewerHarm.Pair) -> String?
   ) -> Harm {
-    // A design without failures or events has no such shares, and serves everyone.
-    let absent = Metrics.unserved.all.contains(metric) ? 0 : Double.nan
-    let values = values(of: metric).map { $0.map { $0.isNaN ? absent : $0 } }
+    let values = harmValues(of: metric)
     return Harm(
       kind: kind, metric: metric, standard: { best(by: leaders ?? [metric], among: $0) },
       excess: { excess((values[$1], values[$0])) })
@@ -143,15 +147,27 @@ extension ComparisonResults {
 
   private var lostInPlayback: Harm { lostViewers(Metrics.viewers.leftInStall, "while rebuffering") }
 
+  /// Live viewers who give up are usually replaced, but not in a failure or on a full link.
+  private var missingLive: Harm { lostViewers(Metrics.liveAudience.mostMissing, "from the live audience") }
+
+  /// The sessions that begin or are under way.
+  func audience(of design: Int) -> Double {
+    max(
+      1,
+      [Metrics.arrivals.sessions, Metrics.viewers.earlierSessions].map(configurations[design].replications.mean).reduce(
+        0, +))
+  }
+
   private func lostViewers(_ metric: Metric, _ when: String, isStrict: Bool = false) -> Harm {
-    let lost = values(of: metric)
+    let lost = harmValues(of: metric)
+    let audiences = configurations.indices.map(audience)
     let sessions = Ranking(Metrics.arrivals.sessions, of: self).means
     let sampleRate = values(of: Metrics.viewerSample.rate).joined().filter(\.isFinite).max() ?? 1
     return Harm(
       kind: .viewers, metric: metric,
       excess: { design, standard in
         // Scenario files may have different audiences.
-        let expected = lost[standard].map { $0 * sessions[design] / max(1, sessions[standard]) }
+        let expected = lost[standard].map { $0 * audiences[design] / audiences[standard] }
         let usualShare = isStrict ? 0 : Estimate(known: expected).mean / sessions[design]
         let more = ViewerHarm.moreLostViewers(
           (expected, lost[design]), weight: sampleRate / Double(replications),

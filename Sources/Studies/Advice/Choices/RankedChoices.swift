@@ -133,7 +133,9 @@ package struct RankedChoices {
       return objection.isOnly(.limit) ? 1 : 2
     }
     let order = order(decision.runs.indices, by: columns[0], group: group, winner: decision.winner) {
-      scores[decision.twins.contains($0) ? decision.winner ?? $0 : $0]
+      let isPassedOver =
+        decision.marginal != nil && scores[$0] < scores[decision.winner ?? $0] && decision.objections[$0] == nil
+      return scores[isPassedOver || decision.twins.contains($0) ? decision.winner ?? $0 : $0]
     }
     return order.map { candidate in
       Row(

@@ -22,10 +22,10 @@ package struct PlayedDifference {
 
   /// Of a new live audience, only those count who are missing because of a full link.
   func lostViewers(inOutage: Bool) -> Double? {
-    guard let lost = runs.assessment.lostViewers else { return nil }
-    if hasLikeAudiences || inOutage { return lost }
-    let missing = runs.assessment.means(Metrics.liveAudience.mostMissing)
-    return missing.design > missing.today ? missing.design - missing.today : nil
+    let exits = [Metrics.viewers.leftAtStartup, Metrics.viewers.leftInStall, Metrics.viewers.leftAfterJump]
+    return [[Metrics.liveAudience.mostMissing], hasLikeAudiences || inOutage ? exits : []].compactMap(
+      runs.assessment.lostViewers
+    ).max()
   }
 
   /// The changes, or for unlike audiences what the viewers of the changed side get.

@@ -19,14 +19,18 @@ extension WhatIfStudy {
 
   /// Adds what viewers see to the answer, or else how to find out.
   ///
-  /// Without `--play`, that is only for what a cache run cannot judge: events, full links and the latency of a channel.
+  /// Without `--play`, that is only for what a cache run cannot judge: events, live latency and full upstream links.
   /// - Parameter keys: those in which the sides differ.
   func play(
     _ events: [Occurrence], changing keys: [String], after cacheRuns: [Replication], on scheduler: RunScheduler,
     into answer: inout DifferenceAnswer
   ) throws {
     let changesChannel = keys.contains { $0.hasPrefix("live.") && ScenarioKey($0).role == .choice }
-    guard playCommand == nil || !events.isEmpty || changesChannel || answer.overloadsLink else { return }
+    let fillsUpstream = answer.overloadsLink && Self.overloadsUpstream(cacheRuns[1])
+    guard playCommand == nil || !events.isEmpty || changesChannel || fillsUpstream else {
+      if answer.overloadsLink { answer.playCommand = playCommand }
+      return
+    }
     if let plugin = sides.lazy.compactMap(\.scenario.pluginSetting).first {
       return answer.remarks.append("Players cannot be simulated with \(plugin).")
     }
