@@ -44,9 +44,10 @@ extension DifferenceAnswer {
     let ofPlayers = (played?.changes ?? []).filter {
       $0.metric != Metrics.playback.meanBitrate || !assessment.isHarmed(in: Metrics.playback.pictureQuality)
     }
-    // Where viewers are lost, the means of those who stay can improve.
+    // Where viewers are lost, the means of those who stay can improve; their latency does not.
     let hasLosses = !losses.isEmpty || overloadsLink
-    let all = (ofMonth + ofPlayers).filter { $0.isWorse || !hasLosses }.sorted { $0.size > $1.size }
+    let all = (ofMonth + ofPlayers).filter { $0.isWorse || !hasLosses || $0.metric == Metrics.live.median }
+      .sorted { $0.size > $1.size }
     return all.prefix(1).filter { !$0.isWorse } + all.filter(\.isWorse).prefix(1)
   }
 

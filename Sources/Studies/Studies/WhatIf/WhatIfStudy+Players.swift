@@ -36,19 +36,30 @@ extension WhatIfStudy {
     }
     let period = PlayedPeriod(of: events, sides: sides.map(\.scenario), changed: cacheRuns[1])
     let changesCaches = answer.changesCaches || keys.contains { Feature.of(key: $0)?.keepsRequests == true }
-    let hasHistory = changesCaches || cacheRuns.contains(where: Self.overloadsUpstream)
-    let samples = Self.sampleSizes.lazy.map { players in
-      Self.paired(
-        zip(sides, cacheRuns).map { side, run in
-          let file = period.scenario(of: side, after: run, players: players, hasHistory: hasHistory)
-          return changesCaches ? file.changed(Self.removePrefill) : file
-        })
-    }
+    let hasFullLink = cacheRuns.contains(where: Self.overloadsUpstream)
     let budget = playCommand == nil ? .infinity : Self.mostCacheRuns * Self.seconds(sides[0])
-    guard let files = samples.first(where: { $0.map(Self.seconds).reduce(0, +) <= budget }) else {
-      answer.playCommand = playCommand
-      return
+    func affordable(hasHistory: Bool) -> [ScenarioFile]? {
+      for players in Self.sampleSizes {
+        let files = Self.paired(
+          zip(sides, cacheRuns).map { side, run in
+            let file = period.scenario(of: side, after: run, players: players, hasHistory: hasHistory)
+            return changesCaches ? file.changed(Self.removePrefill) : file
+          })
+        // With live viewers, a full upstream link makes the run play everyone.
+        let times = files.map {
+          Self.seconds($0) * Double(hasHistory && hasFullLink && $0.scenario.hasLiveViewers ? $0.viewerSampleRate : 1)
+        }
+        if times.reduce(0, +) <= budget { return files }
+      }
+      return nil
     }
+    var files = affordable(hasHistory: changesCaches || hasFullLink)
+    if files == nil { answer.playCommand = playCommand }
+    if files == nil, hasFullLink, !events.isEmpty {
+      files = affordable(hasHistory: false)
+      if files != nil { answer.remarks.append("These players had ample upstream links, so viewers may fare worse.") }
+    }
+    guard let files else { return }
     let runs = try Self.run(zip(Self.names, files).map { RunSource(name: "\($0), played", file: $1) }, on: scheduler)
     let liveShares = files.map { file in
       let live = ViewerSample.expectedLive(file.scenario).sessions
