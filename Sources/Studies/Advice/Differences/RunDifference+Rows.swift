@@ -30,6 +30,7 @@ extension RunDifference {
   /// The differences that are worth a row; they judge nothing.
   private enum Shown {
     static let amount = Tolerance(relative: 0.01)
+    static let quality = Tolerance(absolute: 0.5)
     static let hitRatio = Tolerance(absolute: 0.005)
     /// It comes from a sample of the segments.
     static let originPeak = Tolerance(relative: 0.1)
@@ -87,7 +88,7 @@ extension RunDifference {
     let unused = row("Unused commitments", Metrics.providerBills.unusedCommitment, absent: 0)
     let quality = row("Video quality (estimate)", Metrics.playback.pictureQuality)
     let groups: [([Row], Tolerance)] = [
-      (demand + vendors.map(peak), Shown.amount), ([quality], Tolerance(absolute: ViewerHarm.shownQualityChange)),
+      (demand + vendors.map(peak), Shown.amount), ([quality], Shown.quality),
       ([row("Byte hit ratio", Metrics.monthCaches.byteHitRatio)], Shown.hitRatio),
       ([row("Origin peak", Metrics.origin.peakTraffic, .detail)], Shown.originPeak), (limits, .load),
       ([unserved], Shown.amount), (costs + [unused], Shown.amount), ([bill], Tolerance()),

@@ -15,7 +15,7 @@ extension Law {
     let trial: LawTrial
     let settings: [String]
     let changes: [String]
-    /// The option of a further question, which adds demand.
+    /// The options of a further question, which adds demand to a platform that is short of capacity.
     let demand: [String]
 
     init(_ trial: LawTrial) {
@@ -30,7 +30,7 @@ extension Law {
       let cache = pick("policy=hot-title-placement", "admission=promote:hits=3,buckets=100", "disk_factor=3")
       changes = [capacity, hasSites ? pick(ladder, "cdn.edge.\(cache)", "cdn.edge.\(cache)") : ladder]
       settings = pick([], ["\(limit)=800Mbit/s"])
-      demand = pick(["--growth", "100%"], ["--event", "2500:at=20:30,for=30min"])
+      demand = ["--set", "\(limit)=800Mbit/s"] + pick(["--growth", "100%"], ["--event", "2500:at=20:30,for=30min"])
       self.trial = trial
     }
 
@@ -79,7 +79,7 @@ extension Law {
 
   private static func overloadIsNamed(_ trial: LawTrial) throws {
     let question = Question(trial)
-    for answer in try [question.answer, trial.simrun("what-if", set: question.settings, with: question.demand)] {
+    for answer in try [question.answer, trial.simrun("what-if", with: question.demand)] {
       let overloads = try answer.rows("difference").filter {
         $0["metric"].contains(#/^(overload|server|month_\w+)_utilisation/#) && $0.number("changed") > 1
       }
