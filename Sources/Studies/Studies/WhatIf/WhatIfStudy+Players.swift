@@ -14,6 +14,8 @@ extension WhatIfStudy {
   private static let mostCacheRuns = 10.0
   /// Audiences are alike if their shares of live sessions are at most this far apart.
   private static let likeLiveShares = 0.02
+  /// Only sampled viewers have paired intervals, without which the small effects of a cache are lost in the noise.
+  private static let leastSampledRate = 2
   /// Of caches that start empty.
   private static let leastHistory = SimDuration.week
 
@@ -44,7 +46,7 @@ extension WhatIfStudy {
           zip(sides, cacheRuns).map { side, run in
             let file = period.scenario(of: side, after: run, players: players, hasHistory: hasHistory)
             return changesCaches ? file.changed(Self.removePrefill) : file
-          })
+          }, leastRate: changesCaches && events.isEmpty ? Self.leastSampledRate : 1)
         // With live viewers, a full upstream link makes the run play everyone.
         let times = files.map {
           Self.seconds($0) * Double(hasHistory && hasFullLink && $0.scenario.hasLiveViewers ? $0.viewerSampleRate : 1)
@@ -83,14 +85,14 @@ extension WhatIfStudy {
   }
 
   /// Gives both sides the same segments, and the same players unless one has over twice the audience.
-  private static func paired(_ files: [ScenarioFile]) -> [ScenarioFile] {
+  private static func paired(_ files: [ScenarioFile], leastRate: Int) -> [ScenarioFile] {
     let segmentRate = min(files[0].sampleRate, files[1].sampleRate)
     let rates = files.map(\.viewerSampleRate).sorted()
     let sharesPlayers = rates[1] <= 2 * rates[0]
     return files.map { file in
       file.changed {
         $0.cdn.chosenSampleRate = segmentRate
-        if sharesPlayers { $0.viewers.chosenSampleRate = .number(rates[1]) }
+        if sharesPlayers { $0.viewers.chosenSampleRate = .number(max(leastRate, rates[1])) }
       }
     }
   }
