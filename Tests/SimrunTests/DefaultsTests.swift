@@ -103,7 +103,8 @@ struct DefaultsTests {
     let output = try call("compare", without: [#""name": "b", "disk": "50GB","#], tier)
     #expect(output.contains("disks of 2 TB at edge-1 (cdn.edge.sites[].disk)"), "\(output)")
     #expect(
-      output.contains(#/in row \d: [^;]*free regional servers \(cdn.prices.owned.regional_server\)/#), "\(output)")
+      output.contains(#/in row \d: [^;]*no purchase price of regional servers \(cdn.prices.owned.regional_server\)/#),
+      "\(output)")
   }
 
   @Test("a named curve is its 24 numbers, one of which can be set")
