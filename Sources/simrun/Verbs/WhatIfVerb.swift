@@ -34,16 +34,16 @@ enum WhatIfVerb {
     "what-if", "Show today beside a change: growth, an event, an outage, a codec or a vendor.",
     discussion: """
       Options can be combined. Both sides are cache runs with the same viewers and days. An event or an outage happens \
-      once a month, by default in the busiest hour of the busiest day, and its first hour is also run with simulated \
-      players. Writes difference.csv, the scenarios today.json and changed.json, the tables of both runs, and \
-      report.html, in which prices can be edited.
+      once a month, by default at the busiest time of the platform or of what fails. Players are simulated for the worst \
+      hour of an event, an outage, a full upstream link or a changed live channel. Writes difference.csv, the scenarios \
+      today.json and changed.json, the tables of both runs, and report.html, in which prices can be edited.
       """,
     operands: [
       Operand("SCENARIO", "Today's scenario, and optionally a changed one.", count: 1...2, completion: .file)
     ],
     options: questions + ScenarioOptions.options.filter { !["until", "exact"].contains($0.name) }
       + PluginOptions.options + [
-        .flag("play", "Simulate the players of an event or an outage even if that takes over ten cache runs."),
+        .flag("play", "Simulate the players of the worst hour for any change, however long that takes."),
         .value("out", "DIR", short: "o", completion: .folder, "Output folder; reports/NAME-what-if by default."),
         ForceOption.folder, .flag("no-html", "No report.html and no chart."),
         .flag("quiet", short: "q", "No progress and no summary."), SummaryOption.verbose,
@@ -80,6 +80,8 @@ enum WhatIfVerb {
     }
     let finished = try StudyOptions.run(.whatIf, named: "\(today.scenario.name)-what-if", invocation) {
       scheduler, writer in
+      // A step may already simulate.
+      for name in WhatIfStudy.scenarioNames { try OpenedFiles.checkWritable(writer.directory.path(of: name)) }
       for (origin, step) in steps {
         change.origin = origin
         try step(&change, (today, scheduler))

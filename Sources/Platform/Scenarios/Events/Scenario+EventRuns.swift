@@ -65,7 +65,7 @@ extension Scenario {
     return run.scenario.reasonToPlayEveryone == nil ? run : nil
   }
 
-  private mutating func setPrefill(_ prefill: CacheSettings.Prefill) {
+  package mutating func setPrefill(_ prefill: CacheSettings.Prefill) {
     cdn.edge.cache.prefill = prefill
     cdn.regional?.tier.cache.prefill = prefill
     cdn.shield?.cache.prefill = prefill

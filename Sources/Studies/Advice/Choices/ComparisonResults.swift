@@ -21,6 +21,8 @@ package struct ComparisonResults: Sendable {
   package var redrawsTitles = false
   /// Whether a slice leaves out sites that are unlike the simulated ones, so that no interval holds for the platform.
   package var hasUnlikeSites = false
+  /// Whether a release before 0.10 stored them; a new page must then have the unscaled bills and the winner of its tables.
+  var hasEarlierRanking = false
   /// The configurations that were left out because a plug-in failed, each with the reason.
   package private(set) var failures: [RunWarning] = []
   package var replications: Int { configurations[baseline].replications.count }
@@ -69,7 +71,7 @@ package struct ComparisonResults: Sendable {
       configuration.replications.map { replication in
         var known: [PlatformMetric: Double] = [:]
         for row in replication.summary where row.entity == "all" { known[PlatformMetric(row)] = row.value }
-        return metrics.map { known[$0] ?? .nan }
+        return metrics.map { known[$0] ?? replication.absentValue(of: $0.metric) }
       }
     }
     let deviations = configurations.map { $0.replications.count == 1 ? Self.deviations(in: $0.replications[0]) : [:] }
@@ -137,9 +139,11 @@ package struct ComparisonResults: Sendable {
   /// Replaces the one value of each configuration by those of its subsamples, if all that have the metric have these.
   private static func spread(_ values: [[Double]], by deviations: [[Double]?]) -> [[Double]] {
     guard let some = deviations.compactMap(\.self).first,
-      zip(values, deviations).allSatisfy({ $1?.count == some.count || $0.count == 1 && $0[0].isNaN })
+      zip(values, deviations).allSatisfy({ $1?.count == some.count || $0.count == 1 && ($0[0].isNaN || $0[0] == 0) })
     else { return values }
-    return zip(values, deviations).map { values, deviations in (deviations ?? some).map { values[0] + $0 } }
+    return zip(values, deviations).map { values, deviations in
+      (deviations ?? some.map { _ in 0 }).map { values[0] + $0 }
+    }
   }
 
   /// The value of a metric in each replication, or each subsample, of each configuration; NaN where nothing was observed.

@@ -29,8 +29,11 @@ extension Law {
         .map { "\(row["price"])=\(row.number($0.0) * $0.1)" }
     }
     guard let price = limits.first else { return }
+    // Beyond that price, another design is cheaper, although it may still save too little to be recommended.
+    let repriced = try trial.simrun("compare", set: [price], with: options)
     try trial.expect(
-      trial.simrun("compare", set: [price], with: options).winner != winner, "\(winner) still wins at \(price)")
+      repriced.winner != winner || repriced.output.contains(" Marginal "), "\(winner) is still the cheapest at \(price)"
+    )
   }
 
   /// The winner never costs more than the reference and its upgrade, unless it removes harm that the headline names.

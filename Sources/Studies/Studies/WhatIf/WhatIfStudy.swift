@@ -17,10 +17,7 @@ package struct WhatIfStudy {
   private let change: ScenarioChange
 
   static let names = ["today", "changed"]
-  /// The smaller sample of players is taken if the larger would take too long.
-  private static let sampleSizes = [800.0, 300]
-  /// Players are simulated if they are expected to take no longer than so many cache runs.
-  private static let mostCacheRuns = 10.0
+  package static let scenarioNames = names.map { "\($0).json" }
 
   package init(today: ScenarioFile, change: ScenarioChange) throws {
     // The month has the events after the run, so only one in the warm-up gives both sides another period.
@@ -97,7 +94,7 @@ package struct WhatIfStudy {
     return MonthLoad(try run([source], on: scheduler)[0])
   }
 
-  private static func run(_ sources: [RunSource], on scheduler: RunScheduler) throws -> [Replication] {
+  static func run(_ sources: [RunSource], on scheduler: RunScheduler) throws -> [Replication] {
     let request = RunRequest(sources)
     let title = sources[0].file.scenario.name
     try scheduler.announce(title, [(request, 1)])
@@ -109,27 +106,25 @@ package struct WhatIfStudy {
     let sources = zip(Self.names, sides).map { RunSource(name: $0, file: $1) }
     try writer.check(for: sides[0].scenario, sources: sources)
     let runs = try Self.run(sources, on: scheduler)
-    let results = zip(sources, runs).map { ResultFiles.Configuration($0.file, name: $0.name, replications: [$1]) }
-    var answer = DifferenceAnswer(Purchase.list(change.phrases), results, scenarios: sides.map(\.scenario))
+    let results = results(of: runs)
+    let keys = sides[0].scenario.keys(thatDifferFrom: sides[1].scenario)
+    let events = Self.newEvents(of: sides[1].scenario, beside: sides[0].scenario)
+    var answer = DifferenceAnswer(
+      Purchase.list(change.phrases), self.results(of: runs, differingIn: keys),
+      addsOutage: events.contains { $0.event.kind == .failure })
     answer.remarks += change.remarks
     if sides[0].scenario.cdn.edge.sites != sides[1].scenario.cdn.edge.sites, sides[0].scenario.has(.drawnViewers) {
       answer.remarks.append("Other sites draw other viewers, so small differences are chance.")
     }
-    let events = Self.newEvents(of: sides[1].scenario, beside: sides[0].scenario)
-    if !events.isEmpty {
-      let period = PlayedPeriod(of: events, sides: sides.map(\.scenario), changed: runs[1])
-      try play(period, after: runs, on: scheduler, into: &answer)
-    } else if playCommand == nil {
-      answer.remarks.append("--play has no effect without an event or an outage.")
-    }
+    try play(events, changing: keys, after: runs, on: scheduler, into: &answer)
     let content = ResultWriter.Content(
       scenario: sides[0].scenario, configurations: results, sources: sources, files: sides.flatMap(\.inputs),
       warnings: answer.allWarnings)
     try writer.write(content) { folder in
       try folder.write(answer.month.table, to: RunDifference.schema.fileName)
-      if let played = answer.played { try folder.write(played.table, to: RunDifference.playedSchema.fileName) }
+      if let played = answer.played { try folder.write(played.runs.table, to: RunDifference.playedSchema.fileName) }
       for (index, file) in sides.enumerated() {
-        let name = "\(Self.names[index]).json"
+        let name = Self.scenarioNames[index]
         var root = file.document.root.value
         if index > 0 { root["today"] = nil }
         var text = ScenarioText(bytes: Array((root.text(indented: true) + "\n").utf8))
@@ -143,30 +138,10 @@ package struct WhatIfStudy {
     return answer
   }
 
-  /// Adds what viewers see to the answer, or else how to find out.
-  private func play(
-    _ period: PlayedPeriod, after cacheRuns: [Replication], on scheduler: RunScheduler,
-    into answer: inout DifferenceAnswer
-  ) throws {
-    if let plugin = sides.lazy.compactMap(\.scenario.pluginSetting).first {
-      return answer.remarks.append("Players cannot be simulated with \(plugin).")
+  /// - Parameter keys: those that an assessment takes as varied.
+  func results(of runs: [Replication], differingIn keys: [String] = []) -> [ResultFiles.Configuration] {
+    Self.names.enumerated().map { side, name in
+      ResultFiles.Configuration(sides[side], settings: keys.map { ($0, name) }, name: name, replications: [runs[side]])
     }
-    let samples = Self.sampleSizes.map { players in
-      zip(sides, cacheRuns).map { period.scenario(of: $0, after: $1, players: players) }
-    }
-    func seconds(_ file: ScenarioFile) -> Double {
-      RunTime(scenario: file.scenario, pattern: file.pattern, sample: file.viewerSample, purpose: file.purpose).seconds
-    }
-    let budget = playCommand == nil ? .infinity : Self.mostCacheRuns * seconds(sides[0])
-    guard let files = samples.first(where: { $0.map(seconds).reduce(0, +) <= budget }) else {
-      answer.playCommand = playCommand
-      return
-    }
-    let runs = try Self.run(zip(Self.names, files).map { RunSource(name: "\($0), played", file: $1) }, on: scheduler)
-    let times = [period.measured.lowerBound, period.measured.upperBound].map {
-      sides[1].scenario.calendar.dayAndTime(atSeconds: $0.seconds).time.prefix(5)
-    }
-    answer.played = RunDifference(today: runs[0], changed: runs[1])
-    answer.playedTime = times.joined(separator: " to ")
   }
 }
