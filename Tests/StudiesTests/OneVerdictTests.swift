@@ -90,7 +90,8 @@ struct OneVerdictTests {
         #expect(row[2] == record.number("cost_per_month").map { Currency.dollar.text($0) })
         #expect((row[3] == "*") == (record["is_contender"] == "1"))
       }
-      let costs = choices.rows.map { $0.figures[0] }
+      // Only a design that saves next to nothing more may follow the winner.
+      let costs = choices.rows.map { $0.figures[0] }.filter { !(cost - 0.001 * today..<cost).contains($0) }
       #expect(costs == costs.sorted() && abs(12 * (today - cost) - saving) < 1e-3, "seed \(seed)")
 
       let reference = try #require(terminal.first { name($0) == advice["reference"] })

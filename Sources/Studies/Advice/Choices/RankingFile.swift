@@ -98,6 +98,7 @@ extension ComparisonResults {
     results.unchanged = try folder.records(AdviceFiles.recommendation).filter { $0["reference_is_scenario"] == "1" }
       .map { ResultFiles.Configuration(named: $0["reference"], in: folder.manifest) }
     results.extra = try ExtraRuns(folder)
+    results.hasEarlierRanking = folder.manifest?["tool_version"]?.plainText.starts(with: #/0\.[0-9]\./#) ?? true
     results.backTest = try RecordBackTest(storedIn: folder)
     results.takeScope(
       scenario: folder.manifest?["scenario"], warnings: RunWarning.list(folder.manifest?["warnings"]) ?? [])

@@ -29,8 +29,11 @@ extension Law {
         .map { "\(row["price"])=\(row.number($0.0) * $0.1)" }
     }
     guard let price = limits.first else { return }
+    // Beyond that price, another design is cheaper, although it may still save too little to be recommended.
+    let repriced = try trial.simrun("compare", set: [price], with: options)
     try trial.expect(
-      trial.simrun("compare", set: [price], with: options).winner != winner, "\(winner) still wins at \(price)")
+      repriced.winner != winner || repriced.output.contains(" Marginal "), "\(winner) is still the cheapest at \(price)"
+    )
   }
 
   /// The winner never costs more than the reference and its upgrade, unless it removes harm that the headline names.
@@ -60,7 +63,7 @@ extension Law {
   }
 
   /// Settings that take the servers or a vendor beyond the limit; for every third seed, these have no price.
-  private static func overload(of platform: LawPlatform) -> [String] {
+  private static func overload(of platform: RandomPlatform) -> [String] {
     let isFree = platform.seed.isMultiple(of: 3)
     guard !platform.sites.isEmpty else {
       return platform.vendors.indices.flatMap {

@@ -17,30 +17,22 @@ package struct WhatIfStudy {
   private let change: ScenarioChange
 
   static let names = ["today", "changed"]
-  /// The smaller sample of players is taken if the larger would take too long.
-  private static let sampleSizes = [800.0, 300]
-  /// Players are simulated if they are expected to take no longer than so many cache runs.
-  private static let mostCacheRuns = 10.0
+  package static let scenarioNames = names.map { "\($0).json" }
 
   package init(today: ScenarioFile, change: ScenarioChange) throws {
-    var period = today.scenario
-    let changed = try Self.file(change.file, over: period, like: today.scenario).scenario
-    let measured = SimTime.zero + period.warmup..<SimTime.zero + period.duration
-    let events = Self.newEvents(of: changed, beside: period)
-    if changed.duration != period.duration || changed.warmup != period.warmup {
-      period = changed
-    } else if events.contains(where: { !measured.contains($0.span.lowerBound) }) {
-      period = changed.cacheRun(
-        measuring: period.duration - period.warmup, after: period.warmup, events: .measured(withFailures: true))
-    }
-    for event in events {
-      guard case .number? = event.event.day else { continue }
-      while event.span.lowerBound >= .zero + period.duration { period.duration += .day }
-    }
+    // The month has the events after the run, so only one in the warm-up gives both sides another period.
+    let period = try Self.file(change.file, over: today.scenario, like: today.scenario).scenario
     let files = try Self.sharingViewers([today, change.file]).map {
       try Self.file($0, over: period, like: today.scenario)
     }
-    sides = try CompareStudy.sharingRates(files.map { Configuration([], file: $0) }).map(\.file)
+    sides = try CompareStudy.sharingRates(files.map { Configuration([], file: $0) }).map { side in
+      var file = side.file
+      // Both have the ordinary days of today's own run, and thus its bill.
+      let requested = today.purpose.requestedPeriod ?? today.scenario.period
+      file.purpose.requestedPeriod = requested == file.scenario.period ? nil : requested
+      file.purpose.listsWeek = true
+      return file
+    }
     self.change = change
   }
 
@@ -62,7 +54,7 @@ package struct WhatIfStudy {
   }
 
   /// A scenario whose text states its whole period, so that a plain run of that text gives the same results.
-  private static func file(_ file: ScenarioFile, over period: Scenario, like today: Scenario) throws -> ScenarioFile {
+  static func file(_ file: ScenarioFile, over period: Scenario, like today: Scenario) throws -> ScenarioFile {
     let scenario = file.scenario
     var edits = ScenarioEdits()
     edits.set("fidelity", "caches")
@@ -90,13 +82,19 @@ package struct WhatIfStudy {
     }
   }
 
-  /// Today's run alone; the store keeps it for the study.
-  package static func run(today: ScenarioFile, on scheduler: RunScheduler) throws -> Replication {
-    try run([RunSource(name: names[0], file: WhatIfStudy(today: today, change: .init(today)).sides[0])], on: scheduler)[
-      0]
+  /// The month with the changes so far; without any, that is today's run, which the store keeps for the study.
+  static func load(of change: ScenarioChange, beside today: ScenarioFile, on scheduler: RunScheduler) throws
+    -> MonthLoad
+  {
+    let sides = try WhatIfStudy(today: today, change: change).sides
+    var changed = sides[1]
+    changed.purpose.needsOnlyDemand = true
+    let source =
+      change.phrases.isEmpty ? RunSource(name: names[0], file: sides[0]) : RunSource(name: "demand", file: changed)
+    return MonthLoad(try run([source], on: scheduler)[0])
   }
 
-  private static func run(_ sources: [RunSource], on scheduler: RunScheduler) throws -> [Replication] {
+  static func run(_ sources: [RunSource], on scheduler: RunScheduler) throws -> [Replication] {
     let request = RunRequest(sources)
     let title = sources[0].file.scenario.name
     try scheduler.announce(title, [(request, 1)])
@@ -108,26 +106,25 @@ package struct WhatIfStudy {
     let sources = zip(Self.names, sides).map { RunSource(name: $0, file: $1) }
     try writer.check(for: sides[0].scenario, sources: sources)
     let runs = try Self.run(sources, on: scheduler)
-    let results = zip(sources, runs).map { ResultFiles.Configuration($0.file, name: $0.name, replications: [$1]) }
-    var answer = DifferenceAnswer(Purchase.list(change.phrases), results, scenarios: sides.map(\.scenario))
+    let results = results(of: runs)
+    let keys = sides[0].scenario.keys(thatDifferFrom: sides[1].scenario)
+    let events = Self.newEvents(of: sides[1].scenario, beside: sides[0].scenario)
+    var answer = DifferenceAnswer(
+      Purchase.list(change.phrases), self.results(of: runs, differingIn: keys),
+      addsOutage: events.contains { $0.event.kind == .failure })
     answer.remarks += change.remarks
     if sides[0].scenario.cdn.edge.sites != sides[1].scenario.cdn.edge.sites, sides[0].scenario.has(.drawnViewers) {
       answer.remarks.append("Other sites draw other viewers, so small differences are chance.")
     }
-    let events = Self.newEvents(of: sides[1].scenario, beside: sides[0].scenario)
-    if let period = PlayedPeriod(of: events, in: sides[1].scenario) {
-      try play(period, after: runs, on: scheduler, into: &answer)
-    } else if playCommand == nil {
-      answer.remarks.append("--play has no effect without an event or an outage.")
-    }
+    try play(events, changing: keys, after: runs, on: scheduler, into: &answer)
     let content = ResultWriter.Content(
       scenario: sides[0].scenario, configurations: results, sources: sources, files: sides.flatMap(\.inputs),
       warnings: answer.allWarnings)
     try writer.write(content) { folder in
       try folder.write(answer.month.table, to: RunDifference.schema.fileName)
-      if let played = answer.played { try folder.write(played.table, to: RunDifference.playedSchema.fileName) }
+      if let played = answer.played { try folder.write(played.runs.table, to: RunDifference.playedSchema.fileName) }
       for (index, file) in sides.enumerated() {
-        let name = "\(Self.names[index]).json"
+        let name = Self.scenarioNames[index]
         var root = file.document.root.value
         if index > 0 { root["today"] = nil }
         var text = ScenarioText(bytes: Array((root.text(indented: true) + "\n").utf8))
@@ -141,35 +138,10 @@ package struct WhatIfStudy {
     return answer
   }
 
-  /// Adds what viewers see to the answer, or else how to find out.
-  private func play(
-    _ period: PlayedPeriod, after cacheRuns: [Replication], on scheduler: RunScheduler,
-    into answer: inout DifferenceAnswer
-  ) throws {
-    if let plugin = sides.lazy.compactMap(\.scenario.pluginSetting).first {
-      return answer.remarks.append("Players cannot be simulated with \(plugin).")
+  /// - Parameter keys: those that an assessment takes as varied.
+  func results(of runs: [Replication], differingIn keys: [String] = []) -> [ResultFiles.Configuration] {
+    Self.names.enumerated().map { side, name in
+      ResultFiles.Configuration(sides[side], settings: keys.map { ($0, name) }, name: name, replications: [runs[side]])
     }
-    let samples: [[ScenarioFile]]
-    do {
-      samples = try Self.sampleSizes.map { players in
-        try zip(sides, cacheRuns).map { try period.scenario(of: $0, after: $1, players: players) }
-      }
-    } catch let error as InputError {
-      return answer.remarks.append("Players cannot be simulated: \(error.diagnostics[0]).")
-    }
-    func seconds(_ file: ScenarioFile) -> Double {
-      RunTime(scenario: file.scenario, pattern: file.pattern, sample: file.viewerSample, purpose: file.purpose).seconds
-    }
-    let budget = playCommand == nil ? .infinity : Self.mostCacheRuns * seconds(sides[0])
-    guard let files = samples.first(where: { $0.map(seconds).reduce(0, +) <= budget }) else {
-      answer.playCommand = playCommand
-      return
-    }
-    let runs = try Self.run(zip(Self.names, files).map { RunSource(name: "\($0), played", file: $1) }, on: scheduler)
-    let times = [period.measured.lowerBound, period.measured.upperBound].map {
-      sides[1].scenario.calendar.dayAndTime(atSeconds: $0.seconds).time.prefix(5)
-    }
-    answer.played = RunDifference(today: runs[0], changed: runs[1])
-    answer.playedTime = times.joined(separator: " to ")
   }
 }
