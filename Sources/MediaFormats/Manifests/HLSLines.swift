@@ -23,7 +23,9 @@ struct HLSLine {
     let missingHeader = InputError(InputPlace(source: source, line: 1, column: 1), "the first line is not #EXTM3U")
     let input = TextInput(decoded: bytes)
     while let raw = input.bufferedLine() {
-      let line = Substring(String(decoding: raw, as: UTF8.self).trimmed)
+      // This module is not optimised, so generic string methods such as `trimmed` are slow.
+      var line = String(decoding: raw, as: UTF8.self)
+      if !line.isEmpty, raw[0] <= 0x20 || raw[raw.count - 1] <= 0x20 { line = line.trimmed }
       let place = InputPlace(source: source, line: input.lineNumber, column: 1)
       if line.isEmpty { continue }
       guard result.count <= limit else {
@@ -45,7 +47,7 @@ struct HLSLine {
         guard uris <= SegmentSequence.limit else {
           throw InputError(place, "more than \(SegmentSequence.limit) segments, which is the limit")
         }
-        result.append(HLSLine(content: .uri(try variables.substituted(line, at: place)), place: place))
+        result.append(HLSLine(content: .uri(try variables.substituted(Substring(line), at: place)), place: place))
       }
     }
     guard hasHeader else { throw missingHeader }
