@@ -203,6 +203,12 @@ struct WhatIfTests {
       #expect(firstChart.contains(words), "\(words)")
     }
     #expect(!page.contains("Mon 18:00"))
+    // The folders of earlier releases have no load.csv.
+    let earlier = try scratch.shell("rm out/load.csv out/report.html && simrun report out && cat out/report.html")
+      .output
+    for words in ["The busiest day", "capacity: 0.4 Gbit/s", "elm"] {
+      #expect(earlier.components(separatedBy: "</svg>")[0].contains(words), "\(words)")
+    }
   }
 
   @Test("the starters match their own figures, and answer on one screen", .long, arguments: ["broadcaster", "buyer"])

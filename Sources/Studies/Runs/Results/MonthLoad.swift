@@ -25,6 +25,9 @@ package struct MonthLoad {
   /// Windows that differ by less are equally busy, as on a full link or at an idle vendor.
   private static let tolerance = 0.01
 
+  /// Later times come from a damaged file.
+  static let latestSeconds = 1e9
+
   package init(_ records: [TableRecord]) {
     for record in records {
       let part = Part(PlatformLink.Kind(rawValue: record["kind"]), record["entity"])
@@ -44,7 +47,9 @@ package struct MonthLoad {
   package func series(_ column: Column = .weeklyDemand, of part: Part = Part()) -> RateSeries {
     var (periods, rates) = ([Range<SimTime>](), [Double]())
     for row in parts.firstIndex(of: part).map({ rows[$0] }) ?? [] {
-      guard let start = row.number("start_s"), let end = row.number("end_s"), 0 <= start, start < end, end < 1e9 else {
+      guard let start = row.number("start_s"), let end = row.number("end_s"), 0 <= start, start < end,
+        end < Self.latestSeconds
+      else {
         continue
       }
       periods.append(.zero + .seconds(start)..<SimTime.zero + .seconds(end))

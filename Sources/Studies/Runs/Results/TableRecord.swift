@@ -12,6 +12,12 @@ package struct TableRecord {
   package func number(_ column: String) -> Double? { Double(self[column]).flatMap { $0.isFinite ? $0 : nil } }
 }
 
+extension TableRecord {
+  init(_ cells: KeyValuePairs<String, String>) {
+    self.init(columns: Dictionary(zip(cells.map(\.key), 0...), uniquingKeysWith: min), fields: cells.map(\.value))
+  }
+}
+
 extension ResultFolder {
   /// The rows of a table; none where there is no such file.
   package func records(_ file: String) throws -> [TableRecord] {

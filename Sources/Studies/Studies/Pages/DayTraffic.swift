@@ -1,4 +1,3 @@
-import Findings
 import Platform
 import Reporting
 import Runs
@@ -13,13 +12,9 @@ struct DayTraffic {
   /// A capacity further above the traffic would flatten the area.
   private static let widestScale = 10.0
 
-  /// Takes the first of the runs; results of earlier releases have no traffic.
+  /// Takes the first of the runs.
   init(_ folder: ResultFolder, runs: [Int], timeline: ScenarioTimeline) throws {
-    let run = runs.first.map { folder.runs[$0] }
-    load = MonthLoad(
-      try folder.records(TableSchema.load.fileName).filter {
-        $0["configuration"] == run?.configuration && $0["replication"] == run?.replication
-      })
+    load = try runs.first.map { try MonthLoad(folder, run: $0, timeline: timeline) } ?? MonthLoad([])
     self.timeline = timeline
   }
 
