@@ -24,6 +24,17 @@ struct OverridePathTests {
     #expect(scenarios[0] == scenarios[1] && scenarios[0] != scenarios[2])
   }
 
+  @Test("a change that only players notice gets no warning, because what-if may simulate them")
+  func playedKey() throws {
+    let outage = #"failures=[{"at": "20:08", "what": "edge-site", "which": [1], "duration": "2min"}]"#
+    let today = try ScenarioFile.smoke(["fidelity=caches", #"cdn.steering={"by": "dns"}"#, outage])
+    let changed = try today.with([.init(path: "cdn.steering.ttl", value: "9s", origin: "--change cdn.steering.ttl=9s")])
+    let warns = [[changed], [today, changed]].map { sides in
+      ScenarioFile.warningsOfUnusedOverrides(in: sides).contains { $0.hasPrefix("cdn.steering.ttl") }
+    }
+    #expect(warns == [true, false])
+  }
+
   @Test("an unknown name is refused")
   func unknownName() {
     let error = #expect(throws: InputError.self) { try ScenarioFile.smoke(Self.lists + ["viewers.devices.tw.share=1"]) }

@@ -4,8 +4,8 @@ import TextFormats
 extension ScenarioFile {
   /// A warning for each overridden or contradicted key that has no effect in any of the configurations.
   package static func warningsOfUnusedOverrides(in configurations: [ScenarioFile]) -> [String] {
-    let withoutEffect = configurations.map { UnusedKeys($0.scenario) }
-    let unused = zip(configurations, withoutEffect).map { file, keys in
+    let unused = configurations.map { file in
+      let keys = UnusedKeys(file.scenario)
       let overridden = keys.all.compactMap { key, reason in
         let source = file.document.override(within: key)?.source
         return file.overrides.first { $0.origin == source }.map { (key: key, reason: reason, option: $0.origin) }
@@ -16,6 +16,12 @@ extension ScenarioFile {
       return overridden + written.map { (key: $0.key, reason: $0.reason, option: file.path) }
     }
     func contains(_ group: String, _ key: String) -> Bool { [".", "["].contains { (key + ".").hasPrefix(group + $0) } }
+    // what-if may also simulate the players of a cache run.
+    lazy var withoutEffect = configurations.flatMap { file in
+      var played = file.scenario
+      if played.runsCachesOnly { played.mode = .fast }
+      return [UnusedKeys(file.scenario), UnusedKeys(played)]
+    }
     var warnings: [(key: String, text: String)] = []
     for (key, reason, option) in unused.joined() where !warnings.contains(where: { contains($0.key, key) }) {
       // An option that spells out its key, such as --change, counts even if only some configurations have it.
