@@ -160,7 +160,7 @@ package struct Assumptions {
     let words = isUnconverted ? Self.unconverted : "a cloud's list prices"
     let listed = bill.prices.filter {
       guard !isUnconverted else { return $0.isDefault && $0.share > 0 }
-      let matters = $0.share > least || effects[$0.key] ?? 0 > Self.notableShare
+      let matters = $0.share > least || $0.share > 0 && effects[$0.key] ?? 0 > Self.notableShare
       return $0.isDefault && matters && !(namesDisks && $0.has(Self.diskRents))
     }
     return keys + design.figures.parts(Metrics.unpriced.bytes).map { Self.free($0.entity) }
