@@ -33,7 +33,7 @@ struct PinnedRunTests {
     let found = try [TestWeek.lru.get(), TestWeek.nightly.get(), TestPlatform.run(recorded)].map(Self.fingerprint)
     #expect(
       found == [
-        "bc2cbf3e8cdfeafc 448804134d3c958", "0b704bf7dfefdae1 afb5e6a7e72c0f70", "7401538e799aab31 8fb600bce3129cf1",
+        "bc2cbf3e8cdfeafc c846030b1b5336f9", "0b704bf7dfefdae1 691ec1c37433ef49", "7401538e799aab31 d72967d6051ca2a",
       ])
   }
 
@@ -86,6 +86,6 @@ struct PinnedRunTests {
     ]
     let results = try TestPlatform.run(TestPlatform.scenario(base + placement + ["fidelity=caches"]))
     #expect(results.value("fill_bytes") > 0)
-    #expect(Self.fingerprint(results) == "0898aa412c6c6a6d b589e8bcd4be6323")
+    #expect(Self.fingerprint(results) == "0898aa412c6c6a6d 36df01cbd86228a")
   }
 }

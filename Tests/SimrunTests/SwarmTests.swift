@@ -47,7 +47,7 @@ struct SwarmTests {
     #expect(swarm.output.contains("% (bound ") && swarm.output.contains("--agree --seed 2\n"))
   }
 
-  @Test("the advice obeys its laws", .long, arguments: 1...4)
+  @Test("the advice obeys its laws", .long, arguments: 1...2)
   func slowTierLaws(seed: Int) throws {
     let swarm = try Tool.call("swarm", "--laws", "--seed", "\(seed)")
     #expect(swarm.status == 0 && swarm.output.hasPrefix("seed \(seed): ok, "), "\(swarm.output)")
@@ -55,8 +55,8 @@ struct SwarmTests {
 
   @Test("the advice obeys its laws on many platforms", .long)
   func releaseTierLaws() throws {
-    let swarm = try Tool.call("swarm", "--laws", "--from", "5", "--seeds", "60", "--quiet")
-    #expect(swarm.output == "60 scenarios, 0 failed\n")
+    let swarm = try Tool.call("swarm", "--laws", "--from", "3", "--seeds", "62", "--quiet")
+    #expect(swarm.output == "62 scenarios, 0 failed\n")
   }
 
   @Test("findings come in the order of their seeds, and one seed alone tells the same", .long)
