@@ -5,7 +5,9 @@ import Scenarios
 import SimEngine
 
 extension MonthLoad {
-  /// That of a stored run. Before 0.10.0 there was no load.csv, so the busiest day of timeseries.csv stands in for it.
+  /// That of a stored run.
+  ///
+  /// Before 0.10.0 there was no load.csv, so the busiest day of timeseries.csv stands in for it.
   package init(_ folder: ResultFolder, run: Int, timeline: ScenarioTimeline) throws {
     let stored = try folder.records(TableSchema.load.fileName).filter {
       $0["configuration"] == folder.runs[run].configuration && $0["replication"] == folder.runs[run].replication
