@@ -130,7 +130,7 @@ struct ViewerTableTests {
   @Test("two breakdowns of one audience without a total are named")
   func breakdownsWithoutTotal() throws {
     let rows = [10, 25, 40, 35, 30, 12].enumerated().map { row, size in
-      "2026-03-04 18:\(row)0," + [6, 4, 7, 3].map { "\($0 * size)" }.joined(separator: ",") + "\n"
+      "2026-03-04 18:\(row)0," + [11, 9, 13, 7].map { "\($0 * size)" }.joined(separator: ",") + "\n"
     }
     let errors = try fit("time,News,Sport,TV,Mobile\n" + rows.joined()).errors
     #expect(errors.contains("'Mobile', 'TV'") && errors.contains("count twice"), "\(errors)")
