@@ -46,11 +46,7 @@ endif
 #   -disable-cmo                    An interface does not depend on optimised code, so it is a job of its own.
 #                                   @inlinable still works.
 #   -driver-filelist-threshold      Commands name no temporary files, which would make every new build plan compile again.
-#   -enable-single-module-llvm-emission   One thread generates a module's code, with 4 % less work. That is quicker
-#                                   where the modules already keep all processors busy.
-FEW_PROCESSORS := $(filter 1 2 3 4,$(shell getconf _NPROCESSORS_ONLN))
-PARALLEL_FLAGS = --use-integrated-swift-driver -Xswiftc -disable-cmo -Xswiftc -driver-filelist-threshold=100000 \
-  $(if $(FEW_PROCESSORS),-Xswiftc -Xfrontend -Xswiftc -enable-single-module-llvm-emission)
+PARALLEL_FLAGS = --use-integrated-swift-driver -Xswiftc -disable-cmo -Xswiftc -driver-filelist-threshold=100000
 TOOLCHAIN := $(shell $(SWIFT) --version 2> /dev/null | sed -n 's/.*(swift-\(.*\)-RELEASE).*/\1/p')
 PARALLEL ?= $(if $(filter $(TOOLCHAIN),$(TESTED_TOOLCHAINS)),1,0)
 
