@@ -121,8 +121,14 @@ struct RealServerAdviceTests {
   func slowTierDirectives() throws {
     try writeLog(query: Self.mixedQuery)
     let output = try shell("\(Self.fit); \(Self.compare)").unwrapped
-    #expect(output.matches(of: /a cache key without (it|them) saves another \$/).count == 2)
     let steps = try shell("cat a/deploy.csv")
+    let saving = /a cache key without (?:it|them) saves another \$([0-9.]+) a year/
+    let amounts = steps.matches(of: saving).compactMap { Double($0.1) }
+    #expect(amounts.count == 2, "\(steps)")
+    // The terminal has only the steps that save at least 0.1 % of the bill.
+    let bill = try #require(Double(try scratch.rows("a/recommendation.csv")[0]["reference_cost_per_month"] ?? ""))
+    let least: Double = 0.001 * 12 * bill
+    #expect(output.matches(of: saving).count == amounts.count { $0 >= least }, "\(amounts) of \(bill)")
     #expect(steps.contains(/Configure,.*revalidate=true.*cmcd=0\.2.*token=0\.2/))
     #expect(steps.contains(/CMCD,.*cmcd=0[^.].*token=0\.2/))
     #expect(try activeLines("nginx-edge-location") == "proxy_cache_lock on;\nproxy_cache_revalidate on;\n")
