@@ -17,6 +17,7 @@ extension CacheContent {
       for entry in log where entry.kind == .arrival || entry.kind == .cancellation {
         _ = take(entry, bytes: bytes(of: entry.key))
       }
+      bypassed += Int64(log.count { $0.kind == .demand && sample.isVideo($0.key) })
       return log.filter { $0.kind == .demand || $0.kind == .revalidation }
     }
     var upstream: [LoggedRequest] = []

@@ -109,6 +109,7 @@ package enum FullPlayReason: Sendable, CaseIterable {
   case export
   /// A live channel has ad breaks or a failing encoder.
   case liveViewers
+  /// No longer occurs; its metric is kept for conditions that use it.
   case upstreamFailure
   /// An earlier attempt found an upstream link nearly full.
   case upstreamLink

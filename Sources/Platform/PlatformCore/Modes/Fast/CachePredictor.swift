@@ -41,7 +41,7 @@ struct CachePredictor {
   unowned(unsafe) let catalog: Catalog
   let sample: SegmentSample
   private var prefixSegments = 0
-  private let path: FetchPath
+  private var path: FetchPath
   private let diskLatency: SimDuration
   let prefetchDepth: Int
   let firstPremiere: Int
@@ -84,6 +84,7 @@ struct CachePredictor {
   /// Begins a window, after the caches have consumed the last one.
   mutating func beginWindow(fetchesAreExact: Bool) {
     self.fetchesAreExact = fetchesAreExact
+    path = cache.path
     fetched = SegmentTable()
     prefixSegments = cache.servers.prefixSegments
 

@@ -23,6 +23,11 @@ struct VisitRequests: Sendable {
     premieres.set((min(known.first, first), max(known.last, last)), for: run.next.file)
   }
 
+  /// Calls `body` with each file of a premiere, and its requested segments.
+  func forEachPremiere(_ body: (SegmentKey, ClosedRange<Int>) -> Void) {
+    premieres.forEachEntry { body($0, $1.first...$1.last) }
+  }
+
   /// When a visit first requested a sample or a probe, and whether another followed; `nil` if none did before `now`.
   @inline(__always)
   func request(ofSample key: SegmentKey, before now: SimTime) -> (at: SimTime, isRepeated: Bool)? {
