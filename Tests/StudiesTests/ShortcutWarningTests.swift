@@ -96,11 +96,22 @@ struct ShortcutWarningTests {
     #expect(try !warns(run("fidelity=caches", "cdn.edge.disk=1MB")))
   }
 
+  /// The fixture keeps one platform for each pair, so that new draws do not change this test.
+  @Test("each shortcut agrees with its reference", .long, arguments: [1, 2, 4, 5, 6, 7, 8, 9, 10, 13])
+  func slowTierAgreement(seed: Int) throws {
+    let path = URL(filePath: #filePath).appending(path: "../../Fixtures/agreement.txt").standardized
+    let lines = try String(contentsOf: path, encoding: .utf8).split(separator: "\n")
+    let settings = try #require(lines.first { $0.hasPrefix("\(seed) ") }).split(separator: " ").dropFirst()
+    let platform = PlayedEvening(settings: settings.map(String.init), otherCaches: "cdn.edge.disk_factor=0.5")
+    let finding = try AgreementStudy(around: file([])).finding(seed: seed, on: platform).text
+    #expect(finding.contains(": ok\n") && finding.contains("% (bound "), "\(finding)")
+  }
+
   @Test("the platforms of swarm --agree are valid", .long)
   func releaseTierOrdinaryPlatforms() throws {
     for seed in 1..<500 {
-      let platform = OrdinaryPlatform(seed: seed)
-      for more in [[], platform.shadowedCache + [platform.otherCaches], platform.channel] {
+      let platform = PlayedEvening(seed: seed)
+      for more in [[], platform.shadowedCache + [platform.otherCaches], platform.channel, platform.load] {
         #expect(throws: Never.self, "seed \(seed)") { try file(platform.settings + more) }
       }
       #expect(try platform.otherCaches.hasPrefix("cdn.edge.") == file(platform.settings).scenario.cdn.edge.ownsSites)

@@ -15,14 +15,18 @@ package struct AgreementStudy: Sendable {
 
   /// The commands that run the shortcut and the reference of a seed.
   package func commands(seed: Int) throws -> [String] {
-    let pair = ShortcutPair(seed: seed, around: file)
+    let pair = ShortcutPair(seed: seed, on: PlayedEvening(seed: seed), around: file)
     try pair.writeInputs()
     return pair.commands
   }
 
   /// What a seed has found, in several lines.
   package func finding(seed: Int) -> (text: String, hasFailed: Bool) {
-    var pair = ShortcutPair(seed: seed, around: file)
+    finding(seed: seed, on: PlayedEvening(seed: seed))
+  }
+
+  func finding(seed: Int, on platform: PlayedEvening) -> (text: String, hasFailed: Bool) {
+    var pair = ShortcutPair(seed: seed, on: platform, around: file)
     var values: [ComparedValue] = []
     var verdict: String
     var hasFailed = false

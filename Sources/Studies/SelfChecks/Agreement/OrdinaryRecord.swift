@@ -3,7 +3,7 @@ import Reporting
 import SimEngine
 import TextFormats
 
-/// A random table of sessions for an `OrdinaryPlatform`: the viewers of its 35 minutes.
+/// A random table of sessions for a `PlayedEvening`: the viewers of its 35 minutes.
 struct OrdinaryRecord {
   private let seed: Int
   /// The files are kept here, so that the commands of a seed can be repeated.
@@ -12,7 +12,7 @@ struct OrdinaryRecord {
   /// The keys that a table replaces.
   private static let replaced = [
     "catalog.titles", "catalog.lengths", "catalog.popularity", "catalog.drift", "catalog.releases", "catalog.manifest",
-    "viewers.seeks", "viewers.weekly", "ingest", "regions.0.own_titles", "regions.1.diurnal", "regions.1.time_zone",
+    "viewers.seeks", "ingest", "regions.0.own_titles", "regions.1.diurnal", "regions.1.time_zone",
   ]
 
   /// `nil` for most seeds.
@@ -27,7 +27,7 @@ struct OrdinaryRecord {
   func settings(replacing platform: [String]) -> [String] {
     platform.filter { setting in !Self.replaced.contains(where: setting.hasPrefix) } + [
       "catalog.titles=\(folder)/titles.csv", "catalog.lengths=[]", "viewers.sessions=\(folder)/sessions.csv",
-      "viewers.memberships=0", "viewers.earlier=0s", "cdn.history=0s",
+      "viewers.memberships=0", "viewers.earlier=0s", "cdn.history=0s", "viewers.weekly=[1,1,1,1,1,1,1]",
     ]
   }
 
@@ -43,7 +43,8 @@ struct OrdinaryRecord {
       let from = row < 1_700 || stream.chance(0.3) ? stream.below(lengths[title] / 2) : 0
       let watch = 1 + stream.below(lengths[title] - from)
       let fields = [
-        "\(row < 1_700 ? 0 : 1 + stream.below(2_100))", ["a", "b", "c", "d"][stream.below(4)], "t\(title)", "\(from)",
+        "\(row < 1_700 ? 0 : 1 + stream.below(2_100))", RandomPlatform.places[stream.below(4)].0, "t\(title)",
+        "\(from)",
         "\(watch)", stream.chance(0.2) ? "1" : "", stream.chance(0.2) ? "pause@\(from + watch / 2):40" : "",
       ]
       sessions.append(fields.joined(separator: ","))

@@ -59,8 +59,7 @@ struct ShortcutPair {
   ]
 
   /// Successive seeds take the kinds in turn.
-  init(seed: Int, around base: ScenarioFile) {
-    let platform = OrdinaryPlatform(seed: seed)
+  init(seed: Int, on platform: PlayedEvening, around base: ScenarioFile) {
     self.seed = seed
     self.base = base
     kind = Kind.allCases[(seed - 1) % Kind.allCases.count]
@@ -102,7 +101,6 @@ struct ShortcutPair {
         "network.edge_link_factor=20", "network.cross_traffic=null", "cdn.steering.by=dns", "cdn.steering.ttl=5s",
         "failures=[]", "cdn.edge.refill=1h",
       ]
-      common.removeAll { $0.hasPrefix("cdn.providers.") && $0.contains(".capacity=") }
       // The played run starts at another time of day, and may not contain the premiere's upload.
       common.removeAll { $0.hasPrefix("ingest.planned=") }
     }

@@ -82,7 +82,7 @@ extension Law {
         equals: 2 * once.number("cost_per_month"), within: 0, plus: 0.01)
     }
     let idle = platform.with {
-      $0.vendors.append(LawPlatform.Vendor(name: "idle", contract: .flat, price: 1, share: 0))
+      $0.vendors.append(RandomPlatform.Vendor(name: "idle", contract: .flat, price: 1, share: 0))
     }
     try trial.expect(
       "the bill with an idle vendor", trial.simrun("run", idle).cost, equals: trial.simrun("run").cost, within: 0.02)
@@ -90,7 +90,7 @@ extension Law {
 
   private static func routingAtOnePrice(_ trial: LawTrial) throws {
     // The price of a GB from an own site.
-    let vendor = LawPlatform.Vendor(name: "acme", contract: .flat, price: 0.001, share: nil)
+    let vendor = RandomPlatform.Vendor(name: "acme", contract: .flat, price: 0.001, share: nil)
     let direct = trial.platform.with {
       ($0.vendors, $0.overflow, $0.spare) = ([vendor], nil, 10)
       if $0.hasFailure { $0.event = nil }

@@ -60,7 +60,7 @@ extension Law {
   }
 
   /// Settings that take the servers or a vendor beyond the limit; for every third seed, these have no price.
-  private static func overload(of platform: LawPlatform) -> [String] {
+  private static func overload(of platform: RandomPlatform) -> [String] {
     let isFree = platform.seed.isMultiple(of: 3)
     guard !platform.sites.isEmpty else {
       return platform.vendors.indices.flatMap {

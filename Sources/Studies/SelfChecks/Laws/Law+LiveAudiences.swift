@@ -28,7 +28,7 @@ extension Law {
     let hoursOfMonth: Double = Double(largeAudience) * hours * 30 / Double(platform.matchEveryDays ?? 30)
     try trial.expect(
       "the cost of a live audience", trial.simrun("run", platform, set: settings).bill.delivery,
-      equals: hoursOfMonth * 3_600 * LawPlatform.topRate / 8e9 * 0.01, within: platform.line == nil ? 0.05 : 0.2)
+      equals: hoursOfMonth * 3_600 * RandomPlatform.topRate / 8e9 * 0.01, within: platform.line == nil ? 0.05 : 0.2)
   }
 
   /// The outage takes ten of 120 minutes, in which the audience is near its peak.
@@ -89,7 +89,7 @@ extension Law {
   // MARK: - Crowds
 
   /// A crowd that comes within minutes, and wants two to four times the link of a site whose overflow is dear.
-  private static func crowd(_ trial: LawTrial) -> (platform: LawPlatform, settings: [String]) {
+  private static func crowd(_ trial: LawTrial) -> (platform: RandomPlatform, settings: [String]) {
     let drawn = trial.platform
     let platform = drawn.liveOnly.with {
       ($0.sites, $0.spare, $0.crossTraffic, $0.limitsServers) = ([drawn.sites[0]], 1, nil, false)

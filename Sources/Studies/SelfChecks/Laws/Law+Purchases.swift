@@ -47,7 +47,7 @@ extension Law {
 
   private static func vendorsTakeOverInProportion(_ trial: LawTrial) throws {
     let platform = trial.platform.with {
-      $0.vendors.append(LawPlatform.Vendor(name: "third", contract: .flat, price: 0.01, share: 0.15))
+      $0.vendors.append(RandomPlatform.Vendor(name: "third", contract: .flat, price: 0.01, share: 0.15))
     }
     let shares = platform.vendors.map { $0.share ?? 1 - platform.vendors.compactMap(\.share).reduce(0, +) }
     let rows = try trial.simrun("headroom", platform, days: nil).rows("headroom").filter { $0["kind"] == "provider" }

@@ -35,7 +35,7 @@ extension Law {
     let one = trial.platform.liveOnly.with { ($0.shieldsVendors, $0.eventDay) = (nil, nil) }
     let two = one.with {
       $0.shieldsVendors = true
-      $0.vendors.append(LawPlatform.Vendor(name: "bolt", contract: .flat, price: 0.01, share: 0.4))
+      $0.vendors.append(RandomPlatform.Vendor(name: "bolt", contract: .flat, price: 0.01, share: 0.4))
     }
     try trial.expect(
       "the origin's live traffic for two vendors behind a shield", trial.simrun("run", two).value("origin_bytes"),
@@ -46,7 +46,7 @@ extension Law {
   private static func vendorsTakeOverByShares(_ trial: LawTrial) throws {
     let platform = trial.platform.with {
       ($0.event, $0.hasWeekend) = (nil, false)
-      $0.vendors.append(LawPlatform.Vendor(name: "third", contract: .flat, price: 0.01, share: 0.15))
+      $0.vendors.append(RandomPlatform.Vendor(name: "third", contract: .flat, price: 0.01, share: 0.15))
     }
     let failure = #"failures=[{"at":"19:00","duration":"5h","what":"provider","which":["acme"]}]"#
     let run = try trial.simrun("run", platform, set: [failure])

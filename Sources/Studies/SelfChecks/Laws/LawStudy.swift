@@ -6,11 +6,11 @@ import TextFormats
 /// A relation between the answers of several commands that must hold, whatever the right answers are.
 struct Law: Sendable {
   let name: String
-  let applies: @Sendable (LawPlatform) -> Bool
+  let applies: @Sendable (RandomPlatform) -> Bool
   let check: @Sendable (LawTrial) throws -> Void
 
   init(
-    _ name: String, when applies: @escaping @Sendable (LawPlatform) -> Bool = { _ in true },
+    _ name: String, when applies: @escaping @Sendable (RandomPlatform) -> Bool = { _ in true },
     check: @escaping @Sendable (LawTrial) throws -> Void
   ) {
     self.name = name
@@ -44,7 +44,7 @@ package struct LawStudy: Sendable {
 
   /// The command that runs the platform of a seed.
   package func command(seed: Int) throws -> String {
-    let platform = LawPlatform(seed: seed)
+    let platform = RandomPlatform(seed: seed)
     let trial = try LawTrial(platform, seed: seed, folder: Self.folder(of: seed), outputs: "", execute: execute)
     return try ArgumentLine.text(["simrun", "run", trial.file(platform), "--seed", "\(seed)"])
   }
@@ -53,7 +53,7 @@ package struct LawStudy: Sendable {
   ///
   /// A violation counts only if it recurs with other viewers.
   package func finding(seed: Int) throws -> (text: String, hasFailed: Bool) {
-    let (platform, folder) = (LawPlatform(seed: seed), try Self.folder(of: seed))
+    let (platform, folder) = (RandomPlatform(seed: seed), try Self.folder(of: seed))
     let outputs = folder.path(of: "results-\(getpid())")
     defer { OutputDirectory.remove(outputs) }
     let trials = [seed, seed + 1].map {

@@ -4,7 +4,7 @@ import TextFormats
 
 /// Runs the commands that the laws need for one platform and one seed, each only once, and collects the violations.
 final class LawTrial {
-  let platform: LawPlatform
+  let platform: RandomPlatform
   /// What the current law has run, and found to be wrong.
   private(set) var commands: [String] = []
   private(set) var violations: [String] = []
@@ -22,7 +22,7 @@ final class LawTrial {
   ///   - folder: keeps the scenario files, so that the commands can be repeated.
   ///   - outputs: the folder for the results of the commands.
   init(
-    _ platform: LawPlatform, seed: Int, folder: OutputDirectory, outputs: String, execute: @escaping LawStudy.Execute
+    _ platform: RandomPlatform, seed: Int, folder: OutputDirectory, outputs: String, execute: @escaping LawStudy.Execute
   ) {
     self.platform = platform
     self.seed = seed
@@ -37,7 +37,7 @@ final class LawTrial {
   }
 
   /// The path of a platform's scenario; its name depends only on its content.
-  func file(_ platform: LawPlatform) throws -> String {
+  func file(_ platform: RandomPlatform) throws -> String {
     try file(platform.scenario.text(indented: true) + "\n", suffix: "json")
   }
 
@@ -67,7 +67,7 @@ final class LawTrial {
   ///   - days: the value of `--days`; `nil` for none.
   ///   - shared: the name of a results folder that several commands write to.
   func simrun(
-    _ verb: String, _ variant: LawPlatform? = nil, file path: String? = nil, days: Int? = 2,
+    _ verb: String, _ variant: RandomPlatform? = nil, file path: String? = nil, days: Int? = 2,
     set settings: [String] = [], with options: [String] = [], into shared: String? = nil
   ) throws -> CommandResults {
     let arguments =

@@ -1,11 +1,11 @@
 import SimEngine
 import TextFormats
 
-/// A random platform for `swarm --laws`: up to four sites or only vendors, and some 1,500 viewers in the evening.
+/// A random platform for `swarm --laws` and `--agree`: up to four sites or only vendors, and some 1,500 viewers in the evening.
 ///
 /// Its scenario plays the first quarter of an hour after 20:00, and its events outlast that. A law changes a copy, and
-/// writes that to a file of its own. Add each new feature of the simulator to these draws.
-struct LawPlatform {
+/// writes that to a file of its own. It has the parts that checks need to know; `OptionalKeys` draws the rest.
+struct RandomPlatform {
   struct Site {
     var name: String
     var region: String
@@ -81,11 +81,12 @@ struct LawPlatform {
   private let policy: String
   private let diskGB: Int
   /// Whether the edge fetches expired segments whole, and has CMCD in some keys.
-  private var isUntuned = false
+  private(set) var isUntuned = false
   /// Whether `rate_factor` and `max_rate` make its ladder from a higher one.
   private var adjustsLadder = false
   private var stream: RandomStream
 
+  static let places = [("ams", "north"), ("ber", "north"), ("mad", "south"), ("rom", "south")]
   static let (memberships, topRate) = (20_000.0, 4e6)
   /// About the peak of these members on a weekday, in bit/s.
   private static let normalPeak = 5e9
@@ -143,9 +144,7 @@ struct LawPlatform {
       return
     }
     hasEqualSites = stream.chance(0.3)
-    for (name, region) in [("ams", "north"), ("ber", "north"), ("mad", "south"), ("rom", "south")]
-      .prefix(pick([1, 2, 3, 3, 4, 4]))
-    {
+    for (name, region) in Self.places.prefix(pick([1, 2, 3, 3, 4, 4])) {
       sites.append(Site(name: name, region: region, share: hasEqualSites ? 1 : pick([1, 2, 3])))
     }
     if sites.count > 1, stream.chance(0.75) {
