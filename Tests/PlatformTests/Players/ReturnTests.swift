@@ -15,7 +15,7 @@ struct ReturnTests {
   private func run(_ what: String, share: Double, _ overrides: String...) throws -> PlatformResults {
     let failure = #"failures=[{"at": "20:02", "what": "\#(what)", "duration": "2min"}]"#
     return try TestPlatform.run(
-      TestPlatform.scenario(Self.platform + [failure, "viewers.patience.return_share=\(share)"] + overrides))
+      Self.platform + [failure, "viewers.patience.return_share=\(share)"] + overrides, tolerance: .infinity)
   }
 
   private func departures(_ results: PlatformResults) -> Double {
@@ -34,10 +34,14 @@ struct ReturnTests {
       let deviation: Double = (0.6 * 0.4 * left * weight).squareRoot()
       #expect(results.isComplete && left > 200)
       #expect(abs(results.value("sessions_returned") - 0.6 * left) < 3 * deviation)
-      for metric in ["sessions", "requests_per_s", "concurrency_mean"] {
+      for metric in ["sessions", "concurrency_mean"] {
         #expect(abs(results.value(metric) / runs[0].value(metric) - 1) < 0.15, "\(metric), weight \(weight)")
       }
     }
+    // The calls of a sampled site do not end with a viewer who gives up, so only the returns add to them.
+    let without = try run(what, share: 0, "services={}", "viewers.sample_rate=3")
+    let extraCalls: Double = (runs[2].value("requests_per_s") - without.value("requests_per_s")) * 540
+    #expect(extraCalls > 0.8 * runs[2].value("sessions_returned"))
   }
 
   @Test("with a share of 0, the delay changes nothing")

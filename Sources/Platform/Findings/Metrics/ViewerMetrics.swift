@@ -88,8 +88,9 @@ package struct ViewerMetrics: MetricGroup {
     "sessions_returned", "sessions of viewers who had given up and tried again",
     when: { $0.hasReturns }, value: { Double($0.totals.returns) })
   package let returnedViewers = Measure<SiteSpan>(
-    "viewers_returned", "viewers who tried again at least once",
-    when: { $0.hasReturns }, value: { Double($0.totals.firstReturns) })
+    "viewers_returned", "viewers who gave up, came back, and did not leave for good",
+    when: { $0.hasReturns },
+    value: { Double(max(0, min($0.totals.firstReturns, $0.totals.willReturnFirst - $0.totals.lostForGood))) })
   package let leftForGood = Measure<SiteSpan>(
     "left_for_good", "viewers who gave up and do not try again", better: .less, .comparison, .samplingError,
     when: { $0.hasReturns }, value: { Double($0.totals.lostForGood) })

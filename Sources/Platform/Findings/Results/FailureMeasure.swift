@@ -68,7 +68,7 @@ package struct FailureMeasure: Sendable {
   package static let all = [
     traffic, fullLink, fullOriginLink, byteHits, originShare, rebuffering, bitrate, startup, backEndWait, exits,
     abandonment, unservedShare, unservedTraffic, lateTitles, titleDelay, unpublishedTitles, missedDeadlines,
-    unsavedPositions, missedPositions, finalLosses, returns, arrivalPeak, originPeak,
+    unsavedPositions, missedPositions, finalLosses, firstLosses, arrivalPeak, originPeak,
   ]
 
   /// The counts that add up to the lost viewers.
@@ -76,7 +76,7 @@ package struct FailureMeasure: Sendable {
   package var isLoss: Bool { isOne(of: Self.losses) }
 
   /// Where viewers come back, `losses` count attempts, and these count people.
-  package static let ofPeople = [finalLosses, returns]
+  package static let ofPeople = [finalLosses, firstLosses]
   /// Each is measured in its highest window after the failure.
   package static let ofRecovery = [arrivalPeak, originPeak]
 
@@ -168,7 +168,7 @@ package struct FailureMeasure: Sendable {
   }
 
   package static let finalLosses = people("left_for_good", "viewers left for good") { $0.lostForGood }
-  package static let returns = people("viewers_returned", "viewers returned") { $0.willReturnFirst }
+  package static let firstLosses = people("left_at_least_once", "viewers gave up") { $0.willReturnFirst }
 
   private static func people(_ name: String, _ words: String, _ count: @escaping @Sendable (SiteCounters) -> Int64)
     -> FailureMeasure

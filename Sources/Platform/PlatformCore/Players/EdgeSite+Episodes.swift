@@ -36,14 +36,12 @@ extension EdgeSiteState {
       plan.qualities = viewer.pointee.choice.qualities
     }
     if buffer.hasStarted { plan.visit.hasPlayed = true }
+    if plan.visit.returns == 0 { audience.observer.totals.willReturnFirst += 1 }
     guard let next = returns.next(after: plan, unwatched: unwatched, at: now) else {
       if !plan.visit.hasPlayed { audience.observer.totals.neverPlayed += 1 }
       return
     }
-    audience.observer.count(for: plan.visit) { totals in
-      totals.willReturn += 1
-      if plan.visit.returns == 0 { totals.willReturnFirst += 1 }
-    }
+    audience.observer.count(for: plan.visit) { $0.willReturn += 1 }
     let isAdmitted = viewer.pointee.stage == .watching
     unscheduledEpisodes.append(
       NextEpisode(

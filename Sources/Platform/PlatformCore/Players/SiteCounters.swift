@@ -26,7 +26,7 @@ package struct SiteCounters: RunningTotals {
   package var lostInStall: Int64 = 0
   /// Viewers who gave up waiting after a jump.
   package var lostAfterJump: Int64 = 0
-  /// Of all who gave up: those who will try again, and those who do so for the first time.
+  /// Of all who gave up: those who will try again, and those who had not given up on their title before.
   package var willReturn: Int64 = 0
   package var willReturnFirst: Int64 = 0
   /// Where viewers come back: those who gave up for good without a frame in any attempt.

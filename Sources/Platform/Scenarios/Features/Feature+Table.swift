@@ -43,7 +43,8 @@ extension Feature {
     ) { _ in "player" },
     Feature(
       "Viewers who come back", keys: inGroup("viewers.patience", "return_share", "return_delay"), fast: .approximate,
-      cacheRun: notModelled),
+      cacheRun: notModelled, omission: .returns
+    ) { $0.viewers.patience.returnShare > 0 ? "return_share" : nil },
     Feature(
       "Prices and the capacity plan",
       keys: ["cdn.prices", "cdn.capacity"] + inGroup("cdn.providers[]", "capacity_per_gbps", "origin_per_gb"),
@@ -203,8 +204,9 @@ extension Feature {
     },
   ]
 
-  // These follow from no key. A run that finds one restarts.
-  package static let fullUpstreamLink = Feature("An upstream link is full", fast: .refused, cacheRun: .approximate)
+  // These follow from no key. A run that finds one restarts, if its mode refuses it.
+  package static let fullUpstreamLink = Feature(
+    "An upstream link is full", fast: .refused, sampled: .approximate, cacheRun: .approximate)
   package static let fastTurnover = Feature("A cache turns over within minutes", fast: .refused)
   package static let manyCoalesced = Feature("Many requests are coalesced", fast: .refused, cacheRun: notModelled)
   package static let failingServices = Feature("The services fail many requests", fast: .refused, cacheRun: notModelled)

@@ -132,6 +132,7 @@ package enum Omission: String, CaseIterable, Sendable {
   case serverLoads = "server_loads"
   /// This, `steering` and `originFailures` no longer occur; their metric names are kept for conditions that use them.
   case listedSessions = "listed_sessions"
+  case returns
 }
 
 extension Scenario {

@@ -54,7 +54,7 @@ struct FailureOutcome {
   let effects: [Effect]
   /// The counts of lost viewers of all groups; empty if they do not show a loss.
   private let losses: [Effect]
-  /// The viewers who tried again, beyond the usual ones, and the peaks of the recovery if there were any.
+  /// The viewers who gave up but are not lost, beyond the usual ones, and the peaks of the recovery if there were any.
   let returned: Double
   private let recovery: [Effect]
   /// `nil` if the run can show what viewers notice.
@@ -90,8 +90,10 @@ struct FailureOutcome {
     effects = Self.significant(
       among: measured.filter { !$0.measure.isOne(of: FailureMeasure.ofPeople + FailureMeasure.ofRecovery) })
     let finalLosses = rowsOf([.finalLosses])
-    losses = Self.beyondNoise(finalLosses.isEmpty ? measured.filter(\.measure.isLoss) : finalLosses)
-    returned = Self.beyondNoise(rowsOf([.returns])).reduce(0) { $0 + $1.excess }
+    let losses = Self.beyondNoise(finalLosses.isEmpty ? measured.filter(\.measure.isLoss) : finalLosses)
+    self.losses = losses
+    let gaveUp: Double = Self.beyondNoise(rowsOf([.firstLosses])).reduce(0) { $0 + $1.excess }
+    returned = max(0, losses.reduce(gaveUp) { $0 - $1.excess })
     recovery = returned > 0 ? rowsOf(FailureMeasure.ofRecovery) : []
     // Workers reach the viewers only through their titles, which are compared in every mode.
     let isOfIngestAlone = groups.isEmpty && rows.contains { $0["metric"] == FailureMeasure.lateTitles.name }
@@ -170,7 +172,7 @@ struct FailureOutcome {
       if returned > 0 { turnedAway = min(turnedAway, starts.map(\.viewers).max() ?? 0) }
       return sum + (watching > 0 ? watching + turnedAway : starts.map(\.viewers).max() ?? 0)
     }
-    return sum > 0 ? max(sum, lost, returned) : nil
+    return sum > 0 ? max(sum, lost + returned) : nil
   }
 
   // MARK: - Words

@@ -25,8 +25,8 @@ struct SampledUpstreamLink {
   private static let corrections = 0.05...4.0
   /// Nobody can watch at a lower rate, in bit/s.
   private static let lowestRate = 1e3
-  /// The search for a rate: where it begins, the error in the bytes that ends it, and its most steps.
-  private static let search = (firstRate: 8e6, tolerance: 0.01, steps: 12)
+  /// The search for a rate: its first trial and step, the error in the bytes that ends it, and its most steps.
+  private static let search = (firstRate: 8e6, firstFactor: 1.25, tolerance: 0.01, steps: 12)
 
   init(_ schedule: CapacitySchedule, ampleRate: Double) { (self.schedule, self.ampleRate) = (schedule, ampleRate) }
 
@@ -55,14 +55,14 @@ struct SampledUpstreamLink {
 
   /// The fetch rate at which the viewers take the available bytes; `nil` if they take less at the ample rate.
   ///
-  /// The search widens its steps until it has the rate between two trials, and then interpolates in the time per bit.
+  /// The search widens its steps until it has the rate between two trials, and then interpolates the logarithms.
   func fittedRate(bytesAt: (Double) -> Double) -> Double? {
     var rate = min(ampleRate, fullRate ?? Self.search.firstRate)
     var below: (rate: Double, excess: Double)?
     var above = below
-    var factor = 1.25
+    var factor = Self.search.firstFactor
     for _ in 0..<Self.search.steps {
-      let excess = bytesAt(rate) / max(1, availableBytes) - 1
+      let excess = DeterministicMath.log(max(1, bytesAt(rate)) / max(1, availableBytes))
       if excess <= 0, rate >= ampleRate { return nil }
       if abs(excess) <= Self.search.tolerance || excess > 0 && rate <= Self.lowestRate { break }
       if excess > 0 { above = (rate, excess) } else { below = (rate, excess) }
@@ -72,8 +72,8 @@ struct SampledUpstreamLink {
         continue
       }
       let share = min(0.9, max(0.1, below.excess / (below.excess - above.excess)))
-      rate = 1 / ((1 - share) / below.rate + share / above.rate)
-      if above.rate <= below.rate * 1.3 { break }
+      rate = below.rate * DeterministicMath.pow(above.rate / below.rate, share)
+      if above.rate <= below.rate * Self.search.firstFactor * (1 + Self.search.tolerance) { break }
     }
     return rate
   }
