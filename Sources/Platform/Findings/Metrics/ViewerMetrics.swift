@@ -90,7 +90,7 @@ package struct ViewerMetrics: MetricGroup {
   package let returnedViewers = Measure<SiteSpan>(
     "viewers_returned", "viewers who gave up, came back, and did not leave for good",
     when: { $0.hasReturns },
-    value: { Double(max(0, min($0.totals.firstReturns, $0.totals.willReturnFirst - $0.totals.lostForGood))) })
+    value: { Double(max(0, min($0.totals.firstReturns, $0.totals.firstLosses - $0.totals.lostForGood))) })
   package let leftForGood = Measure<SiteSpan>(
     "left_for_good", "viewers who gave up and do not try again", better: .less, .comparison, .samplingError,
     when: { $0.hasReturns }, value: { Double($0.totals.lostForGood) })

@@ -168,7 +168,7 @@ package struct FailureMeasure: Sendable {
   }
 
   package static let finalLosses = people("left_for_good", "viewers left for good") { $0.lostForGood }
-  package static let firstLosses = people("left_at_least_once", "viewers gave up") { $0.willReturnFirst }
+  package static let firstLosses = people("left_at_least_once", "viewers gave up") { $0.firstLosses }
 
   private static func people(_ name: String, _ words: String, _ count: @escaping @Sendable (SiteCounters) -> Int64)
     -> FailureMeasure

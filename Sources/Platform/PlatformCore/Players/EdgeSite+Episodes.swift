@@ -36,7 +36,7 @@ extension EdgeSiteState {
       plan.qualities = viewer.pointee.choice.qualities
     }
     if buffer.hasStarted { plan.visit.hasPlayed = true }
-    if plan.visit.returns == 0 { audience.observer.totals.willReturnFirst += 1 }
+    if plan.visit.returns == 0 { audience.observer.totals.firstLosses += 1 }
     guard let next = returns.next(after: plan, unwatched: unwatched, at: now) else {
       if !plan.visit.hasPlayed { audience.observer.totals.neverPlayed += 1 }
       return

@@ -28,7 +28,7 @@ package struct SiteCounters: RunningTotals {
   package var lostAfterJump: Int64 = 0
   /// Of all who gave up: those who will try again, and those who had not given up on their title before.
   package var willReturn: Int64 = 0
-  package var willReturnFirst: Int64 = 0
+  package var firstLosses: Int64 = 0
   /// Where viewers come back: those who gave up for good without a frame in any attempt.
   package var neverPlayed: Int64 = 0
   /// Sessions of viewers who had given up on their title, and the first of these for each viewer.

@@ -8,6 +8,8 @@ struct VisitRequests: Sendable {
   /// The requested segments of each file of a premiere, whose crowd is ahead of the last sample that was fetched.
   private var premieres = SegmentTable<(first: Int, last: Int)>()
 
+  var isEmpty: Bool { samples.count + premieres.count == 0 }
+
   /// Takes the whole log of the window.
   mutating func setSamples(_ log: [LoggedRequest]) {
     samples = SegmentTable(capacity: log.count)

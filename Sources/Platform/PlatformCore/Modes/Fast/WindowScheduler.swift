@@ -119,9 +119,10 @@ final class WindowScheduler {
     let fault = sites.map { $0.state.node.cache.faults.nextOutage(after: start) }.min() ?? .distantFuture
     // Every whole minute is a boundary, so that all output intervals of whole minutes give the same windows.
     let minute = SimTime.zero + LinkLoad.longest * (start.nanoseconds / LinkLoad.longest.nanoseconds + 1)
+    let isShort = mode == .exact || visits?.upstream.hasColdCache(at: start) == true
     return min(
       minute, platform.steering.nextChange(after: start),
-      start + (mode == .exact ? Self.longestExactWindow : longestWindow), observation.next(after: start),
+      start + (isShort ? Self.longestExactWindow : longestWindow), observation.next(after: start),
       gathering.next(after: start),
       periods.nextBoundary(after: start), platform.handover?.nextPlan ?? .distantFuture, fault)
   }

@@ -39,6 +39,8 @@ final class UpstreamTiers {
   private static let largestUnfittedShare = 0.5
   /// For so long after a tier has failed or returned, the last windows say little about the load.
   private static let unsettled = SimDuration.seconds(60)
+  /// The time in which the hit ratio of an empty cache rises fast.
+  private static let warming = SimDuration.seconds(300)
 
   init(_ platform: Assembly, playing sample: ViewerSample, jobs: Int) {
     let scenario = platform.scenario
@@ -66,6 +68,15 @@ final class UpstreamTiers {
   var hasFullLink: Bool { links.contains { $0.fullRate != nil } }
 
   func watches(_ place: Int) -> Bool { routes[place].isWatched }
+
+  /// Whether a cache that was empty a short time ago is behind a full link, so that its lookups are soon outdated.
+  func hasColdCache(at now: SimTime) -> Bool {
+    routes.contains { route in
+      let cache = route.caches[0]
+      return route.links.contains { links[$0].fullRate != nil } && cache.servers.residentBytes < cache.diskBytes / 2
+        && (now.sinceStart < Self.warming || cache.faults.nextOutage(after: now - Self.warming) <= now)
+    }
+  }
 
   /// Decides where the visits of a window are looked up, before they are drawn.
   func watch(_ window: Range<SimTime>) {
