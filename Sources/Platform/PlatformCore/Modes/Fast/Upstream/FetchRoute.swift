@@ -80,9 +80,14 @@ final class FetchRoute: @unchecked Sendable {
       followsCrowd = key.segment <= front
       if followsCrowd { end = min(end, front + 1) }
     }
+    // While the origin answers, a vendor's hits are drawn request by request. A lookup draws by the segment alone, so
+    // that a slowed visit finds the misses for which it was taken over.
+    let vendor = caches[0].originOutages.contains { $0.contains(now) } ? nil : caches[0].providerContent
+    if vendor != nil { end = key.segment + 1 }
     var source = Source(end: Int32(clamping: end))
+    if vendor?.hits(key, at: .distantFuture) == true { return source }
     var needsBytes = true
-    for tier in caches.indices {
+    for tier in caches.indices.dropFirst(vendor == nil ? 0 : 1) {
       let cache = caches[tier]
       guard tier == 0 || cache.isUp else { continue }
       if needsBytes, tier > 0 { (source.tier, source.hops) = (UInt8(tier), source.hops | 1 << UInt8(tier - 1)) }
