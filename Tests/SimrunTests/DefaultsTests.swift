@@ -58,7 +58,9 @@ struct DefaultsTests {
     #expect(try bill()["cdn.prices.owned.port_per_gbps"] == 40)
     try call("run", without: [originLink])
     #expect(try bill()["cdn.prices.owned.port_per_gbps"] == 20)
-    let huge = #"--set 'catalog.rungs=["1Gbps"]' --set viewers.access.0.rate=10Gbps --set viewers.memberships=45000"#
+    let huge =
+      #"--set 'catalog.rungs=["1Gbps"]' --set viewers.access.0.rate=10Gbps --set viewers.memberships=45000"#
+      + " --set cdn.sample_rate=101"
     let output = try call("headroom", without: [originLink], huge, into: "h")
     let origin = try #require(try scratch.rows("h/headroom.csv").first { $0["kind"] == "origin" })
     #expect(
@@ -73,9 +75,9 @@ struct DefaultsTests {
     #expect(!own.keys.contains { $0.hasSuffix("_per_gb") })
     let copies = try scratch.shell(
       """
-      simrun run s.json --dry-run > copy.json && simrun run copy.json -q -o copy
-      simrun run s.json --set cdn.prices.egress_per_gb=0.085 -q -o stated
-      simrun run s.json --set 'cdn.prices.owned={"port_per_gbps": 10}' -q -o cloud
+      simrun run s.json --dry-run > copy.json && simrun run copy.json -q --no-html -o copy
+      simrun run s.json --set cdn.prices.egress_per_gb=0.085 -q --no-html -o stated
+      simrun run s.json --set 'cdn.prices.owned={"port_per_gbps": 10}' -q --no-html -o cloud
       """)
     #expect(try bill("copy") == own, "\(copies.errors)")
     #expect(try bill("stated")["cdn.prices.egress_per_gb"] ?? 0 > 1_000)
@@ -103,7 +105,8 @@ struct DefaultsTests {
     let output = try call("compare", without: [#""name": "b", "disk": "50GB","#], tier)
     #expect(output.contains("disks of 2 TB at edge-1 (cdn.edge.sites[].disk)"), "\(output)")
     #expect(
-      output.contains(#/in row \d: [^;]*free regional servers \(cdn.prices.owned.regional_server\)/#), "\(output)")
+      output.contains(#/in row \d: [^;]*no purchase price of regional servers \(cdn.prices.owned.regional_server\)/#),
+      "\(output)")
   }
 
   @Test("a named curve is its 24 numbers, one of which can be set")

@@ -25,7 +25,8 @@ struct RepricingTests {
   /// Runs a command into the folder "same"; returns whether it has reused runs.
   @discardableResult
   private func run(_ command: [String], into folder: String = "same") throws -> Bool {
-    let result = try Tool.call(command + ["--no-html", "--verbose", "--jobs", "1", "--out", folder], in: scratch.path)
+    let options = ["--set", "cdn.sample_rate=13", "--no-html", "--verbose", "--jobs", "1", "--out", folder]
+    let result = try Tool.call(command + options, in: scratch.path)
     try #require(result.status == 0, "\(command.suffix(1)): \(result.errors)")
     return result.output.contains("Reused")
   }

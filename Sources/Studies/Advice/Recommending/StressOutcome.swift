@@ -41,6 +41,7 @@ package struct StressOutcome {
     else { return nil }
     var results = ComparisonResults(configurations: finalists.map { all[$0] }, baseline: reference)
     results.own = decision.isAgainstScenario ? reference : nil
+    results.hasEarlierRanking = decision.candidates.hasEarlierRanking
     let stressed = Decision(results, members: finalists, assumptions: decision.assumptions, by: decision.criterion)
     upgrade = stressed.upgrades[chosen]
     objection = stressed.objections[chosen]?.text ?? upgrade?.text
