@@ -89,10 +89,11 @@ struct SampledViewersTests {
   }
 
   @Test(
-    "a full upstream link in one configuration has everyone played in all, and a full edge link does not", .long,
+    "full links keep the sample, and a restart of one configuration has everyone played in all", .long,
     arguments: [
       (wideOrigin, "network.edge_link=300Gbit/s,200Mbit/s", 2.0),
-      (wideEdge, "network.origin_link=100Gbit/s,100Mbit/s", 0.0),
+      (wideEdge, "network.origin_link=100Gbit/s,100Mbit/s", 2.0),
+      (wideEdge + ["--set", "cdn.edge.prefetch=1"], "network.origin_link=100Gbit/s,100Mbit/s", 0.0),
     ])
   func slowTierSharedSample(wide: [String], varied: String, sampledSites: Double) throws {
     let scratch = try Scratch()

@@ -113,7 +113,9 @@ struct ShortcutWarningTests {
   func releaseTierOrdinaryPlatforms() throws {
     for seed in 1..<500 {
       let platform = PlayedEvening(seed: seed)
-      for more in [[], platform.shadowedCache + [platform.otherCaches], platform.channel, platform.load] {
+      for more in [
+        [], platform.shadowedCache + [platform.otherCaches], platform.channel, platform.load, platform.upstream,
+      ] {
         #expect(throws: Never.self, "seed \(seed)") { try file(platform.settings + more) }
       }
       #expect(try platform.otherCaches.hasPrefix("cdn.edge.") == file(platform.settings).scenario.cdn.edge.ownsSites)

@@ -25,6 +25,8 @@ final class Assembly {
   let handover: SessionHandover?
   /// The visits that it shares with other runs of a comparison.
   var sharedVisits: SharedVisits?
+  /// Whether the run has stopped because it replayed such visits, and an upstream link may fill.
+  var needsOwnVisits = false
   private let catalog: Catalog
   let plan: WorldPlan
   let historyTraffic: PlatformTraffic?
@@ -44,7 +46,7 @@ final class Assembly {
     plan = WorldPlan(
       scenario: scenario, scale: scale, catalog: catalog, pattern: pattern, identity: identity, edgeTrace: edgeTrace,
       visits: sibling?.plan.visits)
-    board = scenario.runsFast && scenario.services != nil ? SampledStartups() : nil
+    board = scenario.runsFast && scenario.hasBackEnd ? SampledStartups() : nil
     let factory = PartitionFactory(plan: plan, board: board)
     steering = plan.steering
     if scenario.kind == .platform {

@@ -56,7 +56,7 @@ public struct PlatformScale: Sendable, Equatable {
   public init(scenario: Scenario) {
     allSites = scenario.cdn.edge.sites
     keptSites = scenario.simulatedEdgeSites
-    toldSites = scenario.runsFast && scenario.services != nil ? min(keptSites, Self.mostToldAhead) : keptSites
+    toldSites = scenario.runsFast && scenario.hasBackEnd ? min(keptSites, Self.mostToldAhead) : keptSites
     let shares = scenario.cdn.edge.relativeShares
     guard !shares.isEmpty else {
       keptShare = Double(keptSites) / Double(allSites) * scenario.scale.viewers

@@ -99,7 +99,7 @@ public final class World {
     guard var record = attempt(scenario, sample, options, keepsGoing) else {
       preconditionFailure("the scenario was built")
     }
-    // Visits cannot wait for a full link.
+    // The link is one for which `UpstreamTiers` has no fetch rate.
     if case .fullLink? = record.obstacle, options.restarts, sample.sampledSites > 0 {
       sample.playEveryone(because: .upstreamLink)
       guard options.reserveMemory(scenario, sample) else { return record }
@@ -132,6 +132,7 @@ public final class World {
       ?? (try? Assembly(scenario, catalog: catalog, pattern: pattern, edgeTrace: edgeTrace, identity: identity))
     guard let platform else { return nil }
     let (record, continuation) = platform.run(options, playing: sample, keepsGoing: keepsGoing)
+    if platform.needsOwnVisits { return attempt(scenario, sample, options, keepsGoing) }
     var records = [record]
     records[0].purpose = options.purpose
     let (end, events) = (SimTime.zero + scenario.duration, records[0].logs.reduce(0) { $0 + $1.digest.eventCount })

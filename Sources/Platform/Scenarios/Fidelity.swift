@@ -37,15 +37,15 @@ extension Scenario {
     }
   }
 
-  /// Whether a simulated regional cache, the shield or the origin fails during the run.
-  package var hasUpstreamOutage: Bool {
-    let leftOut = failuresLeftOut
-    return failures.indices.contains { number in
-      let kind = failures[number].kind
-      return kind.divertsFetches && !(kind is EdgeServerFailure) && !leftOut.contains(number)
-        && moment(of: kind.span) < .zero + duration
-    }
+  /// Whether sampled viewers can wait for a full upstream link; if not, such a link restarts the run.
+  ///
+  /// One fetch rate describes viewers who fetch one segment at a time, through a cache.
+  package var slowsVisitsOnFullLinks: Bool {
+    !hasLiveViewers && cdn.edge.prefetch == 0 && !providerPoints.contains(where: \.isOrigin)
   }
+
+  /// Whether sessions call services or a session cluster.
+  package var hasBackEnd: Bool { services != nil || cluster != nil }
 }
 
 extension FailureKind {

@@ -290,6 +290,9 @@ package struct UnusedKeys {
     add(["request_timeout", "request_retries"], in: "player", "no site or vendor fails", if: !hasDowntime)
     add(["viewers.services"], "there are no 'services'", if: scenario.services == nil)
     add(
+      ["viewers.patience.return_delay"], "'viewers.patience.return_share' is 0",
+      if: scenario.viewers.patience.returnShare == 0)
+    add(
       ["viewers.services.resume_write_interval"], "cluster.resume sets that interval", if: scenario.cluster != nil)
     for number in scenario.viewers.devices.indices {
       add(

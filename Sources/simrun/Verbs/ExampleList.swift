@@ -31,6 +31,7 @@ struct ExampleList {
       ],
       "Outages": [
         "cdn-outage": "Each tier of the CDN fails in turn",
+        "cold-region": "A region returns with empty caches",
         "europe": "The largest of 40 sites fails at the peak",
         "match": "A site fails during a live cup final",
         "search-meltdown": "A slow search shard causes a retry storm",

@@ -167,8 +167,8 @@ struct FastModeTests {
 
   @Test("a setting that needs exact mode is named")
   func keptExact() throws {
-    let scenario = try TestPlatform.scenario("fidelity=fast", "cluster={}", "duration=5min")
-    #expect(scenario.settingThatNeedsExactMode == "cluster without services")
+    let scenario = try TestPlatform.scenario("fidelity=fast", "cdn.edge.coalescing=false", "duration=5min")
+    #expect(scenario.settingThatNeedsExactMode == "cdn.edge.coalescing=false")
     #expect(try TestPlatform.run(scenario).value("kept_exact") == 1)
   }
 

@@ -120,14 +120,14 @@ struct ViewerSampleTests {
     #expect(try sample(Self.unequalLinks, Self.siteFailure, "cdn.steering={}").sampledSites == 4)
   }
 
-  @Test("ad breaks, a failing upstream tier and exact mode have everyone played")
+  @Test("ad breaks and exact mode have everyone played, and a failing upstream tier does not")
   func everyone() throws {
     let channel = #"live=[{"name": "news", "audience": {"viewers": 100}}]"#
     let breaks = #"live.0.advertising={"breaks": [{"at": "20:03", "length": "1min"}]}"#
     #expect(try sample(channel, breaks).reasons.allSatisfy { $0 == .liveViewers })
     #expect(try sample(channel).sampledSites == 4)
     let failure = #"failures=[{"at": "20:03", "what": "regional-cache", "which": [0], "duration": "1min"}]"#
-    #expect(try sample(failure).reasons.allSatisfy { $0 == .upstreamFailure })
+    #expect(try sample(failure).sampledSites == 4)
     #expect(try sample("fidelity=exact").reasons.allSatisfy { $0 == .exactMode })
     let exported = try run(rate: 31, ["duration=5min"]) { $0.exportedSites = [0] }
     #expect(exported.value("fully_played_export") == 4)
@@ -180,9 +180,12 @@ struct ViewerSampleTests {
         == (together.summary + together.timeseries).map(\.value.bitPattern))
   }
 
-  @Test("a full origin link is found, and the run repeats with everyone played", .long)
+  @Test("with prefetching, a full origin link repeats the run with everyone played", .long)
   func slowTierFullOriginLink() throws {
-    let narrow = ["network.origin_link=400Mbit/s", "cdn.edge.sites=10", "duration=5min", "viewers.memberships=4000"]
+    let narrow = [
+      "network.origin_link=400Mbit/s", "cdn.edge.sites=10", "duration=5min", "viewers.memberships=4000",
+      "cdn.edge.prefetch=1",
+    ]
     let (whole, sampled) = (try run(rate: 1, narrow), try run(rate: 31, narrow))
     #expect(whole.value("origin_full_s") > 0 && sampled.value("fully_played_upstream_link") == 10)
     #expect(sampled.digest == whole.digest)

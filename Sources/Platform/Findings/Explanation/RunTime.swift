@@ -35,6 +35,7 @@ package struct RunTime {
     /// With its fetches in flight, and their load on the upstream links.
     static let runRequest = 0.4e-6
     static let backEndSession = 55e-6
+    static let clusterSession = 20e-6
     static let siteSnapshot = 280e-6
   }
 
@@ -96,7 +97,8 @@ package struct RunTime {
     let factor = (cache.policy == "lru" ? 1 : 1.15) * (isPlain ? 1 : 4.0)
     let lookups = requests * Cost.runRequest + historyRequests * Cost.historyRequest
     let cacheSeconds = lookups * factor + history.drawnSessions * Cost.drawnVisit + snapshots
-    let backEnd = scenario.services == nil ? 0 : sessions * scale.toldShare / scale.keptShare * Cost.backEndSession
+    let callCost = scenario.services != nil ? Cost.backEndSession : scenario.cluster != nil ? Cost.clusterSession : 0
+    let backEnd = sessions * scale.toldShare / scale.keptShare * callCost
     let sampledSegment = sample.busyShare * Cost.exactSegment + (1 - sample.busyShare) * Cost.playedSegment
     let isSteady =
       scenario.failures.allSatisfy { $0.kind is WorkersFailure }

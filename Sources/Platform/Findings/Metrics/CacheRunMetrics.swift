@@ -49,6 +49,7 @@ package struct CacheRunMetrics: MetricGroup {
     case .backEnd: "the back end (services, session cluster, and ingest that no viewer waits for)"
     case .originFailures: "failures of the origin"
     case .prefetch: "prefetching"
+    case .returns: "viewers who come back (return_share)"
     case .serverLoads: "spill-over between servers (load_factor)"
     case .listedSessions: "the table of sessions (only in results of version 0.4)"
     }

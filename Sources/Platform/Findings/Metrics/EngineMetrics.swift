@@ -18,7 +18,7 @@ package struct RunExtent: Sendable {
   var isShadow = false
   /// Whether some tier places files by the true demand.
   var hasOracle = false
-  /// `nil` without services.
+  /// `nil` without a back end that can be sampled.
   var backEndScale: Double?
 
   /// Whether the run sampled its caches, at least until a restart in exact mode.

@@ -11,6 +11,8 @@ package struct SiteSpan: Sendable {
   /// Whether the scenario has placement, and a store for resume positions.
   var placesFiles = false
   var storesPositions = false
+  /// Whether viewers who give up may come back.
+  var hasReturns = false
   var positions = PositionCounts()
   /// Not on a platform without own sites.
   var hasLink = true

@@ -83,6 +83,24 @@ package struct ViewerMetrics: MetricGroup {
   package let missedPositions = Measure<SiteSpan>(
     "positions_missed_share", "share of sessions whose resume position was not found", better: .less,
     when: { $0.storesPositions }, value: { $0.positions.failedReads / $0.positions.reads })
+
+  package let returns = Measure<SiteSpan>(
+    "sessions_returned", "sessions of viewers who had given up and tried again",
+    when: { $0.hasReturns }, value: { Double($0.totals.returns) })
+  package let returnedViewers = Measure<SiteSpan>(
+    "viewers_returned", "viewers who gave up, came back, and did not leave for good",
+    when: { $0.hasReturns },
+    value: { Double(max(0, min($0.totals.firstReturns, $0.totals.firstLosses - $0.totals.lostForGood))) })
+  package let leftForGood = Measure<SiteSpan>(
+    "left_for_good", "viewers who gave up and do not try again", better: .less, .comparison, .samplingError,
+    when: { $0.hasReturns }, value: { Double($0.totals.lostForGood) })
+  package let leftAtStartupForGood = Measure<SiteSpan>(
+    "left_at_startup_for_good", "viewers who gave up for good, and whose video never started", better: .less,
+    when: { $0.hasReturns }, value: { Double($0.totals.neverPlayed) })
+  package let returning = Measure<SiteSpan>(
+    "returns_per_s", "arrival rate of viewers who try again", unit: "1/s", in: .series,
+    .chart(.arrivals, as: "returning"),
+    when: { $0.hasReturns }, value: { Double($0.totals.returns) / $0.seconds })
 }
 
 /// Sessions by class of devices and together.
@@ -223,4 +241,9 @@ extension SiteSpan {
   var missForecast: ForecastSpan {
     ForecastSpan(forecastNs: totals.missForecastNs, downloadNs: totals.missDownloadNs)
   }
+}
+
+extension SiteCounters {
+  /// The viewers who gave up and do not try again, each of whom counts once.
+  var lostForGood: Int64 { lostAtStartup + lostInStall + lostAfterJump - willReturn }
 }

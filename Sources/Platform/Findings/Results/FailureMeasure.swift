@@ -68,12 +68,19 @@ package struct FailureMeasure: Sendable {
   package static let all = [
     traffic, fullLink, fullOriginLink, byteHits, originShare, rebuffering, bitrate, startup, backEndWait, exits,
     abandonment, unservedShare, unservedTraffic, lateTitles, titleDelay, unpublishedTitles, missedDeadlines,
-    unsavedPositions, missedPositions,
+    unsavedPositions, missedPositions, finalLosses, firstLosses, arrivalPeak, originPeak,
   ]
 
   /// The counts that add up to the lost viewers.
   static let losses = [exits, abandonment]
-  package var isLoss: Bool { Self.losses.contains { $0.name == name } }
+  package var isLoss: Bool { isOne(of: Self.losses) }
+
+  /// Where viewers come back, `losses` count attempts, and these count people.
+  package static let ofPeople = [finalLosses, firstLosses]
+  /// Each is measured in its highest window after the failure.
+  package static let ofRecovery = [arrivalPeak, originPeak]
+
+  package func isOne(of measures: [FailureMeasure]) -> Bool { measures.contains { $0.name == name } }
 
   /// The smallest change from an expected value that is reported.
   package func leastChange(from expected: Double) -> Double { max(least.absolute, least.relative * expected) }
@@ -159,6 +166,29 @@ package struct FailureMeasure: Sendable {
     let lost = Double($0.totals.lostInStall + $0.totals.lostAfterJump)
     return Sample(sum: lost, base: $0.totals.sessionNs / 1e9, units: lost / $0.weight)
   }
+
+  package static let finalLosses = people("left_for_good", "viewers left for good") { $0.lostForGood }
+  package static let firstLosses = people("left_at_least_once", "viewers gave up") { $0.firstLosses }
+
+  private static func people(_ name: String, _ words: String, _ count: @escaping @Sendable (SiteCounters) -> Int64)
+    -> FailureMeasure
+  {
+    FailureMeasure(
+      name: name, unit: "", words: words, concernsViewers: true, better: .less, kind: .count, least: (0, 0.25)
+    ) {
+      let people = Double(count($0.totals))
+      return Sample(sum: people, base: $0.totals.sessionNs / 1e9, units: people / $0.weight)
+    }
+  }
+
+  static let arrivalPeak = FailureMeasure(
+    name: "arrivals_peak_per_s", unit: "1/s", words: "peak of session starts", concernsViewers: false, better: .less,
+    kind: .overSessions { $0 }, least: (0, 0.1)
+  ) { Sample(sum: Double($0.totals.arrivals), base: $0.seconds, units: Double(1 + $0.totals.arrivals)) }
+  static let originPeak = FailureMeasure(
+    name: "origin_peak_gbps", unit: "Gbit/s", words: "peak of origin traffic", concernsViewers: false, better: .less,
+    kind: .overViewers { 2 * $0 }, least: (0, 0.1)
+  ) { Sample(sum: Double($0.origin.link.carriedBytes) * 8e-9, base: $0.seconds, units: $0.viewers) }
 
   package static let unsavedPositions = FailureMeasure(
     name: "positions_unsaved", unit: "", words: "not saved", concernsViewers: true, better: .less, kind: .count,

@@ -9,6 +9,8 @@ extension PlatformResults {
   static let referenceWindows = 15
   /// Viewers who have to wait leave within this time.
   private static let patience = SimDuration.seconds(60)
+  /// A recovery lasts so long, and three mean delays of the viewers who come back.
+  private static let recovery = SimDuration.seconds(300)
   /// An audience is rising if its last window has so much more traffic than the mean of the windows before a failure.
   private static let rising = 1.2
 
@@ -41,6 +43,7 @@ extension PlatformResults {
     let reference = referenceWindows(of: incident, among: all)
     let end = incident.span.upperBound
     let following = windows.filter { $0.seconds > 0 && $0.from >= end && $0.from < end + Self.patience }
+    let hasReturns = scenario.viewers.patience.returnShare > 0 && !isCachesOnly
     let includesVendors = incident.kind is ProviderFailure || incident.affected.count == sites.count
     func rows(
       _ group: String, _ members: [Int], _ phase: String, _ phaseWindows: [ObservedWindow], _ measures: [FailureMeasure]
@@ -55,9 +58,10 @@ extension PlatformResults {
       }
       let others = phases.map { sampled($0, incident.others, withProviders: false) }
       let watching = viewers(at: isVendors ? [] : members, withProviders: withProviders, before: incident)
-      let arrivals = own[1].reduce(0) { $0 + Double($1.totals.arrivals) }
+      let arrivals = own[1].reduce(0) { $0 + Double(max(0, $1.totals.arrivals - $1.totals.returns)) }
       let windowS: Double = phaseWindows.reduce(0) { max($0, $1.seconds) }
-      return measures.filter { !isCachesOnly || !$0.concernsViewers }.compactMap { measure in
+      let people = hasReturns && measures.contains(where: \.isLoss) ? FailureMeasure.ofPeople : []
+      return (measures + people).filter { !isCachesOnly || !$0.concernsViewers }.compactMap { measure in
         func windows(_ parts: [[FailureMeasure.Window]]) -> FailureEffect.Windows {
           var before = parts[0]
           // The traffic that a site loses is that of its last window, and the rise up to it is no noise.
@@ -66,9 +70,15 @@ extension PlatformResults {
           {
             before = [last]
           }
+          if measure.isOne(of: FailureMeasure.ofRecovery) {
+            let peak = parts[1].max { measure.sample($0).ratio < measure.sample($1).ratio }
+            return .init(before: before, during: peak.map { [$0] } ?? [])
+          }
           return .init(before: before, during: parts[1] + (measure.isCount ? parts[2] : []))
         }
-        let hasControl = !incident.others.isEmpty && !measure.name.hasPrefix("origin_")
+        let hasControl =
+          !incident.others.isEmpty && !measure.name.hasPrefix("origin_")
+          && !measure.isOne(of: FailureMeasure.ofRecovery)
         return FailureEffect(measure, of: windows(own), control: hasControl ? windows(others) : nil).map { effect in
           incident.fields + [group, phase, measure.name, measure.unit].map { .text($0) }
             + [effect.expected, effect.observed, effect.noise].map { .number($0) }
@@ -82,10 +92,13 @@ extension PlatformResults {
     let overlaps = all.contains { $0.kind != nil && $0.span.overlaps(incident.span) }
     let measures = incident.kind.map(FailureMeasure.of) ?? FailureMeasure.ofCluster(duringOtherFailure: overlaps)
     let movesToVendors = !includesVendors && incident.during.contains { $0.providers.contains { $0.steeredHere > 0 } }
+    let recovered = end + Self.recovery + scenario.viewers.patience.returnDelay * 3
+    let recovery = windows.filter { hasReturns && $0.seconds > 0 && $0.to > end && $0.from < recovered }
+    let peaks = rows("affected", incident.affected, "after", recovery, FailureMeasure.ofRecovery)
     return rows("affected", incident.affected, "during", incident.during, measures)
       + rows("receiving", incident.receiving, "during", incident.during, FailureMeasure.ofReceivers)
       + rows("third-party", incident.affected, "during", movesToVendors ? incident.during : [], FailureMeasure.losses)
-      + rows("affected", incident.affected, "after", coldReturn, [.byteHits])
+      + rows("affected", incident.affected, "after", coldReturn, [.byteHits]) + peaks
   }
 
   /// The demand that went unserved during a failure: its share of that of all simulated viewers, and its rate.

@@ -81,6 +81,7 @@ extension PlatformResults {
   private func viewerMetrics(of subsamples: [ViewerSubsample]) -> [(metric: Metric, values: [Double])] {
     let rows = subsamples.map { subsample in
       var span = SiteSpan(subsample.totals, seconds: observed.seconds)
+      span.hasReturns = scenario.viewers.patience.returnShare > 0
       span.startupDelays = subsample.startupDelays
       return Metrics.viewers.rows(of: span, in: .summary) + Metrics.startupDelays.rows(of: span, in: .summary)
         + Metrics.playback.rows(of: span.totals.playback, in: .summary) + Metrics.player.rows(of: span, in: .summary)

@@ -110,7 +110,7 @@ extension PlatformResults {
     let extent = RunExtent(
       events: events, sites: sites.isEmpty ? nil : scale.keptSites, keptShare: scale.keptShare, ahead: ahead,
       beganAgain: beganAgain, isKeptExact: isKeptExact, isShadow: purpose.isShadow, hasOracle: hasOracle,
-      backEndScale: hasServices ? BackEndScale(scale).viewers : nil)
+      backEndScale: hasServices || scenario.hasBackEnd && scenario.runsFast ? BackEndScale(scale).viewers : nil)
     return Metrics.engine.rows(of: extent, in: .summary, isCacheRun: isCachesOnly)
   }
 
@@ -196,7 +196,8 @@ extension PlatformResults {
     span.placesFiles = placesFiles
     span.hasLink = !ownSites.isEmpty
     span.requestsPerAudioObject = requestsPerAudioObject
-    span.storesPositions = hasServices || scenario.cluster != nil
+    span.storesPositions = scenario.hasBackEnd
+    span.hasReturns = scenario.viewers.patience.returnShare > 0
     return span
   }
 

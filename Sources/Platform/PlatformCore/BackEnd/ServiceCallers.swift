@@ -9,10 +9,13 @@ import SimEngine
 ///
 /// Callers wait, retry and lose patience as players do, so a retry storm develops as it would with everyone played. The site's
 /// players and visits then copy their start-ups from the `SampledStartups`.
+///
+/// Without services, they read and write their positions at the cluster, and start whatever it answers.
 final class ServiceCallers {
   private enum Event: BitwiseCopyable {
     case arrival(process: Int)
-    case nextEpisode(UInt32)
+    case nextEpisode(UInt32, onlyStarts: Bool)
+    case positionReply(PositionReply)
     case answered(UInt32)
     case overdue(UInt32)
     case timesOut(caller: UInt64, attempt: UInt8)
@@ -26,6 +29,8 @@ final class ServiceCallers {
     let plan: SessionPlan
     let arrivedAt: SimTime
     var startUp = StartUp()
+    /// Whether an earlier session of the viewer goes on here, and makes the writes.
+    var onlyStarts = false
 
     var resumes: Bool { plan.firstSegment > 0 && !plan.visit.watchesHighlights }
     var givesUpAt: SimTime { arrivedAt + plan.startupPatience }
@@ -33,15 +38,16 @@ final class ServiceCallers {
 
   /// The start-ups that have ended, for `SampledStartups`.
   var concluded: [SampledStartups.Course] = []
-  /// The answers that came when nobody waited for them any more.
-  private(set) var lateAnswers: Int64 = 0
+  /// The late answers of the services, and the commands that went directly to the cluster.
+  private(set) var totals = SiteCounters()
 
+  /// The services, or the cluster if `desk` is `nil`.
   private let services: PartitionIndex
   private let latency: SimDuration
   private let writeInterval: SimDuration
   private let model: VisitModel
   private let publications: Publications?
-  @exclusivity(unchecked) private var desk: StartUpDesk
+  @exclusivity(unchecked) private var desk: StartUpDesk?
   @exclusivity(unchecked) private var demand: [SiteDemand]
   @exclusivity(unchecked) private var queue = EventQueue<Event>()
   /// Those who have not been let in yet, by their number.
@@ -53,7 +59,7 @@ final class ServiceCallers {
   private var runs: [VisitRun] = []
 
   init(
-    _ demand: [SiteDemand], model: VisitModel, desk: StartUpDesk, services: PartitionIndex, latency: SimDuration,
+    _ demand: [SiteDemand], model: VisitModel, desk: StartUpDesk?, services: PartitionIndex, latency: SimDuration,
     writeInterval: SimDuration
   ) {
     self.demand = demand
@@ -73,9 +79,12 @@ final class ServiceCallers {
     watch(caller(visit.plan, at: .zero - visit.ago), admission: nil, from: lastWrite)
   }
 
-  func add(episode plan: SessionPlan, at time: SimTime) {
-    queue.schedule(.nextEpisode(episodes.insert(plan)), at: max(queue.now, time))
+  func add(episode plan: SessionPlan, at time: SimTime, onlyStarts: Bool = false) {
+    queue.schedule(.nextEpisode(episodes.insert(plan), onlyStarts: onlyStarts), at: max(queue.now, time))
   }
+
+  /// Adds the return of a viewer who has given up for a reason that callers do not know.
+  func add(start plan: SessionPlan, at time: SimTime) { add(episode: plan, at: time, onlyStarts: true) }
 
   // MARK: - Events
 
@@ -86,6 +95,7 @@ final class ServiceCallers {
     switch message.body {
     case .sessionStarted(let reply): queue.schedule(.answered(replies.insert(reply)), at: message.at)
     case .startOverdue(let reply): queue.schedule(.overdue(replies.insert(reply)), at: message.at)
+    case .positionReply(let reply): queue.schedule(.positionReply(reply), at: message.at)
     default: return false
     }
     return true
@@ -102,7 +112,9 @@ final class ServiceCallers {
         arrival: demand[process].arrivals.count, at: now, recorded: demand[process].arrivals.session)
       scheduleArrival(process: process)
       arrive(plan, at: now, &outbox)
-    case .nextEpisode(let number): arrive(episodes.remove(number), at: now, &outbox)
+    case .nextEpisode(let number, let onlyStarts):
+      arrive(episodes.remove(number), onlyStarts: onlyStarts, at: now, &outbox)
+    case .positionReply(let reply): answered(reply, at: now)
     case .answered(let number): answered(replies.remove(number), at: now)
     case .overdue(let number):
       let reply = replies.remove(number)
@@ -115,9 +127,15 @@ final class ServiceCallers {
     case .losesPatience(let number):
       if let caller = waiting.removeValue(forKey: number) { conclude(caller, isAdmitted: false, at: now) }
     case .reports(let member, let leavesAt):
-      outbox.send(
-        now < leavesAt ? .savePosition(member: member) : .endSession(member: member), to: services, after: latency,
-        at: now)
+      if desk != nil {
+        outbox.send(
+          now < leavesAt ? .savePosition(member: member) : .endSession(member: member), to: services, after: latency,
+          at: now)
+      } else if now < leavesAt {
+        outbox.send(
+          .position(PositionCommand(token: 0, key: UInt64(member), isWrite: true)), to: services, after: latency,
+          at: now)
+      }
       if now < leavesAt { queue.schedule(event, at: min(leavesAt, now + writeInterval)) }
     }
   }
@@ -131,20 +149,25 @@ final class ServiceCallers {
   private func caller(_ plan: SessionPlan, at time: SimTime) -> Caller {
     var caller = Caller(plan: plan, arrivedAt: time)
     var stream = RandomStream(plan.visit.key(.services))
-    desk.drawWishes(of: &caller.startUp, &stream)
+    if let desk { desk.drawWishes(of: &caller.startUp, &stream) } else { caller.startUp.drawMember(&stream) }
     return caller
   }
 
-  private func arrive(_ plan: SessionPlan, at now: SimTime, _ outbox: inout Outbox) {
+  private func arrive(_ plan: SessionPlan, onlyStarts: Bool = false, at now: SimTime, _ outbox: inout Outbox) {
     count += 1
-    waiting[count] = caller(plan, at: now)
+    var caller = caller(plan, at: now)
+    caller.onlyStarts = onlyStarts
+    waiting[count] = caller
     queue.schedule(.losesPatience(caller: count), at: now + plan.startupPatience)
     ask(count, at: now, &outbox)
   }
 
   private func ask(_ number: UInt64, at now: SimTime, _ outbox: inout Outbox) {
     guard var caller = waiting[number] else { return }
-    let timeout = now + desk.use.timeout
+    guard let timeout = (desk?.use.timeout).map({ now + $0 }) else {
+      let read = PositionCommand(token: number, key: UInt64(caller.startUp.member), isWrite: false)
+      return outbox.send(.position(read), to: services, after: latency, at: now)
+    }
     let request = caller.startUp.ask(
       as: ViewerRef(token: number), resumes: caller.resumes, deadline: min(timeout, caller.givesUpAt))
     waiting[number] = caller
@@ -154,7 +177,7 @@ final class ServiceCallers {
 
   private func answered(_ reply: StartReply, at now: SimTime) {
     let number = reply.session.token
-    guard var caller = waiting[number], caller.startUp.accepts(reply) else { return lateAnswers += 1 }
+    guard var caller = waiting[number], caller.startUp.accepts(reply) else { return totals.lateServiceAnswers += 1 }
     guard reply.outcome == .served else {
       waiting[number]?.startUp.failed(at: reply.failedAt, times: reply.times)
       return attemptFailed(number, at: now)
@@ -163,7 +186,19 @@ final class ServiceCallers {
     waiting[number] = nil
     caller.startUp.succeeded(reply, after: atPlayer - caller.arrivedAt)
     caller.startUp.hasNoPosition = !reply.foundPosition && !caller.plan.visit.watchesHighlights
+    admit(caller, at: atPlayer)
+  }
+
+  private func answered(_ reply: PositionReply, at now: SimTime) {
+    totals.countPosition(isWrite: reply.isWrite, isServed: reply.isServed)
+    guard !reply.isWrite, let caller = waiting.removeValue(forKey: reply.token) else { return }
+    totals.offsetReadNs += (now - caller.arrivedAt).nanoseconds
+    admit(caller, at: now)
+  }
+
+  private func admit(_ caller: Caller, at atPlayer: SimTime) {
     conclude(caller, isAdmitted: true, at: atPlayer)
+    guard !caller.onlyStarts else { return }
     let start = max(atPlayer, publications?.start(of: caller.plan.title, for: caller.plan.visit) ?? atPlayer)
     watch(
       caller,
@@ -174,7 +209,7 @@ final class ServiceCallers {
 
   private func attemptFailed(_ number: UInt64, at now: SimTime) {
     guard var caller = waiting.removeValue(forKey: number) else { return }
-    guard let delay = desk.attemptFailed(&caller.startUp) else { return conclude(caller, isAdmitted: false, at: now) }
+    guard let delay = desk?.attemptFailed(&caller.startUp) else { return conclude(caller, isAdmitted: false, at: now) }
     waiting[number] = caller
     queue.schedule(.retries(caller: number, attempt: caller.startUp.attempt), at: now + delay)
   }
@@ -184,9 +219,12 @@ final class ServiceCallers {
       SampledStartups.Course(
         arrivedAt: caller.arrivedAt, resumes: caller.resumes, length: time - caller.arrivedAt, isAdmitted: isAdmitted,
         patience: caller.plan.startupPatience, startUp: caller.startUp))
-    if !isAdmitted, let next = model.nextEpisode(after: caller.plan, .init(leavesAt: time, wasAdmitted: false)) {
-      add(episode: next.plan, at: next.at)
-    }
+    if !isAdmitted { goOn(after: caller, .init(leavesAt: time, wasAdmitted: false)) }
+  }
+
+  private func goOn(after caller: Caller, _ outcome: VisitModel.Outcome) {
+    guard let next = model.nextSession(after: caller.plan, arrivedAt: caller.arrivedAt, outcome) else { return }
+    add(episode: next.plan, at: next.at, onlyStarts: caller.onlyStarts)
   }
 
   /// Schedules the writes of a session for as long as its visit lasts, and its next episode.
@@ -200,6 +238,17 @@ final class ServiceCallers {
         .reports(member: caller.startUp.member, leavesAt: outcome.leavesAt),
         at: max(queue.now, min(outcome.leavesAt, lastWrite + writeInterval)))
     }
-    if let next = model.nextEpisode(after: caller.plan, outcome) { add(episode: next.plan, at: next.at) }
+    goOn(after: caller, outcome)
+  }
+}
+
+extension SiteCounters {
+  /// Takes over what callers count; their commands to the cluster stand for those of `scale` times as many viewers.
+  mutating func setCalls(to calls: SiteCounters, scale: Double = 1) {
+    lateServiceAnswers = calls.lateServiceAnswers
+    func scaled(_ count: Int64) -> Int64 { Int64(nearest: Double(count) * scale) }
+    (offsetReads, failedOffsetReads) = (scaled(calls.offsetReads), scaled(calls.failedOffsetReads))
+    (offsetWrites, failedOffsetWrites) = (scaled(calls.offsetWrites), scaled(calls.failedOffsetWrites))
+    offsetReadNs = scaled(calls.offsetReadNs)
   }
 }

@@ -17,6 +17,7 @@ extension CacheContent {
       for entry in log where entry.kind == .arrival || entry.kind == .cancellation {
         _ = take(entry, bytes: bytes(of: entry.key))
       }
+      bypassed += Int64(log.count { $0.kind == .demand && sample.isVideo($0.key) })
       return log.filter { $0.kind == .demand || $0.kind == .revalidation }
     }
     var upstream: [LoggedRequest] = []
@@ -40,6 +41,12 @@ extension CacheContent {
       if tracksLoads, let answer { occupyServer(with: entry, answer) }
       if let spills, let answer, entry.kind == .demand { spills.add(entry, bytes: bytes, answer, at: self) }
       guard let kind = needed else { continue }
+      // A segment that a visit has looked up may be evicted before it is requested.
+      if !originOutages.isEmpty, end != nil, parent == nil, entry.isVisit, entry.kind == .demand, kind == .demand,
+        originOutages.contains(where: { $0.contains(entry.at) })
+      {
+        continue
+      }
       let (key, server) = (entry.key, answer?.server ?? CacheAnswer.noServer)
       if answer != nil, keyVariant(of: key, at: entry.at) != nil {
         fetchUnshared(entry, bytes: bytes, into: &upstream)

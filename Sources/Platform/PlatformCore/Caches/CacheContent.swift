@@ -21,7 +21,7 @@ final class CacheContent: @unchecked Sendable {
   let diskLatency: SimDuration
   /// The next cache on the way to the origin.
   let parent: CacheContent?
-  let path: FetchPath
+  @exclusivity(unchecked) var path: FetchPath
   private let originTimes: FirstByteTimes
   /// Whether requests go on to the parent while all servers are down.
   ///
@@ -46,6 +46,8 @@ final class CacheContent: @unchecked Sendable {
 
   /// Counts of the sample, not scaled.
   @exclusivity(unchecked) var tally = CacheTally()
+  /// The sampled requests that went past it while it was down.
+  var bypassed: Int64 = 0
   /// `nil` except at the edge.
   @exclusivity(unchecked) var hitsByRank: RankedHits?
   @exclusivity(unchecked) var prefetched = PrefetchLedger()
@@ -271,6 +273,7 @@ final class CacheContent: @unchecked Sendable {
     (observation.fills, observation.history) = (fills.totals + (planner?.totals(at: now) ?? FillTotals()), history)
     observation.hitsByRank = hitsByRank
     observation.version = version
+    observation.bypassed = bypassed * Int64(sample.rate)
     observation.keyZoneUse = servers.keyZoneUse
     observation.prefillHits.add(servers.prefillHits, times: Double(sample.rate))
     observation.prefillHits.add(prefillHitsBeforeStart, times: -Double(sample.rate))

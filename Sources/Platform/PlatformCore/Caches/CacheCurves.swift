@@ -16,6 +16,9 @@ struct CacheObservation: Sendable {
   var sent = (segments: Int64(0), bytes: Int64(0))
   /// Whether `counted` is not a count of what the links carried, as in fast mode.
   var isEstimated = false
+  /// Above the edge: the requests that went past it, and the bytes of the windows in which visits filled its link.
+  var bypassed: Int64 = 0
+  var fullLinkBytes = 0.0
   var residentBytes: Int64 = 0
   var fills = FillTotals()
   /// Bytes asked of each server, where there are several.
@@ -38,6 +41,8 @@ struct CacheCurves {
   struct Shape {
     let requested: [Int64]
     let missed: [Int64]
+    /// The same for the misses that were answered.
+    let fetched: [Int64]
   }
 
   /// Whether predictions shape the curves; otherwise the counts of each window do.
@@ -62,7 +67,9 @@ struct CacheCurves {
       reconcile(
         Array(counts[span]), with: Array(predictions[span]), seesEveryRequest,
         shape.map {
-          Shape(requested: seesEveryRequest ? [] : Array($0.requested[span]), missed: Array($0.missed[span]))
+          Shape(
+            requested: seesEveryRequest ? [] : Array($0.requested[span]), missed: Array($0.missed[span]),
+            fetched: Array($0.fetched[span]))
         })
     }.map { window in
       sum.add(window)
@@ -126,7 +133,7 @@ struct CacheCurves {
         Self.spread(Int64((share * Double(hits.reduce(0, +))).rounded()), like: inMemory, atMost: hits))
     }
     for index in [.fetches, .fetched, .fetchedBytes].map(CacheTally.index) {
-      set(index, spread([index], like: given?.missed))
+      set(index, spread([index], like: index == CacheTally.index(.fetches) ? given?.missed : given?.fetched))
     }
     if seesEveryRequest {
       let requests = CacheTally.index(.audioRequests)

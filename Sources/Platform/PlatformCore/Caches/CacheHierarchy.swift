@@ -22,6 +22,9 @@ final class CacheHierarchy: @unchecked Sendable {
 
   var all: [CacheContent] { edges + middle }
 
+  /// The sampled requests at the middle tiers, then at the origin.
+  var upstreamTallies: [CacheTally] { middle.map(\.tally) + [sampledAtOrigin] }
+
   /// The caches of the providers if they fetch from the shield; only then does a replay ask them.
   var shieldedProviders: [CacheContent] {
     let providers = Array(edges.dropFirst(sites.count))

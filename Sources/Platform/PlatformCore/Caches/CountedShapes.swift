@@ -8,18 +8,22 @@ struct CountedShapes {
   private let rate: Int64
   /// The windows in which a cache has failed or returned.
   private let breaks: [Int]
+  /// Whether the origin fails in each window.
+  private let originFails: [Bool]
   /// The miss ratio of all sites with visits in each window.
   private var missRatios: [Double] = []
 
   /// - Parameters:
   ///   - sites: the observations of the edge caches.
   ///   - middle: those of the caches above.
-  init(sites: [[CacheObservation]], middle: [[CacheObservation]], sampleRate: Int) {
+  init(sites: [[CacheObservation]], middle: [[CacheObservation]], sampleRate: Int, originFails: [Bool]) {
+    self.originFails = originFails
     rate = Int64(sampleRate)
     // A change at a window boundary is observed before or after it.
-    breaks = (sites.first ?? []).indices.dropFirst().filter { index in
-      (sites + middle).contains { $0[index].version != $0[index - 1].version }
-    }.flatMap { [$0, $0 + 1] }
+    breaks =
+      (sites.first ?? []).indices.dropFirst().filter { index in
+        (sites + middle).contains { $0[index].version != $0[index - 1].version }
+      }.flatMap { [$0, $0 + 1] } + originFails.indices.filter { originFails[$0] }.flatMap { [$0, $0 + 1] }
     var missed = [Transfers](repeating: Transfers(), count: sites.first?.count ?? 0)
     var weights = missed.map { _ in Int64(0) }
     for seen in sites {
@@ -38,8 +42,7 @@ struct CountedShapes {
   func shape(ofPlace seen: [CacheObservation], isSite: Bool) -> CacheCurves.Shape? {
     guard var weights = Self.regularBytes(seen) else { return nil }
     if isSite { weights = zip(weights, missRatios).map { Int64(Double($0) * $1) } }
-    return CacheCurves.Shape(
-      requested: [], missed: MissCurve.smoothed(sampledMisses(seen), weights: weights, breaks: breaks))
+    return shape(of: seen, requested: [], weights: weights)
   }
 
   /// The shape of a tier above the edge.
@@ -47,8 +50,26 @@ struct CountedShapes {
   /// - Parameter requested: running totals of the bytes that the caches below have fetched and filled.
   func shape(ofTier seen: [CacheObservation], requested: [Int64]) -> CacheCurves.Shape {
     let weights = Self.differences(requested)
+    return shape(of: seen, requested: weights, weights: weights)
+  }
+
+  /// Divides running totals of the bytes that were sent towards a tier into those that reached it and those that went past.
+  static func divide(_ bytes: [Int64], at seen: [CacheObservation]) -> (reached: [Int64], bypassed: [Int64]) {
+    let (past, served) = (differences(seen.map(\.bypassed)), differences(seen.map(\.counted.requests)))
+    var sum: Int64 = 0
+    let bypassed = zip(differences(bytes), zip(past, served)).map { bytes, requests in
+      sum += Int64(Double(bytes) * (Double(requests.0) / Double(max(1, requests.0 + requests.1))))
+      return sum
+    }
+    return (zip(bytes, bypassed).map(-), bypassed)
+  }
+
+  private func shape(of seen: [CacheObservation], requested: [Int64], weights: [Int64]) -> CacheCurves.Shape {
+    let missed = MissCurve.smoothed(sampledMisses(seen), weights: weights, breaks: breaks)
+    let counted = Self.differences(seen.map { $0.counted[.fetchedBytes] })
     return CacheCurves.Shape(
-      requested: weights, missed: MissCurve.smoothed(sampledMisses(seen), weights: weights, breaks: breaks))
+      requested: requested, missed: missed,
+      fetched: missed.indices.map { originFails[$0] ? counted[$0] / rate : missed[$0] })
   }
 
   private func sampledMisses(_ seen: [CacheObservation]) -> [Transfers] {

@@ -37,15 +37,15 @@ struct UpstreamAnswers: BitwiseCopyable {
   }
 }
 
-/// The latencies on the way from a cache to the origin, which give the time of a fetch while no link on it is full.
+/// The latencies and fetch rates on the way from a cache to the origin, which give the time of a fetch.
 struct FetchPath: Sendable {
   /// To the regional cache, the shield and the origin, as far as these lie above.
   private var roundTrips = InlineArray<3, SimDuration>(repeating: .zero)
   private var diskLatencies = InlineArray<3, SimDuration>(repeating: .zero)
   private var caches = 0
-  /// The rate of a fetch from a cache, and of one from the origin.
-  private let rate: BitRate
-  private let originRate: BitRate
+  /// The rate of a fetch from each cache, and of one from the origin.
+  private var rates: InlineArray<2, BitRate>
+  private var originRate: BitRate
   /// Unmanaged, so that the per-segment path counts no references; `CacheContent` keeps it alive.
   unowned(unsafe) let origin: FirstByteTimes
   /// Time that the origin takes to answer a conditional request.
@@ -54,7 +54,8 @@ struct FetchPath: Sendable {
   /// The path of a cache that asks the origin itself.
   init(latency: SimDuration, rate: BitRate, originRate: BitRate, origin: FirstByteTimes, headerTime: SimDuration) {
     self.originRate = originRate
-    (self.rate, self.origin, self.headerTime) = (rate, origin, headerTime)
+    rates = InlineArray(repeating: rate)
+    (self.origin, self.headerTime) = (origin, headerTime)
     roundTrips[0] = latency * 2
   }
 
@@ -67,22 +68,28 @@ struct FetchPath: Sendable {
     return path
   }
 
+  /// Sets the rate of each hop, the nearest first.
+  mutating func setRates(_ all: [BitRate]) {
+    for hop in 0..<caches { rates[hop] = all[hop] }
+    originRate = all[caches]
+  }
+
   /// From sending a fetch or a conditional request until its answer is complete.
   @inline(always)
   func time(_ source: CacheSource, _ key: SegmentKey, bytes: Int64, _ upstream: UpstreamAnswers) -> SimDuration {
-    var transfer = source == .fetch ? rate.time(for: bytes) : nil
+    var hasBody = source == .fetch
     var (total, answers) = (SimDuration.zero, upstream)
     for hop in 0..<caches {
-      total += roundTrips[hop] + (transfer ?? .zero)
+      total += roundTrips[hop] + (hasBody ? rates[hop].time(for: bytes) : .zero)
       switch answers.first {
       case .memory: return total
-      case .disk: return transfer == nil ? total : total + diskLatencies[hop]
-      case .revalidation: transfer = nil
+      case .disk: return hasBody ? total + diskLatencies[hop] : total
+      case .revalidation: hasBody = false
       case .fetch: break
       }
       answers = answers.rest
     }
     return total + roundTrips[caches]
-      + (transfer == nil ? headerTime : originRate.time(for: bytes) + origin.time(of: key))
+      + (hasBody ? originRate.time(for: bytes) + origin.time(of: key) : headerTime)
   }
 }

@@ -31,6 +31,8 @@ struct SegmentEgress: ~Copyable {
     /// Audio counts in bytes only.
     var isAudio: Bool
     fileprivate var flow: FlowID
+    /// When it would have left at `fullRate`.
+    fileprivate var notBefore = SimTime.zero
   }
 
   /// The tier's events share the link's clock.
@@ -41,6 +43,8 @@ struct SegmentEgress: ~Copyable {
   /// The rate that one fetch reaches at most.
   let fetchRate: BitRate
   private let wholeFetchRate: Int64
+  /// The rate of a fetch while visits fill the link, whose own fetches are not on it.
+  var fullRate: BitRate?
   /// Segments on the link, by flow owner.
   private var sending = Slab<Sending>()
   /// Sizes of all segments that began to leave, but for those whose way was broken off, in bytes.
@@ -93,6 +97,7 @@ struct SegmentEgress: ~Copyable {
     let owner = sending.insert(
       Sending(
         key: key, asker: asker, bytes: bytes, outcome: outcome, staleness: staleness, isAudio: isAudio, flow: .none))
+    if let fullRate { sending[owner].notBefore = now + fullRate.time(for: bytes) }
     sending[owner].flow = clock.link.startFlow(bytes: bytes, capClass: 0, owner: owner, at: now)
     startedBytes += bytes
   }
@@ -103,7 +108,8 @@ struct SegmentEgress: ~Copyable {
     if case .segment = segment.outcome, !segment.isAudio { delivered.segments += 1 }
     delivered.bytes += segment.bytes
     reply(
-      segment.outcome, to: SegmentRequest(key: segment.key), from: segment.asker, staleness: segment.staleness, at: now,
+      segment.outcome, to: SegmentRequest(key: segment.key), from: segment.asker, staleness: segment.staleness,
+      after: max(.zero, segment.notBefore - now), at: now,
       &outbox)
     return segment.asker
   }

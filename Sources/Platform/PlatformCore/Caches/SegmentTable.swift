@@ -30,6 +30,11 @@ struct SegmentTable<Value: BitwiseCopyable & Sendable>: Sendable {
     slots[index] = (key, value)
   }
 
+  /// Calls `body` with each entry, in an order that depends only on the insertions.
+  func forEachEntry(_ body: (SegmentKey, Value) -> Void) {
+    for case (let key, let value?) in slots { body(key, value) }
+  }
+
   /// The slot that holds a key, or the empty one where it belongs.
   @inline(__always)
   private func slot(of key: SegmentKey) -> Int {

@@ -34,6 +34,7 @@ final class EpisodeChains: Sendable {
     var next = plan
     (next.title, next.firstSegment, next.firstQuality) = (title, 0, nil)
     next.visit.episode += 1
+    (next.visit.returns, next.visit.hasPlayed) = (0, false)
     next.visit.seesEnd = stream.chance(viewers.completeShare)
     next.startupPatience = viewers.patience.atStartup(stream.uniform())
     next.stallPatience = StallPatience(mean: viewers.patience.stallMean, &stream)

@@ -45,18 +45,37 @@ struct SessionPlan {
 /// The random streams of one viewer, who has one session for each episode.
 struct ViewerStreams: BitwiseCopyable, Sendable {
   enum Purpose: UInt64 {
-    case title, line, lineStart, lineChanges, startup, nextEpisode, visit, highlights, language, services
+    case title, line, lineStart, lineChanges, startup, nextEpisode, visit, highlights, language, services, comeback,
+      slowedVisit
   }
 
   private let key: StreamKey
   /// Sessions of the visit before this one.
   var episode: UInt16 = 0
-  /// Whether the viewer means to watch this session's title to the end.
-  var seesEnd = false
+  /// `seesEnd` and `hasPlayed` in the lowest bits and `returns` above them, so that a viewer's record does not grow.
+  private var bits: UInt8 = 0
   /// Whether the session shows only the highlights of an unpublished title.
   var watchesHighlights = false
 
   init(key: StreamKey) { self.key = key }
+
+  /// Whether the viewer means to watch this session's title to the end.
+  var seesEnd: Bool {
+    @inline(always) get { bits & 1 != 0 }
+    @inline(always) set { bits = bits & ~1 | UInt8(truncatingIfNeeded: newValue.bit) }
+  }
+
+  /// How often the viewer has given up on this title and come back.
+  var returns: Int {
+    get { Int(bits >> 2) }
+    set { bits = bits & 3 | UInt8(newValue << 2) }
+  }
+
+  /// Whether one of these earlier attempts has shown a frame; known for played viewers only.
+  var hasPlayed: Bool {
+    get { bits & 2 != 0 }
+    set { bits = bits & ~2 | UInt8(newValue.bit << 1) }
+  }
 
   /// The subsample of the viewers that the visit belongs to.
   var subsample: Int { Int(truncatingIfNeeded: key.bits >> 32) % ViewerSubsample.count }

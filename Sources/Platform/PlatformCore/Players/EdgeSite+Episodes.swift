@@ -1,7 +1,7 @@
 import PlayerModel
 import SimEngine
 
-/// The next episode of a viewer who has finished one, or the replacement of a live viewer who has given up.
+/// The next episode of a viewer who has finished one, the return of one who has given up, or a live viewer's replacement.
 struct NextEpisode {
   let plan: SessionPlan
   let name: RequestRecord.Session
@@ -9,6 +9,8 @@ struct NextEpisode {
   var displacedFrom = Viewer.stays
   /// For a replacement that waits for a failure to end: when the viewer gave up, and when the wait is over.
   var vacancy: Range<SimTime>?
+  /// Whether it is a return that `ServiceCallers` cannot foresee, because the delivery has caused it.
+  var isUnforeseen = false
 }
 
 extension EdgeSiteState {
@@ -17,13 +19,37 @@ extension EdgeSiteState {
     guard viewer.pointee.visit.seesEnd, let episodes = audience.profile.episodes,
       let plan = episodes.next(after: SessionPlan(finishedBy: viewer.pointee), at: now + episodes.pause)
     else { return }
-    let old = viewer.pointee.name
-    let name = RequestRecord.Session(
-      home: old.home, process: old.process, replication: old.replication,
-      number: EpisodeChains.number(old.number, episode: plan.visit.episode))
+    let name = viewer.pointee.name.continued(by: plan)
     unscheduledEpisodes.append(
       NextEpisode(plan: plan, name: name, at: now + episodes.pause, displacedFrom: viewer.pointee.displacedFrom))
     if audience.mode == .exact { scheduleEpisodes() }
+  }
+
+  /// Plans the next attempt of a viewer on demand who gives up, if they make one.
+  mutating func planReturn(of viewer: UnsafeMutablePointer<Viewer>, at now: SimTime) {
+    guard let returns = audience.profile.returns else { return }
+    let buffer = viewer.pointee.player.buffer
+    let playhead = buffer.playhead(at: viewer.pointee.clock(now))
+    let unwatched = playhead..<max(playhead, viewer.pointee.patience.departsAt)
+    var plan = SessionPlan(finishedBy: viewer.pointee)
+    if viewer.pointee.choice.qualities < audience.profile.qualities(of: plan) {
+      plan.qualities = viewer.pointee.choice.qualities
+    }
+    if buffer.hasStarted { plan.visit.hasPlayed = true }
+    if plan.visit.returns == 0 { audience.observer.totals.firstLosses += 1 }
+    guard let next = returns.next(after: plan, unwatched: unwatched, at: now) else {
+      if !plan.visit.hasPlayed { audience.observer.totals.neverPlayed += 1 }
+      return
+    }
+    audience.observer.count(for: plan.visit) { $0.willReturn += 1 }
+    let isAdmitted = viewer.pointee.stage == .watching
+    unscheduledEpisodes.append(
+      NextEpisode(
+        plan: next.plan, name: viewer.pointee.name.continued(by: next.plan), at: next.at,
+        displacedFrom: viewer.pointee.displacedFrom,
+        isUnforeseen: isAdmitted && (isLost || !audience.isPredicting || viewer.pointee.download.isMiss)))
+    // Until a viewer is admitted, its events are on the site's own clock, which never rolls back.
+    if audience.mode == .exact || !isAdmitted { scheduleEpisodes() }
   }
 
   /// Plans the replacement of a live viewer who gives up.
@@ -38,9 +64,7 @@ extension EdgeSiteState {
       let next = live.programme.replacements.next(
         after: plan, at: now, hasStarted: viewer.pointee.player.buffer.hasStarted, outageEnd: outage?.upperBound)
     else { return }
-    let name = RequestRecord.Session(
-      home: old.home, process: old.process, replication: old.replication,
-      number: EpisodeChains.number(old.number, episode: next.plan.visit.episode))
+    let name = old.continued(by: next.plan)
     unscheduledEpisodes.append(
       NextEpisode(
         plan: next.plan, name: name, at: now + Replacements.pause, displacedFrom: left,
@@ -72,8 +96,12 @@ extension EdgeSiteState {
   mutating func scheduleEpisodes() {
     for episode in unscheduledEpisodes {
       if let vacancy = episode.vacancy { vacancies.open(at: vacancy.lowerBound) }
+      let boundary = windows?.boundary ?? .zero
+      let call = Returns.timeOfCall(episode.at, notBefore: boundary)
+      if episode.isUnforeseen { callers?.add(start: episode.plan, at: call) }
+      let callsItself = episode.plan.visit.returns > 0 && sessionSetup.callsServices
       audience.clock.queue.schedule(
-        .nextEpisode(scheduledEpisodes.insert(episode)), at: max(episode.at, windows?.boundary ?? .zero))
+        .nextEpisode(scheduledEpisodes.insert(episode)), at: callsItself ? call : max(episode.at, boundary))
     }
     unscheduledEpisodes.removeAll()
   }
@@ -97,5 +125,14 @@ extension SessionPlan {
       player: choice.playerIndex, roundTrip: viewer.roundTrip, firstSegment: 0, watch: .zero, startupPatience: .zero,
       stallPatience: StallPatience(.zero), samples: viewer.samples, visit: viewer.visit,
       isRoundTripComplete: true)
+  }
+}
+
+extension RequestRecord.Session {
+  /// The name of a later session of the same viewer.
+  fileprivate func continued(by plan: SessionPlan) -> Self {
+    Self(
+      home: home, process: process, replication: replication,
+      number: EpisodeChains.number(number, episode: plan.visit.episode))
   }
 }

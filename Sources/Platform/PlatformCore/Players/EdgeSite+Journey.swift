@@ -39,9 +39,9 @@ extension EdgeSiteState {
       of: plan.title, side: steering.titles?.hotSets[Int(name.home)].side(of: plan.title, at: now))
     audience.scheduleTimer(slot: ref.slot, at: now)
     // A viewer who was steered here goes on with the next episode directly.
-    guard Int(name.home) == index else {
+    if Int(name.home) != index {
       audience.profile.providerPaths.connect(&viewer.pointee, to: index)
-      return audience.begin(slot: ref.slot, at: now)
+      if plan.visit.returns == 0 { return audience.begin(slot: ref.slot, at: now) }
     }
     sessionSetup.arrives(ref, positionKey: arrivals.positionKey(of: name, at: index), &audience, &outbox, at: now)
   }
@@ -207,8 +207,16 @@ extension EdgeSiteState {
     let part =
       ending == .leftAtStartup && sessionSetup.delayedAfter != nil
       ? viewer.pointee.awaitedPart(at: now, StartupSteps(takenBy: viewer, audience.profile)) : nil
-    if ending == .watched { planNextEpisode(of: viewer, at: now) } else { planReplacement(of: viewer, at: now) }
-    if ending != .watched, isLost || viewer.pointee.isRetrying, let end = endOfOutage(at: now) {
+    if ending == .watched {
+      planNextEpisode(of: viewer, at: now)
+    } else {
+      planReplacement(of: viewer, at: now)
+      planReturn(of: viewer, at: now)
+    }
+    // A viewer who has come back was counted as unserved at the first attempt.
+    if ending != .watched, viewer.pointee.visit.returns == 0 || viewer.pointee.player.buffer.hasStarted,
+      isLost || viewer.pointee.isRetrying, let end = endOfOutage(at: now)
+    {
       audience.observer.leavesUnserved(viewer.pointee, at: now, until: end)
     }
     sessionSetup.conclude(viewer.pointee, isAdmitted: false, at: now)

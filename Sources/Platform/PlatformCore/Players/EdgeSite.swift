@@ -32,7 +32,7 @@ struct EdgeSiteState: PartitionState {
   var arrivals: Arrivals
   /// The sessions that are not played; `nil` where all are.
   private(set) var visits: SiteVisits?
-  /// The load of such a site on the services; `nil` if they do not see it.
+  /// The load of the site on the back end; `nil` if that does not see it, or the players make their own calls.
   private(set) var callers: ServiceCallers?
   /// Set while the services run.
   ///
@@ -71,10 +71,7 @@ struct EdgeSiteState: PartitionState {
     requests = EdgeRequests(node, scenario: scenario)
     self.sessionSetup = sessionSetup
     self.steering = steering
-    originFaults = scenario.failureSpans.filter { number, _ in
-      let kind = scenario.failures[number].kind
-      return kind is OriginFailure || kind is OriginLinkFailure && kind.loss.remaining == 0
-    }.map(\.during)
+    originFaults = scenario.originFaults
     arrivals = Arrivals(demand, earlier: earlier, run: run)
     jumps = SeekModel(scenario: scenario, site: index, run: run)
     audience = SiteAudience(
@@ -104,14 +101,15 @@ struct EdgeSiteState: PartitionState {
       audience.observer.subsamples = Array(repeating: ViewerSubsample(), count: ViewerSubsample.count)
       audience.observer.subsamplesQuantiles = sample.rate > 1
     }
-    if case let rate = sample.rate(ofSite: index), rate > 1 {
+    let rate = sample.rate(ofSite: index)
+    callers = sessionSetup.delegateCalls(of: arrivals.demand, model: model, isSampled: rate > 1)
+    if rate > 1 {
       let sessions = VisitSessions(
         site: index,
         VisitStream(arrivals.demand, playedOneIn: rate, isPrefetched: node.prefetches, isWeighted: true, model: model),
         profile: model.profile, steering: steering, startups: sessionSetup.board,
         sample: node.prefetches ? nil : node.cache.sample, ranks: ranks, replication: arrivals.replication)
       visits = SiteVisits(sessions, playedOneIn: rate, siteRates: sample.mixedRates, model: model)
-      callers = sessionSetup.delegateCalls(of: arrivals.demand, model: model)
       arrivals.play(oneIn: rate)
     }
     node.cache.scheduleFill()

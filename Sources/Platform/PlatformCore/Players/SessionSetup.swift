@@ -22,15 +22,18 @@ struct SessionSetup {
   /// Answers of the services that are on their way, by the number that their events carry.
   private var replies = Slab<StartReply>()
   private let services: PartitionIndex?
-  /// The cluster, where viewers ask it themselves because there are no services.
-  private let positions: PartitionIndex?
+  /// The cluster, where there are no services; in fast mode, only `ServiceCallers` ask it.
+  private let cluster: PartitionIndex?
+  private var positions: PartitionIndex? { board == nil ? cluster : nil }
+  /// Whether its clock runs together with that of the services, which a provider's does not in fast mode.
+  private let isInStep: Bool
   /// One way to either.
   let latency: SimDuration
   /// Time between two writes of a position while a viewer watches.
   private let writeInterval: SimDuration
   /// Whether the services hear of the site's viewers; if not, start-ups follow `SampledStartups`.
   private var asksServices: Bool
-  /// Where start-ups are copied from; `nil` in exact mode, and without services.
+  /// Where start-ups are copied from; `nil` in exact mode, and without a back end.
   let board: SampledStartups?
   private let copies: StreamKey
   /// Start-ups that have ended here, for `SampledStartups`.
@@ -48,7 +51,8 @@ struct SessionSetup {
     desk = StartUpDesk(scenario: scenario, scale: scale, site: site, run: run)
     self.publications = publications
     services = directory.services
-    positions = directory.services == nil ? directory.cluster : nil
+    cluster = directory.services == nil ? directory.cluster : nil
+    isInStep = board == nil || site < scale.keptSites
     latency = scenario.backhaulLatency(ofSite: site)
     writeInterval = scenario.cluster?.resume.writeInterval ?? scenario.viewers.services.resumeWriteInterval
   }
@@ -58,9 +62,12 @@ struct SessionSetup {
   /// Draws of the site's own stream so far.
   private(set) var draws: UInt64 = 0
 
-  /// Lets callers load the services in place of the site's players; returns `nil` if the services do not see the site.
-  mutating func delegateCalls(of demand: [SiteDemand], model: VisitModel) -> ServiceCallers? {
-    guard asksServices, let desk, let services else { return nil }
+  /// Whether the site's players ask the services themselves when they arrive.
+  var callsServices: Bool { desk != nil && asksServices && isInStep }
+
+  /// Lets callers load the back end in place of the site's players; returns `nil` if the site needs none.
+  mutating func delegateCalls(of demand: [SiteDemand], model: VisitModel, isSampled: Bool) -> ServiceCallers? {
+    guard asksServices, board != nil, let services = cluster ?? (isSampled ? services : nil) else { return nil }
     asksServices = false
     return ServiceCallers(
       demand, model: model, desk: desk, services: services, latency: latency, writeInterval: writeInterval)
@@ -75,7 +82,7 @@ struct SessionSetup {
   mutating func arrives(
     _ viewer: ViewerRef, positionKey: UInt64, _ audience: inout SiteAudience, _ outbox: inout Outbox, at now: SimTime
   ) {
-    if desk != nil, !asksServices {
+    if board != nil, !callsServices {
       startLikeOthers(viewer, &audience, at: now)
     } else if desk != nil {
       askServices(viewer, &audience, &outbox, at: now)
@@ -113,7 +120,7 @@ struct SessionSetup {
 
   /// A start-up has ended, one way or the other: others may go like it.
   mutating func conclude(_ viewer: Viewer, isAdmitted: Bool, at time: SimTime) {
-    guard asksServices, board != nil, viewer.stage == .arriving else { return }
+    guard callsServices, board != nil, viewer.stage == .arriving else { return }
     concluded.append(
       SampledStartups.Course(
         arrivedAt: viewer.arrivedAt, resumes: viewer.resumes || viewer.startUp.hasNoPosition,
@@ -246,7 +253,7 @@ struct SessionSetup {
   mutating func positionReply(
     _ ref: ViewerRef, isWrite: Bool, isServed: Bool, _ audience: inout SiteAudience, at now: SimTime
   ) {
-    audience.observer.positionReply(isWrite: isWrite, isServed: isServed)
+    audience.observer.totals.countPosition(isWrite: isWrite, isServed: isServed)
     guard !isWrite, audience.viewers.isPresent(ref), audience.viewers.at(ref.slot).pointee.stage == .arriving else {
       return
     }

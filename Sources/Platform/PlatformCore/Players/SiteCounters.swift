@@ -26,6 +26,14 @@ package struct SiteCounters: RunningTotals {
   package var lostInStall: Int64 = 0
   /// Viewers who gave up waiting after a jump.
   package var lostAfterJump: Int64 = 0
+  /// Of all who gave up: those who will try again, and those who had not given up on their title before.
+  package var willReturn: Int64 = 0
+  package var firstLosses: Int64 = 0
+  /// Where viewers come back: those who gave up for good without a frame in any attempt.
+  package var neverPlayed: Int64 = 0
+  /// Sessions of viewers who had given up on their title, and the first of these for each viewer.
+  package var returns: Int64 = 0
+  package var firstReturns: Int64 = 0
 
   /// Stalls that began.
   package var stalls: Int64 = 0
@@ -189,6 +197,17 @@ package struct DeviceCounters: RunningTotals {
 }
 
 extension SiteCounters {
+  /// The cluster has answered a command about a viewer's position.
+  mutating func countPosition(isWrite: Bool, isServed: Bool) {
+    if isWrite {
+      offsetWrites += 1
+      if !isServed { failedOffsetWrites += 1 }
+    } else {
+      offsetReads += 1
+      if !isServed { failedOffsetReads += 1 }
+    }
+  }
+
   /// Bytes written to the disk: misses that were stored, and placed files.
   package var diskWrittenBytes: Int64 { cache[.writtenBytes] + fills.bytes }
 

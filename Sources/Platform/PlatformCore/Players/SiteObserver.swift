@@ -68,6 +68,8 @@ struct SiteObserver {
   @inline(__always)
   mutating func arrived(_ viewer: Viewer) {
     totals.arrivals += 1
+    if viewer.visit.returns > 0 { totals.returns += 1 }
+    if viewer.visit.returns == 1 { totals.firstReturns += 1 }
     if !totals.devices.isEmpty { totals.devices[Int(viewer.choice.device)].arrivals += 1 }
   }
 
@@ -214,17 +216,6 @@ struct SiteObserver {
   mutating func replay(_ viewer: inout Viewer, slot: UInt32, at now: SimTime) {
     guard viewer.samples.remove(.frames) != nil else { return }
     replays.play(viewer, slot: slot, site: site, profile, at: now)
-  }
-
-  /// The cluster has answered a command about a viewer's position.
-  mutating func positionReply(isWrite: Bool, isServed: Bool) {
-    if isWrite {
-      totals.offsetWrites += 1
-      if !isServed { totals.failedOffsetWrites += 1 }
-    } else {
-      totals.offsetReads += 1
-      if !isServed { totals.failedOffsetReads += 1 }
-    }
   }
 
   // MARK: - Requests

@@ -33,6 +33,9 @@ struct StartUp: BitwiseCopyable {
   /// From then until the first request could be sent.
   private var manifest = SimDuration.zero
 
+  /// Without services, any number serves as the key of the position.
+  mutating func drawMember(_ stream: inout RandomStream) { member = UInt32(stream.next() >> 32) }
+
   /// Begins an attempt that is given up at `deadline`.
   mutating func ask(as viewer: ViewerRef, resumes: Bool, deadline: SimTime) -> StartRequest {
     attempt &+= 1

@@ -7,11 +7,16 @@ extension RunRecord {
   mutating func settleCaches() {
     let endOfWarmup = origin.snapshots.map(\.at).endOfWarmup(scenario.warmup)
     let curves = CacheCurves(usesPredictions: (fastMode?.sampling.rate ?? 1) > 1, endOfWarmup: endOfWarmup)
+    let moments = origin.snapshots.map(\.at)
+    let faults = scenario.originFaults
+    let originFails = zip([.zero] + moments, moments).map { start, end in
+      faults.contains { $0.lowerBound < end && start < $0.upperBound }
+    }
     let shapes =
       curves.usesPredictions && viewerSample.sampledSites > 0
       ? CountedShapes(
         sites: sites.map(\.observations), middle: (regionals + [shield].compactMap(\.self)).map(\.observations),
-        sampleRate: fastMode?.sampling.rate ?? 1) : nil
+        sampleRate: fastMode?.sampling.rate ?? 1, originFails: originFails) : nil
     let topology = Topology(scenario)
     /// By link: running totals of what the caches below it have fetched and filled.
     var requested = topology.links.map { _ in origin.snapshots.map { _ in Int64(0) } }
@@ -19,12 +24,22 @@ extension RunRecord {
       guard shapes != nil, let parent = topology.links[link].parent else { return }
       requested[parent] = zip(requested[parent], bytes).map(+)
     }
+    // Only the failed requests of players reach the tiers.
+    let playedShare = viewerSample.playedShare(of: scenario)
+    func scale(_ count: inout Int64) { count = Int64(nearest: Double(count) / playedShare) }
+    for index in origin.snapshots.indices { scale(&origin.snapshots[index].totals.failures) }
     func settle(_ place: inout SiteResults, _ curves: CacheCurves, isSite: Bool) {
       place.settle(curves, shapes?.shape(ofPlace: place.observations, isSite: isSite))
       pass(place.snapshots.map { $0.totals.cache[.fetchedBytes] + $0.totals.fills.bytes }, upFrom: place.index)
     }
     func settle(_ tier: inout RegionalResults, link: Int) {
-      tier.settle(curves, shapes?.shape(ofTier: tier.observations, requested: requested[link]))
+      let (reached, bypassed) = CountedShapes.divide(requested[link], at: tier.observations)
+      tier.settle(curves, shapes?.shape(ofTier: tier.observations, requested: reached))
+      for index in tier.snapshots.indices {
+        scale(&tier.snapshots[index].totals.refusals)
+        scale(&tier.snapshots[index].totals.refused)
+      }
+      pass(bypassed, upFrom: link)
       pass(tier.snapshots.map { $0.totals.cache[.fetchedBytes] }, upFrom: link)
     }
     for index in sites.indices { settle(&sites[index], curves, isSite: true) }
@@ -96,12 +111,13 @@ extension EgressObservation {
   /// Replaces the predicted on-demand segments in what a link has sent by the counted ones.
   ///
   /// No window carries less than nothing, and that rule does not change the totals of the warm-up and of the run. A window
-  /// that would exceed the link's capacity leaves the excess to the next.
+  /// that would exceed the link's capacity leaves the excess to the next. A link that visits have filled is known to have carried
+  /// its capacity, whatever the error of the sample.
   fileprivate static func corrected(
     _ links: [EgressObservation], to tallies: [CacheTally], _ observations: [CacheObservation], _ curves: CacheCurves
   ) -> [EgressObservation] {
     guard observations.contains(where: \.isEstimated) else { return links }
-    let counted = links.indices.map { index in
+    var counted = links.indices.map { index in
       var link = links[index]
       let (tally, sent) = (tallies[index], observations[index].sent)
       // A conditional request that finds a copy is counted as a request, but sends no segment.
@@ -110,6 +126,13 @@ extension EgressObservation {
       link.sentBytes += extraBytes
       link.carriedBytes += extraBytes
       return link
+    }
+    var (before, shift) = ((carried: Int64(0), possible: 0.0, full: 0.0), Int64(0))
+    for (index, link) in counted.enumerated() {
+      let (full, carried) = (observations[index].fullLinkBytes - before.full, link.carriedBytes - before.carried)
+      if full > 0 { shift += Int64(min(link.possibleBytes - before.possible, max(full, Double(carried)))) - carried }
+      before = (link.carriedBytes, link.possibleBytes, observations[index].fullLinkBytes)
+      counted[index].carriedBytes += shift
     }
     var last = EgressObservation()
     return counted.indices.map { index in

@@ -103,6 +103,14 @@ extension Scenario {
     Self.merged(faults(of: OriginFailure.self) + faults(of: OriginLinkFailure.self))
   }
 
+  /// When the origin fails some or all requests.
+  var originFaults: [ClosedRange<SimTime>] {
+    failureSpans.filter { number, _ in
+      let kind = failures[number].kind
+      return kind is OriginFailure || kind is OriginLinkFailure && kind.loss.remaining == 0
+    }.map(\.during)
+  }
+
   /// When the origin's link has no capacity left.
   var originLinkDowntimes: [Range<SimTime>] { Self.merged(faults(of: OriginLinkFailure.self)) }
 

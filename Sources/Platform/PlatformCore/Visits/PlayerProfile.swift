@@ -30,6 +30,8 @@ final class PlayerProfile: Sendable {
   /// The start-up steps of each device class; empty where the scenario has none.
   let startupSteps: [[StartupStepSettings?]]
   let episodes: EpisodeChains?
+  let returns: Returns?
+  let stallMean: SimDuration
 
   init(scenario: Scenario, catalog: Catalog) {
     self.catalog = catalog
@@ -51,6 +53,8 @@ final class PlayerProfile: Sendable {
       scenario.viewers.hasStartupSteps
       ? devices.map { zip(($0.settings.startup ?? StartupSettings()).steps, common).map { $0 ?? $1 } } : []
     episodes = EpisodeChains(scenario.viewers, catalog)
+    returns = Returns(scenario.viewers.patience, catalog)
+    stallMean = scenario.viewers.patience.stallMean
   }
 
   deinit {

@@ -64,7 +64,7 @@ package struct ViewerSample: Sendable, Equatable {
       // One tiny site must not make a large live audience play everyone.
       let lowest = hasLiveViewers && movesViewers && cheap >= 2 && highest.contains { $0 >= 2 } ? 2.0 : 1
       for (site, rate) in highest.enumerated() { lower(site, to: Int(max(lowest, rate)), because: .edgeLink) }
-      if scenario.services != nil || scenario.cluster != nil {
+      if scenario.hasBackEnd {
         let scale = PlatformScale(scenario: scenario)
         let rate = Int(max(2, Self.workOfEvening(scenario) / Self.automaticSessions))
         for site in rates.indices where scale.asksServices(site) { lower(site, to: rate, because: .backEnd) }

@@ -249,6 +249,14 @@ final class VisitModel: Sendable {
     return episodes.next(after: plan, at: at).map { ($0, at) }
   }
 
+  /// The same in a played run, in which viewers on demand may also come back.
+  @inline(never)
+  func nextSession(after plan: SessionPlan, arrivedAt: SimTime, _ outcome: Outcome) -> (plan: SessionPlan, at: SimTime)?
+  {
+    nextEpisode(after: plan, outcome)
+      ?? (outcome.isWatched ? nil : profile.returns?.next(after: plan, arrivedAt: arrivedAt, at: outcome.leavesAt))
+  }
+
   @inline(never)
   private func replacement(of plan: SessionPlan, _ outcome: Outcome) -> (plan: SessionPlan, at: SimTime)? {
     guard let replacements = live?.programme.replacements,

@@ -53,6 +53,8 @@ struct VisitRun: BitwiseCopyable {
   var entersFile = true
   /// Whether the downloads are abandoned, and repeated by another run in a lower quality.
   var isAbandoned = false
+  /// Whether the origin fails the requests; such a run is abandoned too.
+  var isRefused = false
   /// No segment from `next` up to this one is sampled, in its file or its audio; 0 if that is not known.
   var nextSample: Int32 = 0
   /// Its session, for sinks that keep a table of them.

@@ -77,6 +77,8 @@ final class VisitStream: @unchecked Sendable {
   /// The time of the run at which the processes have their time zero.
   private let start: SimDuration
   private let followsEverySwitch: Bool
+  /// Whether viewers who give up may come back, as they do only beside players.
+  private let hasReturns: Bool
   private let publications: Publications?
   @exclusivity(unchecked) private var episodes = WaitingList<VisitArrival>()
   /// The runs that are under way, and those that begin in a later step, such as after a seek.
@@ -96,6 +98,7 @@ final class VisitStream: @unchecked Sendable {
   ) {
     self.hotSets = hotSets
     followsEverySwitch = isPrefetched
+    hasReturns = rate != nil && model.profile.returns != nil
     self.model = model
     self.start = start
     publications = demand.first?.planner.publications
@@ -120,6 +123,7 @@ final class VisitStream: @unchecked Sendable {
     processes = other.processes
     start = other.start
     followsEverySwitch = other.followsEverySwitch
+    hasReturns = other.hasReturns
     publications = other.publications
     episodes = other.episodes
     runs = other.runs
@@ -161,6 +165,27 @@ final class VisitStream: @unchecked Sendable {
   @inline(always)
   func resume(_ run: VisitRun) { runs.append(run) }
 
+  /// Continues a session from the end of the last step on, as if it had played undisturbed since its arrival.
+  func resume(_ arrival: VisitArrival, as session: VisitRef, at now: SimTime) -> VisitModel.Outcome {
+    var stream = RandomStream(arrival.plan.visit.key(.visit).child(UInt64(now.nanoseconds)))
+    var made: [VisitRun] = []
+    // The model takes a viewer who is under way to be so at time zero.
+    let shift = now.sinceStart
+    var outcome = model.visit(
+      arrival.plan, arrivedAt: arrival.at - shift, admission: nil, followsEverySwitch: followsEverySwitch, &stream,
+      into: &made)
+    outcome.leavesAt = max(now, outcome.leavesAt + shift)
+    for var run in made {
+      run.advance(by: run.count(before: .zero))
+      (run.download.at, run.playback.at, run.session) = (run.download.at + shift, run.playback.at + shift, session)
+      if run.count > 0 { runs.append(run) }
+    }
+    guard let next = model.nextSession(after: arrival.plan, arrivedAt: arrival.at, outcome) else { return outcome }
+    schedule(next, after: arrival, session: session)
+    outcome.hasNextEpisode = true
+    return outcome
+  }
+
   /// Ends the visits on demand that the edge serves; a live visit goes on, because its viewer is replaced.
   func endVisits() {
     let firstLive = firstLiveTitle
@@ -189,7 +214,10 @@ final class VisitStream: @unchecked Sendable {
       for index in first..<runs.count { runs[index].sideOffEdge = side }
     }
     if arrival.weight > 1 { for index in first..<runs.count { runs[index].weight = arrival.weight } }
-    guard model.mayContinue(title: arrival.plan.title), let next = model.nextEpisode(after: arrival.plan, outcome)
+    guard hasReturns || model.mayContinue(title: arrival.plan.title),
+      let next = hasReturns
+        ? model.nextSession(after: arrival.plan, arrivedAt: arrival.at, outcome)
+        : model.nextEpisode(after: arrival.plan, outcome)
     else {
       return _ = handOver(arrival, outcome, runsFrom: first, &sink)
     }
@@ -198,7 +226,8 @@ final class VisitStream: @unchecked Sendable {
     schedule(next, after: arrival, session: handOver(arrival, outcome, runsFrom: first, &sink))
   }
 
-  private func schedule(_ next: (plan: SessionPlan, at: SimTime), after arrival: VisitArrival, session: VisitRef?) {
+  /// Adds the next session of a viewer, which begins at the place of `session` if there is one.
+  func schedule(_ next: (plan: SessionPlan, at: SimTime), after arrival: VisitArrival, session: VisitRef?) {
     episodes.add(
       VisitArrival(
         plan: next.plan, at: next.at, process: arrival.process,

@@ -37,9 +37,14 @@ extension Feature {
           "resume_share", "devices", "premiere", "earlier", "sessions", "like", "record", "next_episode")),
     Feature(
       "Players and their lines",
-      keys: ["player", "network.tcp"] + inGroup("viewers", "access", "round_trip", "patience", "seeks", "startup"),
+      keys: ["player", "network.tcp"] + inGroup("viewers", "access", "round_trip", "seeks", "startup")
+        + inGroup("viewers.patience", "startup_grace", "lost_per_second", "stall_mean"),
       sampled: .approximate, omission: .viewers
     ) { _ in "player" },
+    Feature(
+      "Viewers who come back", keys: inGroup("viewers.patience", "return_share", "return_delay"), fast: .approximate,
+      cacheRun: notModelled, omission: .returns
+    ) { $0.viewers.patience.returnShare > 0 ? "return_share" : nil },
     Feature(
       "Prices and the capacity plan",
       keys: ["cdn.prices", "cdn.capacity"] + inGroup("cdn.providers[]", "capacity_per_gbps", "origin_per_gb"),
@@ -121,10 +126,6 @@ extension Feature {
     Feature("Cache policies in plug-ins", exact: .refused) {
       $0.cachePolicies.first { $0.hasPrefix(PolicyPlugins.prefix) }
     },
-    // Viewers ask the cluster themselves then.
-    Feature("A session cluster without services", fast: .refused, cacheRun: notModelled) {
-      $0.cluster != nil && $0.services == nil ? "cluster without services" : nil
-    },
     // Which requests share a fetch then depends on their order.
     Feature(
       "Request coalescing that is off or times out", keys: inTiers("coalescing", "lock_timeout"), fast: .refused,
@@ -166,10 +167,6 @@ extension Feature {
     Feature(
       "Failures", keys: ["failures"], sampled: .approximate,
       cacheRun: .approximated(warnings: ["viewers-would-leave", "long-failure"])),
-    Feature(
-      "A regional cache, the shield or the origin that is down", sampled: .refused,
-      cacheRun: .approximated(warnings: ["viewers-would-leave"]), playReason: .upstreamFailure
-    ) { $0.hasUpstreamOutage ? "failures" : nil },
     // Live segments are either fetched exactly or predicted, for the whole run.
     Feature("Live channels with failing caches or a failing origin", fast: .refused, cacheRun: .approximate) {
       scenario in
@@ -198,7 +195,7 @@ extension Feature {
     Feature(
       "Services and the session cluster", keys: ["services", "cluster", "viewers.services"], fast: .approximate,
       cacheRun: notModelled, omission: .backEnd
-    ) { $0.services != nil || $0.cluster != nil ? "services" : nil },
+    ) { $0.hasBackEnd ? "services" : nil },
     Feature(
       "Weighted encoding tasks", keys: ["ingest.task_weight"], exact: .omitted("it applies to cache runs only"),
       cacheRun: .simulated),
@@ -207,8 +204,9 @@ extension Feature {
     },
   ]
 
-  // These follow from no key. A run that finds one restarts.
-  package static let fullUpstreamLink = Feature("An upstream link is full", fast: .refused, cacheRun: .approximate)
+  // These follow from no key. A run that finds one restarts, if its mode refuses it.
+  package static let fullUpstreamLink = Feature(
+    "An upstream link is full", fast: .refused, sampled: .approximate, cacheRun: .approximate)
   package static let fastTurnover = Feature("A cache turns over within minutes", fast: .refused)
   package static let manyCoalesced = Feature("Many requests are coalesced", fast: .refused, cacheRun: notModelled)
   package static let failingServices = Feature("The services fail many requests", fast: .refused, cacheRun: notModelled)

@@ -109,6 +109,7 @@ package enum FullPlayReason: Sendable, CaseIterable {
   case export
   /// A live channel has ad breaks or a failing encoder.
   case liveViewers
+  /// No longer occurs; its metric is kept for conditions that use it.
   case upstreamFailure
   /// An earlier attempt found an upstream link nearly full.
   case upstreamLink
@@ -131,6 +132,7 @@ package enum Omission: String, CaseIterable, Sendable {
   case serverLoads = "server_loads"
   /// This, `steering` and `originFailures` no longer occur; their metric names are kept for conditions that use them.
   case listedSessions = "listed_sessions"
+  case returns
 }
 
 extension Scenario {

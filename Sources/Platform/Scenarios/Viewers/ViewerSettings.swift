@@ -168,6 +168,13 @@ public struct PatienceSettings: SettingsGroup, Equatable {
   public var lostPerSecond = 0.058
   /// Mean patience with one stall.
   public var stallMean = SimDuration.milliseconds(30_000)
+  /// Share of the viewers on demand who try again after giving up.
+  public var returnShare = 0.0
+  /// Mean time until they do.
+  public var returnDelay = SimDuration.milliseconds(60_000)
+
+  /// How often a viewer comes back to one title at most.
+  package static let mostReturns = 10
 
   /// The published start-up figures; the stall figure is an assumption.
   public init() {}
@@ -182,7 +189,15 @@ public struct PatienceSettings: SettingsGroup, Equatable {
       .fraction("lost_per_second", \.lostPerSecond, 0...1, "Share of viewers who abandon with each further second.")
       .duration(
         "stall_mean", \.stallMean.nanoseconds, 1_000_000...3_600_000_000_000,
-        "Mean stall duration that a viewer tolerates (exponential).")
+        "Mean stall duration that a viewer tolerates (exponential)."
+      )
+      .fraction(
+        "return_share", \.returnShare, 0...1,
+        "Share of viewers on demand who try again after a failed start or a stall, up to \(mostReturns) times for a title."
+      )
+      .duration(
+        "return_delay", \.returnDelay.nanoseconds, 1_000_000_000...86_400_000_000_000,
+        "Mean time until such a viewer tries again (exponential).")
   }
 }
 

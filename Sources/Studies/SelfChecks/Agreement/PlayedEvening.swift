@@ -14,6 +14,8 @@ struct PlayedEvening {
   /// A live channel; and a live event, a premiere or a failure that outlasts the run.
   var channel: [String] = []
   var longEvent: [String] = []
+  /// Further values for a failing tier or a full link above the edge, and for viewers who come back.
+  var upstream: [String] = []
 }
 
 extension PlayedEvening {
@@ -57,6 +59,7 @@ extension PlayedEvening {
       $0.maybe("services", "{}", chance: 0.4)
     }
     longEvent = keys.drawApart { $0.drawLongEvent() }
+    upstream = keys.drawApart { $0.drawUpstream() }
   }
 }
 
@@ -186,6 +189,21 @@ extension OptionalKeys {
       set("cdn.hot_titles.share", "0.1", "0.4")
       maybe("network.edge_link_factor", "0.1", chance: 0.4)
     }
+  }
+
+  /// The caches fetch a few Gbit/s.
+  fileprivate mutating func drawUpstream() {
+    if maybe("viewers.patience.return_share", "0.5", "0.9", chance: 0.5) {
+      maybe("viewers.patience.return_delay", "20s", "3min", chance: 0.5)
+    }
+    if stream.chance(0.5) {
+      let what = pick(failures.filter { !$0.hasPrefix(#""edge"#) && !$0.hasPrefix(#""provider"#) })
+      set("failures", #"[{"at":"20:12","duration":"4min","what":\#(what)}]"#)
+    }
+    guard maybe("network.origin_link", "500Mbit/s", "1500Mbit/s", chance: 0.5) else { return }
+    if platform.regionalCaches > 0 { maybe("cdn.regional.link", "1500Mbit/s", chance: 0.5) }
+    // The reference then runs in exact mode, whose history is not sampled.
+    set("cdn.history", "1h")
   }
 
   /// Few other viewers, and a price for each GB: a percentile would hide a short event, and bill their chance peaks.

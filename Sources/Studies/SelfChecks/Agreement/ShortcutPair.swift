@@ -69,7 +69,9 @@ struct ShortcutPair {
     if ![.bill, .headroom, .longEvent].contains(kind) { record = OrdinaryRecord(seed: seed) }
     if let record { common = record.settings(replacing: common) }
     switch kind {
-    case .sampledViewers: shortcut = ["viewers.sample_rate=10"]
+    case .sampledViewers:
+      common += platform.upstream
+      shortcut = ["viewers.sample_rate=10"]
     case .sampledUnderLoad:
       common += platform.load
       shortcut = ["viewers.sample_rate=10"]

@@ -8,10 +8,11 @@ import TextFormats
 enum SwarmKeys {
   private static let draws = 12
   /// Keys that say what a random run is, the choice of audio channels, which the media of a swarm do not offer, and
-  /// the handling of errors, which `swarm --agree` draws.
+  /// the handling of errors and the viewers who come back, which `swarm --agree` draws.
   private static let fixed: Set = [
     "kind", "seed", "start", "duration", "warmup", "fidelity", "vary", "replications", "format_version",
     "output.interval", "catalog.audio.channels", "cdn.origin.on_error", "cdn.origin.timeout",
+    "viewers.patience.return_share", "viewers.patience.return_delay",
   ]
   /// The beginnings of keys for vendors, site prices and capacity plans, whose random values other tests draw.
   private static let fixedPrefixes =

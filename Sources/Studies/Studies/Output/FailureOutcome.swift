@@ -54,6 +54,9 @@ struct FailureOutcome {
   let effects: [Effect]
   /// The counts of lost viewers of all groups; empty if they do not show a loss.
   private let losses: [Effect]
+  /// The viewers who gave up but are not lost, beyond the usual ones, and the peaks of the recovery if there were any.
+  let returned: Double
+  private let recovery: [Effect]
   /// `nil` if the run can show what viewers notice.
   let obstacle: Obstacle?
   /// The sites that it hit, and those that took their viewers.
@@ -83,8 +86,15 @@ struct FailureOutcome {
     period = ends[0]...max(ends[0], ends[1])
     start = timeline.text(ends[0])
     let measured = Self.effects(in: rows)
-    effects = Self.significant(among: measured)
-    losses = Self.losses(among: measured)
+    func rowsOf(_ measures: [FailureMeasure]) -> [Effect] { measured.filter { $0.measure.isOne(of: measures) } }
+    effects = Self.significant(
+      among: measured.filter { !$0.measure.isOne(of: FailureMeasure.ofPeople + FailureMeasure.ofRecovery) })
+    let finalLosses = rowsOf([.finalLosses])
+    let losses = Self.beyondNoise(finalLosses.isEmpty ? measured.filter(\.measure.isLoss) : finalLosses)
+    self.losses = losses
+    let gaveUp: Double = Self.beyondNoise(rowsOf([.firstLosses])).reduce(0) { $0 + $1.excess }
+    returned = max(0, losses.reduce(gaveUp) { $0 - $1.excess })
+    recovery = returned > 0 ? rowsOf(FailureMeasure.ofRecovery) : []
     // Workers reach the viewers only through their titles, which are compared in every mode.
     let isOfIngestAlone = groups.isEmpty && rows.contains { $0["metric"] == FailureMeasure.lateTitles.name }
     let isCacheRun = figures.mean(Metrics.cacheRuns.cachesOnly) != nil
@@ -120,8 +130,7 @@ struct FailureOutcome {
   /// All counts are added up before they are tested, so that a noisy one does not count as zero.
   ///
   /// A loss that one group shows beyond doubt is not hidden by the noise of the others.
-  private static func losses(among measured: [Effect]) -> [Effect] {
-    let counts = measured.filter(\.measure.isLoss)
+  private static func beyondNoise(_ counts: [Effect]) -> [Effect] {
     let sum: Double = counts.reduce(0) { $0 + $1.excess }
     let variance: Double = counts.reduce(0) { $0 + $1.noise * $1.noise }
     let least: Double = counts.reduce(0) { $0 + $1.measure.leastChange(from: $1.expected) }
@@ -136,7 +145,7 @@ struct FailureOutcome {
   }
 
   var hasEffect: Bool { !effects.isEmpty || isNoticed }
-  var isNoticed: Bool { effects.contains(where: \.measure.concernsViewers) || lost > 0 }
+  var isNoticed: Bool { effects.contains(where: \.measure.concernsViewers) || lost + returned > 0 }
 
   /// Whether the run shows that viewers noticed nothing.
   var isUnnoticed: Bool { !isNoticed && obstacle == nil }
@@ -158,10 +167,12 @@ struct FailureOutcome {
       let own = effects.filter { $0.isAtReceivers == isAtReceivers && ($0.measure.isLoss || !$0.measure.isCount) }
       let (starts, others) = (own.filter(\.measure.concernsStart), own.filter { !$0.measure.concernsStart })
       let watching = others.map(\.viewers).max() ?? 0
-      let turnedAway = starts.filter(\.measure.isLoss).reduce(0) { $0 + $1.excess }
+      var turnedAway = starts.filter(\.measure.isLoss).reduce(0) { $0 + $1.excess }
+      // Someone who returns may be turned away several times.
+      if returned > 0 { turnedAway = min(turnedAway, starts.map(\.viewers).max() ?? 0) }
       return sum + (watching > 0 ? watching + turnedAway : starts.map(\.viewers).max() ?? 0)
     }
-    return sum > 0 ? max(sum, lost) : nil
+    return sum > 0 ? max(sum, lost + returned) : nil
   }
 
   // MARK: - Words
@@ -183,6 +194,8 @@ struct FailureOutcome {
       let text = DisplayNumber.count(number.rounded(toDigits: 3))
       return text + (noun.isEmpty ? "" : " \(noun)\(text == "1" ? "" : "s")") + (text == "1" ? " was" : " were")
     }
+    let comeback = returned >= 0.5 ? DisplayNumber.count(returned.rounded(toDigits: 3)) + " returned" : nil
+    if lost < 0.5, let comeback { return "viewers gave up, but \(comeback)" }
     if losses.isEmpty, !effects.contains(where: \.measure.concernsViewers) {
       return "\(count(lost, "play")) lost to late publication"
     }
@@ -198,7 +211,8 @@ struct FailureOutcome {
     let percent = (100 * halfWidth / lost).rounded()
     let interval = percent >= 1 ? " (+- \(DisplayNumber.count(percent)) %)" : ""
     let rest = positions.isEmpty ? affected.map { ["\(count($0)) affected"] } ?? [] : positions
-    return (["\(count(lost, "viewer")) lost\(interval)"] + rest).joined(separator: ", and ")
+    let people = "\(count(lost, "viewer")) lost\(interval)" + (comeback.map { ", \($0)" } ?? "")
+    return ([people] + rest).joined(separator: ", and ")
   }
 
   /// `96 titles were late by 41 min on average, 34 fewer were published`; `nil` unless workers delayed titles.
@@ -216,15 +230,16 @@ struct FailureOutcome {
   }
 
   /// The effects that `size` does not give.
-  var changes: [Effect] { effects.filter { !$0.measure.isCount && !$0.measure.isExact } }
+  var changes: [Effect] { effects.filter { !$0.measure.isCount && !$0.measure.isExact } + recovery }
 
   /// Before and during; where there are too many rows, it keeps the largest of those that viewers noticed.
   func table(limit: Int = .max, indent: String = "") -> MarkedTable {
     let all = changes
     func rank(_ index: Int) -> (Int, Double, Int) {
       let measure = all[index].measure
+      let comesFirst = measure.concernsViewers || measure.isOne(of: FailureMeasure.ofRecovery)
       return (
-        measure.concernsViewers ? 0 : measure.name == FailureMeasure.traffic.name ? 2 : 1, -all[index].size, index
+        comesFirst ? 0 : measure.name == FailureMeasure.traffic.name ? 2 : 1, -all[index].size, index
       )
     }
     let kept = all.indices.sorted { rank($0) < rank($1) }.prefix(limit).sorted().map { all[$0] }
@@ -239,7 +254,8 @@ struct FailureOutcome {
       // A failed site is soon empty, so its rebuffering covers only the first moments.
       let isBrief =
         kind == "edge-site" && !effect.isAtReceivers && effect.measure.name == FailureMeasure.rebuffering.name
-      let words = effect.measure.words + (effect.isAfter ? ", after the return" : isBrief ? ", until all left" : "")
+      let after = effect.measure.isOne(of: FailureMeasure.ofRecovery) ? " in the recovery" : ", after the return"
+      let words = effect.measure.words + (effect.isAfter ? after : isBrief ? ", until all left" : "")
       let names = place == nil ? ["", indent + words] : [place == last ? "" : indent + (place ?? ""), words]
       table.append((names + effect.values).map { .init($0) })
       last = place

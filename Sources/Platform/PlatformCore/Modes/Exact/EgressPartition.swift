@@ -1,4 +1,5 @@
 import NetModel
+import NetModel
 import Scenarios
 import SimEngine
 
@@ -15,6 +16,8 @@ struct EgressPartition<Tier: EgressTier & ~Copyable>: PartitionState, ~Copyable 
   private var observations: [CacheObservation] = []
   private var links: [EgressObservation] = []
   private var observedAt: SimTime?
+  /// What the link has carried in the windows in which visits filled it.
+  private var fullLinkBytes = 0.0
   var outbox: Outbox
   private(set) var record: EventRecord
 
@@ -86,6 +89,12 @@ struct EgressPartition<Tier: EgressTier & ~Copyable>: PartitionState, ~Copyable 
     if count > 0 { note(EgressEvent.predicted(count), at: window.upperBound) }
   }
 
+  /// Takes over the fetch rate of a window of a run with visits.
+  mutating func beginWindow(on link: SampledUpstreamLink) {
+    egress.fullRate = link.fullRate.map { BitRate(bitsPerSecond: $0) }
+    if link.fullRate != nil { fullLinkBytes += link.possibleBytes }
+  }
+
   mutating func beginExactWindow(at start: SimTime) {
     tier.beginWindow()
     egress.beginExactWindow(at: start)
@@ -107,6 +116,7 @@ struct EgressPartition<Tier: EgressTier & ~Copyable>: PartitionState, ~Copyable 
   private mutating func takeSnapshot(at now: SimTime) {
     snapshots.append(tier.snapshot(at: now))
     observations.append(tier.observe(at: now))
+    observations[observations.count - 1].fullLinkBytes = fullLinkBytes
     links.append(egress.observe(at: now))
     observedAt = now
     checkInvariants(at: now)

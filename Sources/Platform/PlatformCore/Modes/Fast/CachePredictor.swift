@@ -41,7 +41,7 @@ struct CachePredictor {
   unowned(unsafe) let catalog: Catalog
   let sample: SegmentSample
   private var prefixSegments = 0
-  private let path: FetchPath
+  private var path: FetchPath
   private let diskLatency: SimDuration
   let prefetchDepth: Int
   let firstPremiere: Int
@@ -84,6 +84,7 @@ struct CachePredictor {
   /// Begins a window, after the caches have consumed the last one.
   mutating func beginWindow(fetchesAreExact: Bool) {
     self.fetchesAreExact = fetchesAreExact
+    path = cache.path
     fetched = SegmentTable()
     prefixSegments = cache.servers.prefixSegments
 
@@ -211,7 +212,9 @@ struct CachePredictor {
     guard !answer.source.isLocal, !isAwaited else { return (answer, rest) }
     if !answer.isCoalesced {
       let time = path.time(answer.source, key, bytes: cache.bytes(of: key), answer.upstream)
-      remember(standIn, isRevalidation: answer.source == .revalidation, from: now, to: now + time)
+      if answer.source == .revalidation || !isInVain(fetching: standIn, at: now) {
+        remember(standIn, isRevalidation: answer.source == .revalidation, from: now, to: now + time)
+      }
       if !standIn.isWhole { sampled.fetchTime += time.seconds }
     }
     if !standIn.isWhole {
@@ -255,6 +258,13 @@ struct CachePredictor {
     return answer.isCoalesced ? rest : nil
   }
 
+  /// Whether a fetch will fail, so that a retry must not find it.
+  ///
+  /// Without visits, the players' own fetches are all that shows how far the crowd of a premiere has come.
+  private mutating func isInVain(fetching key: SegmentKey, at now: SimTime) -> Bool {
+    fetchesAreExact && !visits.isEmpty && cache.upstreamExpiry(of: key, at: now) != nil
+  }
+
   private mutating func remember(_ key: SegmentKey, isRevalidation: Bool, from begins: SimTime, to ends: SimTime) {
     guard cache.keyVariant(of: key, at: begins) == nil else { return }
     let misses = fetched[key]?.misses ?? 0
@@ -270,7 +280,7 @@ struct CachePredictor {
   private mutating func trackMiss(_ key: SegmentKey, _ held: Answer, at now: SimTime) -> (Answer, SimDuration?) {
     var answer = held
     let rest = share(key, &answer, at: now)
-    if !answer.source.isLocal, !answer.isCoalesced {
+    if !answer.source.isLocal, !answer.isCoalesced, !isInVain(fetching: key, at: now) {
       let time = path.time(.fetch, key, bytes: cache.bytes(of: key), answer.upstream)
       remember(key, isRevalidation: false, from: now, to: now + time)
     }

@@ -7,6 +7,8 @@ struct LoggedVisits: Sendable {
   private(set) var batch: VisitBatch
   /// The sampled requests, in no order.
   private(set) var entries: [LoggedRequest] = []
+  /// The sampled requests that the origin fails, each followed by its cancellation.
+  private(set) var refused: [LoggedRequest] = []
   private(set) var premieres = VisitRequests()
   private(set) var totals = VisitTotals()
   private(set) var deliveredSegments: Int64 = 0
@@ -22,6 +24,7 @@ struct LoggedVisits: Sendable {
     if predictor.prefetchDepth > 0 { log.prefetch = (predictor.prefetchDepth, predictor.catalog) }
     let (firstPremiere, firstLiveTitle) = (predictor.firstPremiere, predictor.catalog.firstLiveTitle)
     var newObjects: [SegmentKey] = []
+    var refused: [LoggedRequest] = []
     let steady = batch.steady.transfers
     var totals = VisitTotals(all: steady, regularBytes: steady.bytes, deliveredBytes: steady.bytes)
     var (titles, premieres, delivered) = (batch.titles, VisitRequests(), Int(steady.segments))
@@ -34,6 +37,13 @@ struct LoggedVisits: Sendable {
           totals.add(Int64(run.count), ofLive: run, live)
           let (first, perSegment) = live.objects(of: run)
           fetched.request(run.count * perSegment, from: first) { newObjects += (0..<$1).map($0.advanced) }
+        } else if run.isRefused {
+          if predictor.sample.contains(run.next) {
+            refused += [.awaitedDemand, .cancellation].map {
+              LoggedRequest(run.next, $0, at: run.download.at, isVisit: true)
+            }
+          }
+          totals.add(Int64(run.count), of: run, isRegular: run.next.title < firstPremiere)
         } else {
           if run.entersFile || run.next.segment + run.count > run.nextSample { log.logSamples(run.count, of: run) }
           if run.next.title >= firstPremiere { premieres.add(premiere: run) }
@@ -50,10 +60,14 @@ struct LoggedVisits: Sendable {
     self.totals = totals
     self.premieres = premieres
     entries = log.entries
+    self.refused = refused
     newLiveObjects = newObjects.sorted()
     deliveredSegments = Int64(delivered)
     codecBytes = predictor.catalog.codecRates.indices.map { bytesByCodec[$0] }
   }
+
+  /// Drops the requests that would be fetched from an origin that is down, such as prefetches.
+  mutating func dropRequests(cutOffOn route: FetchRoute) { entries.removeAll(where: route.isCutOff) }
 
   /// Gives back the spare capacity of its arrays, before it is kept for long.
   mutating func compact() {

@@ -10,6 +10,9 @@ final class PlatformVisits {
   /// Edge sites, then providers.
   private let sites: [EdgeSite]
   private(set) var places: [PlaceState]
+  let upstream: UpstreamTiers
+  /// Whether the visits of all sites have been drawn at the start of this window.
+  private var isDrawn = false
   /// Of the middle tiers, then of the origin.
   private var loads: [(counted: CountedLoad, link: CapacitySchedule)]
   /// The providers whose viewers the origin serves, over its own link.
@@ -32,11 +35,13 @@ final class PlatformVisits {
     self.platform = platform
     self.options = options
     places = sites.map { _ in PlaceState() }
+    upstream = UpstreamTiers(platform, playing: sample, jobs: options.jobs)
     let counted = CountedLoad(sampleRate: platform.caches.edges[0].sample.rate)
     loads = platform.upstreamLinks.map { (counted, $0) }
     atOrigin = zip(platform.providers, platform.scenario.providerPoints).filter(\.1.isOrigin).map(\.0)
     // Otherwise windows, routes or start-ups may depend on the players.
     guard sample.sampledSites == platform.sites.count, platform.handover == nil, platform.scenario.detours.isEmpty,
+      platform.scenario.faults(of: OriginLinkFailure.self).isEmpty,
       let shared = platform.sharedVisits
     else { return }
     let conditions = SharedVisits.Conditions(
@@ -61,13 +66,20 @@ final class PlatformVisits {
 
   /// Begins a window.
   ///
-  /// Where viewers move, the visits of all sites are drawn now; otherwise each site draws its own.
+  /// Where viewers move or may be slowed, the visits of all sites are drawn now; otherwise each site draws its own.
   func begin(_ window: Range<SimTime>) {
     let (steering, now) = (platform.steering, window.lowerBound)
+    upstream.watch(window)
+    if upstream.isActive, now > .zero {
+      for (place, site) in sites.enumerated() where upstream.watches(place) {
+        guard site.state.visits?.replayed == nil else { return platform.needsOwnVisits = true }
+        site.state.visits?.stopSharing()
+      }
+    }
     let failingOver = steering.placesInFailover(at: now)
     places = sites.indices.map { place in
       var schedule = sites[place].state.windows?.capacitySchedule
-      let mayBeCalm = steering.board == nil && !failingOver.contains(place)
+      let mayBeCalm = steering.board == nil && !failingOver.contains(place) && !upstream.watches(place)
       let capacity = mayBeCalm ? schedule?.leastCapacity(in: window) ?? 0 : 0
       let course = steering.board?.course(ofSite: place, madeAt: now)
       return PlaceState(
@@ -76,12 +88,19 @@ final class PlatformVisits {
         leavingShare: sites[place].state.visits?.link.leavingShare ?? 0,
         course: course?.movingShare ?? 0 > 0 ? course : nil)
     }
-    guard steering.movesViewers else { return }
+    isDrawn = steering.movesViewers || upstream.isActive
+    guard isDrawn else { return }
     sites.each(jobs: options.jobs) { site in
       options.phases.measureOnThisThread(.visits) { site.state.visits?.draw(window, places: places) }
     }
+    if upstream.isActive {
+      // Caches fail and return at the start of a window, and the sites' clocks make their fills.
+      let end = upstream.fitsRates ? window.upperBound : now + .nanoseconds(1)
+      sites.each(jobs: options.jobs) { $0.run(before: end) }
+      upstream.slowVisits(in: window, places: places)
+    }
     for site in sites {
-      for batch in site.state.visits?.outgoing.takeAll() ?? [] { sites[batch.place].state.visits?.receive(batch) }
+      for batch in site.state.visits?.takeOutgoing() ?? [] { sites[batch.place].state.visits?.receive(batch) }
     }
     divideOriginLink(in: window)
   }
@@ -89,9 +108,8 @@ final class PlatformVisits {
   /// Makes the visits' requests at a place, whose own clock has reached the end of the window.
   func serve(_ window: Range<SimTime>, at site: EdgeSite) {
     guard let visits = site.state.visits else { return }
-    if let callers = site.state.callers { site.state.audience.observer.totals.lateServiceAnswers = callers.lateAnswers }
     options.phases.measureOnThisThread(.visits) {
-      if !platform.steering.movesViewers { visits.draw(window, places: places) }
+      if !isDrawn { visits.draw(window, places: places) }
       visits.serve(window, at: &site.state)
     }
   }
@@ -114,8 +132,10 @@ final class PlatformVisits {
   func end(_ window: Range<SimTime>) {
     for (site, place) in zip(sites, places) { site.state.visits?.follow(site.state.audience, isLost: place.isLost) }
     passOnRecording(at: window.upperBound)
+    upstream.end(window)
+    guard !upstream.fitsRates else { return }
     let rate = Double(platform.caches.edges[0].sample.rate)
-    for (index, tally) in (platform.caches.middle.map(\.tally) + [platform.caches.sampledAtOrigin]).enumerated() {
+    for (index, tally) in platform.caches.upstreamTallies.enumerated() {
       let possible = loads[index].counted.totals.possibleBytes + loads[index].link.possibleBytes(in: window)
       loads[index].counted.add(
         CountedLoad.Totals(
@@ -128,8 +148,9 @@ final class PlatformVisits {
     cacheFetches = (bytes, ((bytes - cacheFetches.bytes) * 8 + cacheFetches.rate * memory) / (window.seconds + memory))
   }
 
-  /// Whether fetches of the caches wait for a full link, which visits cannot follow.
+  /// Whether fetches of the caches wait for a full link in a way that visits cannot follow.
   var isUpstreamFull: Bool {
+    if upstream.fitsRates { return upstream.isOverrun }
     let slowsCaches = atOrigin.isEmpty || cacheFetches.rate > Self.mostCacheFetches * originCapacity
     return loads.dropLast(slowsCaches ? 0 : 1).contains(where: \.counted.isFull)
   }

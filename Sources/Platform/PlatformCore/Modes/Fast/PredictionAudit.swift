@@ -27,8 +27,16 @@ struct PredictionAudit {
   /// Counted less predicted, at the end of the last window.
   private var last = (upstreamRequests: Int64(0), coalesced: Int64(0))
 
+  /// The time of the fetches and the mispredicted waits of the tiers: so far, and in the windows with a full link.
+  private var all = (seconds: 0.0, waits: Int64(0))
+  private var onFullLinks = (seconds: 0.0, waits: Int64(0))
+
   /// Takes in a window that the caches have consumed.
-  mutating func update(sites: [EdgeSite], middle: [MidTierPartition], origin: Origin, mode: WindowMode) {
+  ///
+  /// - Parameter hasFullLink: whether its waits came from a fitted fetch rate, which the counted fetches correct.
+  mutating func update(
+    sites: [EdgeSite], middle: [MidTierPartition], origin: Origin, mode: WindowMode, hasFullLink: Bool
+  ) {
     var (upstream, joined, fetches, seconds) = (Int64(0), Int64(0), Int64(0), 0.0)
     requests = 0
     for site in sites {
@@ -43,15 +51,20 @@ struct PredictionAudit {
       requests += predictor.tally.requests + site.state.liveTally.requests
     }
     // Exact fetches are not predicted, and neither is a sample on a server that is down.
-    if mode == .predicted, sites.allSatisfy({ $0.state.node.cache.workingShare >= 1 }) {
+    if mode == .predicted, !hasFullLink, sites.allSatisfy({ $0.state.node.cache.workingShare >= 1 }) {
       evicted += upstream - last.upstreamRequests
       coalesced += joined - last.coalesced
     }
     last = (upstream, joined)
-    weight = 1 + (seconds / Double(max(1, fetches)) / LinkLoad.leastNoticedAbove.seconds).rounded(.down)
-    waits = middle.reduce(origin.state.tier.mispredictedRequests) {
-      $0 + ($1.state.tier.requests.predictor?.mispredictions.requests ?? 0)
+    let tierWaits = middle.reduce(0) { $0 + ($1.state.tier.requests.predictor?.mispredictions.requests ?? 0) }
+    if hasFullLink {
+      onFullLinks.seconds += seconds - all.seconds
+      onFullLinks.waits += tierWaits - all.waits
     }
+    all = (seconds, tierWaits)
+    seconds = max(0, seconds - onFullLinks.seconds)
+    weight = 1 + (seconds / Double(max(1, fetches)) / LinkLoad.leastNoticedAbove.seconds).rounded(.down)
+    waits = origin.state.tier.mispredictedRequests + tierWaits - onFullLinks.waits
   }
 
   /// The share of the requests that were predicted to hit a segment which had been evicted.

@@ -6,7 +6,7 @@ import SimEngine
 ///
 ///     VisitSessions of any site --batches--> bit rate ceiling, if the link is full --> LoggedVisits --> the cache's log
 ///
-/// Visits read no cache and never roll back, so this is a class.
+/// Visits never roll back, so this is a class.
 final class SiteVisits {
   /// Running totals.
   private struct Totals {
@@ -25,9 +25,12 @@ final class SiteVisits {
   private var abandoned = (players: Int64(0), visits: Int64(0))
   /// The sessions that arrive here, wherever they are served.
   var sessions: VisitSessions
-  /// What the sessions of all sites ask of this place in the present window, and what its own ask of others.
-  private var incoming: VisitBatch?
-  var outgoing: [VisitBatch] = []
+  /// What they ask of each place in the present window; the first batch is for this one, and gets those of other sites.
+  var drawn: [VisitBatch] = []
+  /// Of all places.
+  var routes: [FetchRoute] = []
+  /// The bytes of premieres that the cache has fetched for the visits of the last window.
+  private(set) var premiereBytes = 0.0
   /// The windows of another run that take the place of its own, and the windows so far if they are kept for one.
   var replayed: ArraySlice<LoggedVisits>?
   var recorded: [LoggedVisits]?
@@ -53,21 +56,33 @@ final class SiteVisits {
 
   /// Draws the requests of the site's own sessions in a window.
   func draw(_ window: Range<SimTime>, places: [PlaceState]) {
-    guard replayed == nil else { return }
-    outgoing = sessions.draw(window, places: places)
-    incoming = outgoing.removeFirst()
+    // The first window shows whether the upstream links allow a replay.
+    guard replayed == nil || window.lowerBound == .zero else { return }
+    drawn = sessions.draw(window, places: places)
+    for batch in drawn where routes[batch.place].notesSamples {
+      sessions.noteLastSamples(of: batch, on: routes[batch.place])
+    }
+  }
+
+  /// From now on the visits depend on this run's caches.
+  func stopSharing() { (replayed, recorded) = (nil, nil) }
+
+  /// Removes the drawn batches for other places.
+  func takeOutgoing() -> [VisitBatch] {
+    defer { drawn = Array(drawn.prefix(1)) }
+    return Array(drawn.dropFirst())
   }
 
   /// Takes what the sessions of another site ask of this place, after its own have been drawn.
-  func receive(_ batch: VisitBatch) { incoming?.add(batch) }
+  func receive(_ batch: VisitBatch) { drawn[0].add(batch) }
 
   /// The bytes that the visits want in the window that has been drawn.
-  var wantedBytes: Int64 { incoming?.audience.wantedBytes ?? 0 }
+  var wantedBytes: Int64 { drawn.first?.audience.wantedBytes ?? 0 }
 
   /// Serves the visits of a window, before the players of the site reach its end.
   func serve(_ window: Range<SimTime>, at site: inout EdgeSiteState) {
     let known = replayed?.popFirst()
-    guard var batch = incoming.take() ?? known?.batch, let windows = site.windows,
+    guard var batch = drawn.popLast() ?? known?.batch, let windows = site.windows,
       var predictor = site.requests.predictor.take()
     else { preconditionFailure("visits are drawn for every window of fast mode") }
     var schedule = windows.capacitySchedule
@@ -85,8 +100,15 @@ final class SiteVisits {
         live: played.live)
     }
     var logged = known ?? LoggedVisits(batch, in: window, for: predictor, live: live, fetched: &fetchedLive)
+    let route = routes[site.index]
+    if route.originFails { logged.dropRequests(cutOffOn: route) }
+    premiereBytes = route.advancePremieres(by: logged.premieres, at: window.lowerBound)
+    for (plan, time) in sessions.unforeseenReturns.takeAll() {
+      site.callers?.add(start: plan, at: Returns.timeOfCall(time, notBefore: window.upperBound))
+    }
     if predictor.logsSessionStarts { predictor.log += logged.batch.sessionStarts }
     predictor.log += logged.entries
+    predictor.log += logged.refused
     predictor.visits = logged.premieres
     predictor.visits.setSamples(logged.entries)
     site.requests.predictor = predictor
@@ -167,7 +189,7 @@ final class SiteVisits {
       let (snapshot, visits) = (played[index], snapshots[index])
       let (own, sessions) = (snapshot.totals, visits.sessions)
       var all = scaled
-      all.lateServiceAnswers = own.lateServiceAnswers
+      all.setCalls(to: own)
       all.possibleBytes = own.possibleBytes
       all.siteFailures = own.siteFailures
       all.serverFailures = own.serverFailures

@@ -8,6 +8,8 @@ struct VisitRequests: Sendable {
   /// The requested segments of each file of a premiere, whose crowd is ahead of the last sample that was fetched.
   private var premieres = SegmentTable<(first: Int, last: Int)>()
 
+  var isEmpty: Bool { samples.count + premieres.count == 0 }
+
   /// Takes the whole log of the window.
   mutating func setSamples(_ log: [LoggedRequest]) {
     samples = SegmentTable(capacity: log.count)
@@ -21,6 +23,11 @@ struct VisitRequests: Sendable {
     let (first, last) = (run.next.segment, run.next.segment + run.count - 1)
     let known = premieres[run.next.file] ?? (first, last)
     premieres.set((min(known.first, first), max(known.last, last)), for: run.next.file)
+  }
+
+  /// Calls `body` with each file of a premiere, and its requested segments.
+  func forEachPremiere(_ body: (SegmentKey, ClosedRange<Int>) -> Void) {
+    premieres.forEachEntry { body($0, $1.first...$1.last) }
   }
 
   /// When a visit first requested a sample or a probe, and whether another followed; `nil` if none did before `now`.

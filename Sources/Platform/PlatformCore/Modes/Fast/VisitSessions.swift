@@ -10,7 +10,7 @@ struct VisitSessions {
   private struct Session: Steerable, BitwiseCopyable {
     let name: RequestRecord.Session
     let arrivedAt: SimTime
-    let leavesAt: SimTime
+    var leavesAt: SimTime
     let titleNumber: Int32
     let weight: Float
     /// The viewers that it stands for.
@@ -20,7 +20,7 @@ struct VisitSessions {
     var place: UInt16
     var displacedFrom = Viewer.stays
     var goesTo = Viewer.stays
-    let givesUp: Bool
+    var givesUp: Bool
     /// Whether the slot is kept, so that the next episode finds the viewer's place.
     var awaitsEpisode: Bool
     /// Whether its live viewer has given up in an outage or on a full link, and is not replaced yet.
@@ -43,6 +43,9 @@ struct VisitSessions {
   private let noPlays: RankedPlays
 
   private var sessions: [Session] = []
+  private var wishes: [VisitWishes] = []
+  /// The returns that the delivery has caused, until `ServiceCallers` get them.
+  var unforeseenReturns: [(plan: SessionPlan, at: SimTime)] = []
   /// The sessions that stay at home for whole windows, which nearly all do.
   private var settled = VisitAudience()
   /// When `countSessions` has to look at each slot again.
@@ -95,12 +98,13 @@ struct VisitSessions {
 
   /// Returns what the sessions ask of each place in the next window.
   mutating func draw(_ window: Range<SimTime>, places: [PlaceState]) -> [VisitBatch] {
+    let last = self.window
     self.window = window
     self.places = places
     if hasDisplaced || hasVacancies
       || (usedPlaces + batches.map(\.place)).contains(where: { places[$0].disturbsViewers })
     {
-      followPlayers()
+      followPlayers(of: last)
     }
     own.runs.reserveCapacity(lastRunCount + lastRunCount / 8)
     let stream = stream
@@ -112,18 +116,22 @@ struct VisitSessions {
     batches[0].runs = own.runs
     batches[0].audience.wantedBytes = own.audience.wantedBytes + batches[0].steady.transfers.bytes
     own = VisitBatch(place: home)
-    for index in batches.indices {
-      let (place, bytes) = (batches[index].place, batches[index].audience.wantedBytes)
-      let byTitle = bytesRoutedByTitle(in: batches[index])
-      batches[index].wanted.add(bytes - byTitle, home: home, at: place)
-      batches[index].wanted.add(byTitle, home: place, at: place)
-    }
+    for index in batches.indices { batches[index].wanted = homeBytes(of: batches[index]) }
     let drawn = batches
     usedPlaces = drawn.map(\.place)
     for place in usedPlaces { batchOfPlace[place] = nil }
     batches = []
     _ = batch(for: home)
     return drawn
+  }
+
+  /// The wanted bytes of one of its batches, by the place whose demand they count for.
+  func homeBytes(of batch: VisitBatch) -> HomeBytes {
+    let byTitle = bytesRoutedByTitle(in: batch)
+    var bytes = HomeBytes()
+    bytes.add(batch.audience.wantedBytes - byTitle, home: home, at: batch.place)
+    bytes.add(byTitle, home: batch.place, at: batch.place)
+    return bytes
   }
 
   /// The bytes of a batch that its place serves because `cdn.hot_titles` gives it their titles.
@@ -158,7 +166,7 @@ struct VisitSessions {
   // MARK: - Departures and routes
 
   /// Ends the share of the sessions that gives up, and moves those that are steered.
-  private mutating func followPlayers() {
+  private mutating func followPlayers(of last: Range<SimTime>) {
     isUndisturbed = false
     hasVacancies = false
     settled = VisitAudience()
@@ -186,6 +194,11 @@ struct VisitSessions {
         if !isLive(session) || places[Int(place)].keepsViewersAway {
           if draw >= leavingHere { takeBackFailover(of: session) }
           guard isLive(session) else {
+            let left = max(session.arrivedAt, now - .seconds(last.seconds * draw / leaving))
+            if let returns = profile.returns {
+              comeBack(
+                returns.next(after: plan(in: slot), arrivedAt: session.arrivedAt, at: left), to: slot, notBefore: now)
+            }
             free(slot)
             continue
           }
@@ -339,6 +352,106 @@ struct VisitSessions {
   }
 }
 
+// MARK: - Slowed visits
+
+extension VisitSessions {
+  /// A session as its template would have gone on.
+  struct Taken {
+    /// `nil` if it ends in the present window, and has been counted so.
+    let session: VisitRef?
+    let name: RequestRecord.Session
+    let plan: SessionPlan
+    let place: Int
+    let arrivedAt: SimTime
+    let leavesAt: SimTime
+    let givesUp: Bool
+    let lastSample: LastSample
+  }
+
+  /// The playing time after which a template has filled its buffer.
+  private static let settlingTime = SimDuration.seconds(120)
+
+  var slotCount: Int { sessions.count }
+
+  /// `nil` if the session has ended.
+  func place(of session: VisitRef) -> Int? { goesOn(session) ? Int(sessions[Int(session.slot)].place) : nil }
+
+  func lastSample(in slot: Int) -> LastSample { wishes[slot].lastSample }
+
+  /// Keeps what the runs of a batch find at the last samples of their files.
+  mutating func noteLastSamples(of batch: VisitBatch, on route: FetchRoute) {
+    for run in batch.runs where !run.isAbandoned && (run.entersFile || run.next.segment + run.count > run.nextSample) {
+      guard
+        let last = route.lastSample(from: run.next, count: run.count, entersFile: run.entersFile, at: window.lowerBound)
+      else { continue }
+      wishes[Int(run.session.slot)].lastSample = last
+    }
+  }
+
+  /// Cancels the later runs and the next episode of a session, which lasts until `end` or `handBack`.
+  mutating func takeOver(slot: Int) -> Taken {
+    let old = sessions[slot]
+    var session: VisitRef?
+    if old.leavesAt >= window.upperBound {
+      isUndisturbed = false
+      lastSerial = lastSerial == .max ? 1 : lastSerial + 1
+      sessions[slot].serial = lastSerial
+      setOutcome(VisitModel.Outcome(leavesAt: .distantFuture), in: slot)
+      session = VisitRef(slot: UInt32(slot), serial: lastSerial)
+    }
+    return Taken(
+      session: session, name: old.name, plan: plan(in: slot), place: Int(old.place), arrivedAt: old.arrivedAt,
+      leavesAt: old.leavesAt, givesUp: old.givesUp, lastSample: wishes[slot].lastSample)
+  }
+
+  /// Lets a session follow a template again, from the end of the present window on.
+  mutating func handBack(_ session: VisitRef, unwatched: Range<SimDuration>, lastSample: LastSample) {
+    let (slot, now, catalog) = (Int(session.slot), window.upperBound, profile.catalog)
+    let plan = plan(in: slot).watching(unwatched.lowerBound - Self.settlingTime..<unwatched.upperBound, of: catalog)
+    let played = unwatched.lowerBound - catalog.mediaTime(segments: plan.firstSegment, ofTitle: plan.title)
+    setOutcome(stream.resume(arrival(of: plan, in: slot, at: now - played), as: session, at: now), in: slot)
+    wishes[slot].lastSample = lastSample
+  }
+
+  /// Ends a session within the present window; what follows it begins in the next.
+  ///
+  /// - Parameter unwatched: `nil` unless the viewer gives up.
+  mutating func end(_ session: VisitRef, at time: SimTime, unwatched: Range<SimDuration>?) {
+    let (slot, end) = (Int(session.slot), window.upperBound)
+    let plan = plan(in: slot)
+    var outcome = VisitModel.Outcome(leavesAt: time, isWatched: unwatched == nil)
+    if let unwatched {
+      comeBack(profile.returns?.next(after: plan, unwatched: unwatched, at: time), to: slot, notBefore: end)
+    } else if let episodes = profile.episodes, let next = episodes.next(after: plan, at: time + episodes.pause) {
+      stream.schedule(
+        (next, max(end, time + episodes.pause)), after: arrival(of: plan, in: slot, at: time), session: session)
+      outcome.hasNextEpisode = true
+    }
+    setOutcome(outcome, in: slot)
+  }
+
+  private mutating func comeBack(_ next: (plan: SessionPlan, at: SimTime)?, to slot: Int, notBefore start: SimTime) {
+    guard let (plan, time) = next else { return }
+    stream.schedule((plan, max(start, time)), after: arrival(of: plan, in: slot, at: time), session: nil)
+    unforeseenReturns.append((plan, time))
+  }
+
+  private mutating func setOutcome(_ outcome: VisitModel.Outcome, in slot: Int) {
+    sessions[slot].leavesAt = outcome.leavesAt
+    sessions[slot].givesUp = !outcome.isWatched
+    sessions[slot].awaitsEpisode = outcome.hasNextEpisode
+    checks.set(slot, dueAt: .zero)
+  }
+
+  private func plan(in slot: Int) -> SessionPlan {
+    wishes[slot].plan(title: sessions[slot].title, stallMean: profile.stallMean)
+  }
+
+  private func arrival(of plan: SessionPlan, in slot: Int, at time: SimTime) -> VisitArrival {
+    VisitArrival(plan: plan, at: time, process: sessions[slot].name.process, number: sessions[slot].name.number)
+  }
+}
+
 extension VisitSessions: VisitSink {
   func admission(of plan: SessionPlan, at now: SimTime, _ stream: inout RandomStream) -> SessionStart {
     startups?.admission(of: plan, at: now, &stream) ?? SessionStart(at: now, patience: plan.startupPatience)
@@ -379,6 +492,7 @@ extension VisitSessions: VisitSink {
     }
     let slot = freeSlots.popLast() ?? UInt32(sessions.count)
     if Int(slot) == sessions.count { sessions.append(session) } else { sessions[Int(slot)] = session }
+    if Int(slot) == wishes.count { wishes.append(VisitWishes(plan)) } else { wishes[Int(slot)] = VisitWishes(plan) }
     checks.set(Int(slot), dueAt: .zero)
     return VisitRef(slot: slot, serial: lastSerial)
   }

@@ -36,7 +36,7 @@ enum WindowMode {
 ///
 ///     session starts of the sites that the back end sees, services, cluster, ingest: exactly
 ///       '--> predict   every site: its visits log their requests; its players read the caches, and log theirs
-///            validate  edge links (a site repeats the window), then upstream links (the run restarts)
+///            validate  edge links (a site repeats the window), then upstream links without a fetch rate (a restart)
 ///            commit    edge caches --> regional caches --> shield consume the logs
 ///
 /// Only the sites ever roll back. What players write to the services arrives one window late.
@@ -82,12 +82,14 @@ final class WindowScheduler {
   ) {
     var start = first
     while start < end {
-      mode = periods.mode(at: start, after: mode, isBusy: upstreamUtilisation > Self.busyFrom)
+      mode = periods.mode(at: start, after: mode, isBusy: !fitsRates && upstreamUtilisation > Self.busyFrom)
       let window = start..<min(end, boundary(after: start))
       options.phases.begin(.backEnd)
       startSessions(in: window)
       options.phases.begin(.players)
+      if mode == .exact { beginExactWindow(at: start) }
       visits?.begin(window)
+      if platform.needsOwnVisits { return (start, .fullLink(from: start)) }
       switch mode {
       case .predicted: predict(window)
       case .exact: runExactly(window)
@@ -105,6 +107,9 @@ final class WindowScheduler {
     return (start, nil)
   }
 
+  /// Whether a full upstream link gets a fetch rate, and so needs no exact windows.
+  private var fitsRates: Bool { visits?.upstream.fitsRates == true }
+
   /// The utilisation of the busiest upstream link in the last window.
   private var upstreamUtilisation: Double {
     platform.middle.reduce(platform.origin.state.utilisation) { max($0, $1.state.utilisation) }
@@ -114,9 +119,10 @@ final class WindowScheduler {
     let fault = sites.map { $0.state.node.cache.faults.nextOutage(after: start) }.min() ?? .distantFuture
     // Every whole minute is a boundary, so that all output intervals of whole minutes give the same windows.
     let minute = SimTime.zero + LinkLoad.longest * (start.nanoseconds / LinkLoad.longest.nanoseconds + 1)
+    let isShort = mode == .exact || visits?.upstream.hasColdCache(at: start) == true
     return min(
       minute, platform.steering.nextChange(after: start),
-      start + (mode == .exact ? Self.longestExactWindow : longestWindow), observation.next(after: start),
+      start + (isShort ? Self.longestExactWindow : longestWindow), observation.next(after: start),
       gathering.next(after: start),
       periods.nextBoundary(after: start), platform.handover?.nextPlan ?? .distantFuture, fault)
   }
@@ -139,6 +145,10 @@ final class WindowScheduler {
   private func begin(_ window: Range<SimTime>, at site: EdgeSite) {
     site.run(before: window.upperBound)
     site.state.takeIn(before: window.upperBound)
+    if let calls = site.state.callers?.totals {
+      site.state.audience.observer.totals.setCalls(
+        to: calls, scale: platform.scale.keptShare / platform.scale.toldShare)
+    }
     // Visits go first, so that the players find what they have fetched.
     visits?.serve(window, at: site)
   }
@@ -185,16 +195,21 @@ final class WindowScheduler {
     platform.origin.state.tier.storeReads = visits?.storeReads(in: window)[...] ?? []
     if let fetches { platform.origin.state.answer(fetches, in: window) }
     platform.origin.state.tier.readStore(before: .distantFuture)
-    audit.update(sites: sites, middle: platform.middle, origin: platform.origin, mode: mode)
+    audit.update(
+      sites: sites, middle: platform.middle, origin: platform.origin, mode: mode,
+      hasFullLink: visits?.upstream.hasFullLink == true)
+  }
+
+  private func beginExactWindow(at start: SimTime) {
+    for cache in platform.middle { cache.state.beginExactWindow(at: start) }
+    platform.origin.state.beginExactWindow(at: start)
+    // A cache fails or returns at a boundary only. That must happen before the sites begin to read it.
+    for tier in tiers { tier.run(before: start + .nanoseconds(1)) }
   }
 
   private func runExactly(_ window: Range<SimTime>) {
     let (start, end) = (window.lowerBound, window.upperBound)
     exactTime += end - start
-    for cache in platform.middle { cache.state.beginExactWindow(at: start) }
-    platform.origin.state.beginExactWindow(at: start)
-    // A cache fails or returns at a boundary only. That must happen before the sites begin to read it.
-    for tier in tiers { tier.run(before: start + .nanoseconds(1)) }
     sites.each(jobs: options.jobs) { site in
       begin(window, at: site)
       site.state.beginExactWindow(at: start, mode: .exactPlatform)
@@ -224,9 +239,8 @@ final class WindowScheduler {
   }
 
   private func obstacle(after window: Range<SimTime>, end: SimTime) -> AheadObstacle? {
-    if platform.origin.state.isCrowded || platform.middle.contains(where: { $0.state.isCrowded })
-      || visits?.isUpstreamFull == true
-    {
+    let isCrowded = platform.origin.state.isCrowded || platform.middle.contains { $0.state.isCrowded }
+    if isCrowded && !fitsRates || visits?.isUpstreamFull == true {
       return .fullLink(from: window.lowerBound)
     }
     if let most = options.mostExactTime, exactTime > most, let first = options.fullLinks.min() {

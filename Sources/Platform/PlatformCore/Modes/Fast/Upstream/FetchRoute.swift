@@ -1,0 +1,136 @@
+import CDNModel
+import Scenarios
+import SimEngine
+
+/// One number for each link on the way from a place to the origin, the nearest first.
+typealias ByHop = SIMD4<Double>
+
+/// The tier that had the last sample of a file when a visit requested it.
+///
+/// That sample stands for the rest of the file, but a later lookup would only find what the visit itself has fetched.
+struct LastSample: BitwiseCopyable {
+  var file = UInt8.max
+  var tier: UInt8 = 0
+}
+
+/// The way from a site or a provider to the origin, on which visits look up where their segments come from.
+///
+/// It changes between windows only, and a lookup changes no cache.
+final class FetchRoute: @unchecked Sendable {
+  /// Where some successive segments of a file come from.
+  struct Source: BitwiseCopyable {
+    /// 0 for the place's own cache.
+    var tier: UInt8 = 0
+    /// A bit for each hop that their bytes cross.
+    var hops: UInt8 = 0
+    var needsOrigin = false
+    /// The first segment for which this does not hold.
+    var end: Int32 = 0
+
+    var crossed: ByHop { ByHop(Double(hops & 1), Double(hops >> 1 & 1), Double(hops >> 2 & 1), 0) }
+  }
+
+  /// The place's own cache, then those above it.
+  let caches: [CacheContent]
+  /// The link of each hop, as an index into the middle tiers and the origin.
+  let links: [Int]
+  let catalog: Catalog
+  let sample: SegmentSample
+  /// The time to the first byte from each tier, in seconds.
+  private(set) var latencies = ByHop.zero
+
+  /// Whether the visits here are looked up in this window, and whether they keep their `LastSample` for a later one.
+  var isWatched = false
+  var notesSamples = false
+  /// A bit for each hop that is asked for more than it carries.
+  var shortHops: UInt8 = 0
+  var originFails = false
+  var secondsPerByte = ByHop.zero
+  /// The furthest segment that visits have requested of each file of a premiere.
+  private var premiereFronts = SegmentTable<Int>()
+
+  init(place: Int, of platform: Assembly) {
+    let middle = platform.caches.middle
+    caches = Array(sequence(first: platform.caches.edges[place], next: \.parent))
+    links = caches.map { cache in middle.firstIndex { $0 === cache.parent } ?? middle.count }
+    catalog = caches[0].catalog
+    sample = caches[0].sample
+    let numbers = [place] + links.dropLast().map { platform.plan.topology.middle[$0] }
+    for (hop, number) in numbers.enumerated() {
+      latencies[hop + 1] = latencies[hop] + 2 * platform.plan.latency(above: number).seconds
+    }
+    for (tier, cache) in caches.enumerated() { latencies[tier] += cache.diskLatency.seconds }
+    latencies[caches.count] += platform.scenario.cdn.origin.service.seconds
+  }
+
+  /// Whether segments from a source are slow or fail in this window.
+  func hinders(_ source: Source) -> Bool { source.hops & shortHops != 0 || originFails && source.needsOrigin }
+
+  /// Looks a segment up by the next sample of its file, so the visits that wait are those whose misses are counted.
+  func source(of key: SegmentKey, after last: LastSample = LastSample(), at now: SimTime) -> Source {
+    var (standIn, end) = sample.standIn(for: key, segments: catalog.segments(ofTitle: key.title))
+    let isBehind = standIn.isWhole ? !sample.isProbed(key) : standIn.segment < key.segment
+    if !isBehind, !standIn.isWhole { end = standIn.segment + 1 }
+    if key.segment < caches[0].servers.prefixSegments { end = min(end, caches[0].servers.prefixSegments) }
+    let missedTiers = isBehind && Int(last.file) == key.representation ? Int(last.tier) : 0
+    // The crowd of a premiere finds what its first viewers have fetched, unless these get nothing.
+    var followsCrowd = key.title >= catalog.regularCount
+    if followsCrowd, originFails {
+      let front = premiereFronts[key.file] ?? -1
+      followsCrowd = key.segment <= front
+      if followsCrowd { end = min(end, front + 1) }
+    }
+    // While the origin answers, a vendor's hits are drawn request by request. A lookup draws by the segment alone, so
+    // that a slowed visit finds the misses for which it was taken over.
+    let vendor = caches[0].originOutages.contains { $0.contains(now) } ? nil : caches[0].providerContent
+    if vendor != nil { end = key.segment + 1 }
+    var source = Source(end: Int32(clamping: end))
+    if vendor?.hits(key, at: .distantFuture) == true { return source }
+    var needsBytes = true
+    for tier in caches.indices.dropFirst(vendor == nil ? 0 : 1) {
+      let cache = caches[tier]
+      guard tier == 0 || cache.isUp else { continue }
+      if needsBytes, tier > 0 { (source.tier, source.hops) = (UInt8(tier), source.hops | 1 << UInt8(tier - 1)) }
+      let mayHold = tier >= missedTiers && cache.isUp(serverOf: standIn)
+      switch mayHold ? CacheSource(cache.peek(key, standIn: standIn, at: now)) : .fetch {
+      case .memory, .disk: return source
+      case .fetch: if followsCrowd, cache.wouldStore(key, earlierMisses: 1) { return source }
+      case .revalidation:
+        if cache.sustainsPlaybackOnError(key, at: now) { return source }
+        needsBytes = false
+      }
+    }
+    if needsBytes { (source.tier, source.hops) = (UInt8(caches.count), source.hops | 1 << UInt8(caches.count - 1)) }
+    source.needsOrigin = true
+    return source
+  }
+
+  /// What some successive requests find at the last sample of their file; `nil` if they do not include it.
+  func lastSample(from key: SegmentKey, count: Int, entersFile: Bool, at now: SimTime) -> LastSample? {
+    var last: SegmentKey?
+    sample.forEach(from: key, count: count, entersFile: entersFile) { last = key.advanced(by: $1) }
+    guard let last, sample.next(from: last.advanced(by: 1)) >= catalog.segments(ofTitle: key.title) else { return nil }
+    return LastSample(file: UInt8(key.representation), tier: source(of: last, at: now).tier)
+  }
+
+  /// Whether a logged request cannot be answered, because the origin is down.
+  func isCutOff(_ entry: LoggedRequest) -> Bool {
+    caches[0].originOutages.contains { $0.contains(entry.at) }
+      && source(of: entry.key.isWhole ? entry.key.at(0) : entry.key, at: entry.at).needsOrigin
+  }
+
+  /// Takes the requests of a window; returns the bytes of premieres that the place has fetched for them.
+  func advancePremieres(by requests: VisitRequests, at now: SimTime) -> Double {
+    var bytes = 0.0
+    requests.forEachPremiere { file, segments in
+      let front = premiereFronts[file] ?? segments.lowerBound - 1
+      guard segments.upperBound > front else { return }
+      premiereFronts.set(segments.upperBound, for: file)
+      let key = file.at(segments.upperBound)
+      let standIn = sample.standIn(for: key, segments: catalog.segments(ofTitle: key.title)).key
+      guard !caches[0].peek(key, standIn: standIn, at: now).outcome.isHit else { return }
+      bytes += Double(catalog.bytes(from: file.at(front + 1), count: segments.upperBound - front))
+    }
+    return bytes
+  }
+}

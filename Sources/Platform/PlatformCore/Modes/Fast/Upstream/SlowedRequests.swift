@@ -1,0 +1,55 @@
+import CDNModel
+import SimEngine
+
+/// What the slowed visits at one place request in a window: as runs for its cache, and as bytes on the links above.
+struct SlowedRequests {
+  /// The bytes of the fetches that begin in the window, and the bytes that the links carry in it.
+  var started = ByHop.zero
+  var carried = ByHop.zero
+  private(set) var runs: [VisitRun] = []
+
+  /// A trial of a fetch rate needs only the bytes.
+  private let keepsRuns: Bool
+  private var visit = (codec: UInt8(0), audioFile: UInt8?.none, session: VisitRef?.none)
+  /// The successive segments that are not in `runs` yet.
+  private var first = (
+    key: SegmentKey(rawValue: 0), at: SimTime.zero, entersFile: false, transferTime: SimDuration.zero
+  )
+  private var open = (count: 0, bytes: Int64(0), lastAt: SimTime.zero)
+
+  init(keepsRuns: Bool) { self.keepsRuns = keepsRuns }
+
+  /// The requests of another visit follow.
+  mutating func begin(codec: UInt8, audioFile: UInt8?, session: VisitRef?) { visit = (codec, audioFile, session) }
+
+  @inline(__always)
+  mutating func add(_ key: SegmentKey, bytes: Int64, entersFile: Bool, transferTime: SimDuration, at now: SimTime) {
+    guard keepsRuns else { return }
+    if entersFile { endRun() }
+    if open.count == 0 { first = (key, now, entersFile, transferTime) }
+    open = (open.count + 1, open.bytes + bytes, now)
+  }
+
+  /// Adds a request that the origin fails.
+  mutating func addRefused(_ key: SegmentKey, bytes: Int64, at now: SimTime) {
+    guard keepsRuns else { return }
+    add(key, bytes: bytes, entersFile: true, transferTime: .zero, at: now)
+    endRun()
+    runs[runs.count - 1].isAbandoned = true
+    runs[runs.count - 1].isRefused = true
+  }
+
+  /// Makes a run of the open segments, at an even pace.
+  mutating func endRun() {
+    guard open.count > 0 else { return }
+    let pace = open.count > 1 ? (open.lastAt - first.at) / Int64(open.count - 1) : first.transferTime
+    var run = VisitRun(
+      next: first.key, count: open.count, segmentBytes: Int32(clamping: open.bytes / Int64(open.count)),
+      codec: visit.codec, audioFile: visit.audioFile,
+      download: .init(at: first.at, step: max(.nanoseconds(1), min(pace, first.transferTime))),
+      playback: .init(at: first.at, step: max(.nanoseconds(1), pace)), entersFile: first.entersFile)
+    if let session = visit.session { run.session = session }
+    runs.append(run)
+    open = (0, 0, .zero)
+  }
+}

@@ -1,0 +1,290 @@
+import CDNModel
+import NetModel
+import PlayerModel
+import Scenarios
+import SimEngine
+
+/// A visit whose misses are slow or fail, so that its template no longer says what it requests.
+///
+/// It has the ABR algorithm, buffer, retries and patience of a played viewer, on a line of constant rate without TCP.
+/// It has no events, and adds to no viewer metric. Its times are those of the player's own clock.
+struct SlowedVisit {
+  /// What all of them have in common.
+  final class Rules: Sendable {
+    let profile: PlayerProfile
+    let seeks: SeekSettings?
+    let roundTrip: SimDuration
+    let faults: [FaultCourse]
+    let silence: OriginSilence
+    /// When a cache repeats a failed fetch; `nil` if it passes the error on.
+    let cacheRetry: SimDuration?
+
+    init(_ scenario: Scenario, profile: PlayerProfile) {
+      self.profile = profile
+      seeks = scenario.viewers.recording == nil ? scenario.viewers.seeks : nil
+      roundTrip = scenario.viewers.roundTrip.mean
+      faults = scenario.faults(of: OriginFailure.self)
+      silence = OriginSilence(scenario)
+      cacheRetry = scenario.cdn.origin.onError == .pass ? nil : scenario.cdn.origin.retryAfter
+    }
+  }
+
+  /// `nil` once its session has ended; a fetch goes on without its viewer.
+  var session: VisitRef?
+  var place: Int
+  private(set) var lastSample: LastSample
+  /// When the viewer has left, in the time of the run.
+  private(set) var ending: (at: SimTime, isWatched: Bool)?
+
+  private let choice: Viewer.Choice
+  private var player: SegmentPlayer
+  private var patience: Patience
+  private var stream: RandomStream
+  private let lineSecondsPerByte: Double
+  private let roundTrip: SimDuration
+  /// The time of the run less that of the player.
+  private var shift = SimDuration.zero
+  private var quitsAt = SimTime.distantFuture
+  private var seeksAt = SimTime.distantFuture
+  private var lastArrival = SimTime.zero
+  private var hinderedAt = SimTime.zero
+
+  /// The present request, and when it takes its next step.
+  private var quality = 0
+  private var sentAt = SimTime.zero
+  private var next = SimTime.zero
+  private var bytes: Int64 = 0
+  private var source = FetchRoute.Source()
+  /// The share of its fetch that has yet to arrive.
+  private var unfetched = 0.0
+  /// The request that would continue the last one.
+  private var following: SegmentKey?
+  private var failures = (video: 0, audio: 0, timeouts: 0)
+  private var excluded: ExcludedRenditions?
+
+  /// A visit that nothing has hindered for so long follows a template again.
+  private static let recovery = SimDuration.seconds(45)
+
+  /// Continues a session from the first request of a run on.
+  init(_ taken: VisitSessions.Taken, from run: VisitRun, at now: SimTime, _ rules: Rules) {
+    let profile = rules.profile
+    var plan = taken.plan
+    // Earlier segments than these have left no trace in the player.
+    let remembered = Int(1.5 * (profile.players[plan.player].bufferCapacity / run.playback.step)) + 4
+    let hasSoughtBack = run.next.segment < plan.firstSegment
+    plan.firstSegment = max(hasSoughtBack ? 0 : plan.firstSegment, run.next.segment - remembered)
+    plan.roundTrip = rules.roundTrip
+    stream = RandomStream(plan.visit.key(.slowedVisit).child(UInt64(now.nanoseconds)))
+    let viewer = Viewer(plan, named: taken.name, at: .zero, profile: profile)
+    (session, place, lastSample) = (taken.session, taken.place, taken.lastSample)
+    (choice, player, patience, roundTrip) = (viewer.choice, viewer.player, viewer.patience, viewer.roundTrip)
+    let wireBits = Double(profile.tcp.wireBytes(payload: 1_000_000)) * 8e-6
+    lineSecondsPerByte = wireBits / max(1e3, viewer.viewerEvents.link.rate.mean)
+    following = run.entersFile ? nil : run.next
+
+    let (settings, title) = (profile.settings(of: choice), profile.title(of: choice))
+    send(player.plannedRequest(at: .zero, settings: settings.pointee, title: title))
+    while player.segment < run.next.segment, next < .distantFuture {
+      bytes = title.bytes(segment: player.segment, quality: quality)
+      receive(transfer(servedAt: next), settings, title)
+    }
+    let start = next < .distantFuture ? next : lastArrival
+    (shift, hinderedAt) = (now - start, start)
+    patience.startupEnds = max(start, taken.arrivedAt + plan.startupPatience - shift)
+    let length = profile.catalog.length(ofTitle: plan.title)
+    let rest = max(.seconds(1), (taken.givesUp ? taken.arrivedAt + plan.watch : taken.leavesAt) - now)
+    patience.departsAt = plan.visit.seesEnd ? length : min(length, player.buffer.playhead(at: start) + rest)
+    if taken.givesUp || session == nil { quitsAt = taken.leavesAt - shift }
+    if !plan.visit.watchesHighlights { planSeek(after: start, rules) }
+  }
+
+  var isFetching: Bool { unfetched > 0 }
+
+  /// The media time that the viewer has yet to watch at a time of the run.
+  func unwatched(at time: SimTime) -> Range<SimDuration> {
+    let playhead = player.buffer.playhead(at: max(lastArrival, time - shift))
+    return playhead..<max(playhead, patience.departsAt)
+  }
+
+  func hasRecovered(at time: SimTime) -> Bool {
+    let now = time - shift
+    return now - hinderedAt >= Self.recovery && next < .distantFuture && excluded?.isActive(at: now) != true
+      && player.buffer.phase(at: max(now, lastArrival)) == .playing
+  }
+
+  /// Lets time pass in which nothing happens to the visit.
+  mutating func wait(for time: SimDuration) { shift += time }
+
+  /// Makes the requests up to a time of the run.
+  mutating func advance(to time: SimTime, on route: FetchRoute, _ rules: Rules, into requests: inout SlowedRequests) {
+    let (profile, catalog, end) = (rules.profile, route.catalog, time - shift)
+    let (settings, title) = (profile.settings(of: choice), profile.title(of: choice))
+    let lowest = catalog.representation(rendition: 0, codec: Int(choice.codec))
+    requests.begin(codec: choice.codec, audioFile: choice.audioFile(catalog), session: session)
+    defer { requests.endRun() }
+    // The caches have changed since the last window.
+    source.end = 0
+    while true {
+      if isFetching {
+        continueFetch(until: end, on: route, &requests)
+        if leaves(by: next) || isFetching { return }
+        download(settings, title)
+      }
+      if seeksAt < min(next, end), !leaves(by: seeksAt) { seek(rules, title) }
+      if leaves(by: min(next, end)) || next >= end { return }
+      let key = SegmentKey(title: Int(choice.title), representation: lowest + quality, segment: player.segment)
+      let (now, entersFile) = (next + shift, key != following)
+      if entersFile || key.segment >= source.end { source = route.source(of: key, after: lastSample, at: now) }
+      bytes = choice.transferBytes(of: key, catalog)
+      if route.hinders(source) { hinderedAt = next }
+      if route.originFails, fails(key, on: route, rules, &requests) { continue }
+      if key.segment + 1 == source.end { lastSample = LastSample(file: UInt8(key.representation), tier: source.tier) }
+      (following, failures) = (key.advanced(by: 1), (0, 0, 0))
+      requests.add(key, bytes: bytes, entersFile: entersFile, transferTime: transferTime, at: now)
+      requests.started += source.crossed * Double(bytes)
+      if source.hops == 0 { download(settings, title) } else { unfetched = 1 }
+    }
+  }
+
+  // MARK: - One segment
+
+  private var transferTime: SimDuration { SimDuration(nearestToSeconds: Double(bytes) * lineSecondsPerByte) }
+
+  private mutating func send(_ request: PlannedRequest?) {
+    send(quality: request?.quality ?? quality, at: request?.sendAt ?? .distantFuture)
+  }
+
+  private mutating func send(quality wanted: Int, at time: SimTime) {
+    (quality, sentAt, next) = (excluded?.allowed(for: wanted, at: time) ?? wanted, time, time)
+  }
+
+  private mutating func continueFetch(until end: SimTime, on route: FetchRoute, _ requests: inout SlowedRequests) {
+    let load = source.crossed * Double(bytes)
+    let seconds = route.latencies[Int(source.tier)] + (load * route.secondsPerByte).sum()
+    let share = min(unfetched, max(0, (end - next).seconds) / seconds)
+    requests.carried += load * share
+    unfetched -= share
+    next = next + SimDuration(nearestToSeconds: share * seconds)
+    if route.hinders(source) { hinderedAt = next }
+  }
+
+  private func transfer(servedAt time: SimTime) -> SegmentTransfer {
+    SegmentTransfer(
+      segment: player.segment, quality: quality, requestedAt: sentAt, firstByteAt: time + roundTrip,
+      receivedBytes: bytes, serverTime: time - sentAt)
+  }
+
+  /// The edge sends the segment; a player with a low buffer may abandon it for a lower rendition.
+  private mutating func download(_ settings: UnsafePointer<PlayerModel.PlayerSettings>, _ title: TitleView) {
+    let whole = transfer(servedAt: next)
+    var (seen, now) = (whole, whole.firstByteAt)
+    let arrival = now + transferTime
+    seen.receivedBytes = 0
+    if arrival - now > SegmentPlayer.progressInterval, player.buffer.level(at: now) < settings.pointee.watchedLevel {
+      while excluded == nil, let look = player.nextLook(at: seen, after: now, title: title), look < arrival {
+        now = look
+        seen.receivedBytes = Int64((now - whole.firstByteAt).seconds / lineSecondsPerByte)
+        if leaves(by: now) { return }
+        guard let target = player.considerAbandon(seen, at: now, title: title) else { continue }
+        lastArrival = now
+        let time = player.abandoned(seen, target: target, at: now, settings: settings.pointee, title: title)
+        return send(quality: target, at: time)
+      }
+    }
+    if !leaves(by: arrival) { receive(whole, settings, title) }
+  }
+
+  private mutating func receive(
+    _ transfer: SegmentTransfer, _ settings: UnsafePointer<PlayerModel.PlayerSettings>, _ title: TitleView
+  ) {
+    lastArrival = transfer.firstByteAt + transferTime
+    send(player.advance(transfer, at: lastArrival, settings: settings, title: title).next)
+  }
+
+  // MARK: - A failing origin
+
+  /// Whether the origin fails a request; if so, plans the next attempt.
+  @inline(never)
+  private mutating func fails(_ key: SegmentKey, on route: FetchRoute, _ rules: Rules, _ requests: inout SlowedRequests)
+    -> Bool
+  {
+    let now = next + shift
+    let silence = rules.silence.remaining(at: now)
+    let served = silence > .zero ? 0 : rules.faults.reduce(1) { $0 * $1.factor(at: now) }
+    let audio = choice.audioFile(route.catalog).map { route.source(of: key.inFile($0), at: now) }
+    let videoFails = source.needsOrigin && stream.uniform() >= served
+    let audioFails = audio?.needsOrigin == true && stream.uniform() >= served
+    guard videoFails || audioFails else { return false }
+    (hinderedAt, source.end) = (next, 0)
+    let wait = rules.silence.wait(at: now) + .seconds(route.latencies[route.caches.count])
+    let retries = rules.profile.settings(of: choice).pointee.retries
+    if rules.cacheRetry != nil || silence > .zero && silence <= min(rules.silence.timeout, retries.timeout) {
+      next = next + wait + (rules.cacheRetry ?? .zero)
+      return true
+    }
+    if videoFails { requests.addRefused(key, bytes: bytes, at: now) }
+    let renditions = rules.profile.title(of: choice).ladder.count
+    guard wait < retries.timeout else {
+      failures.timeouts += 1
+      let isExhausted = retries.isExhausted(afterFailures: failures.timeouts, renditions: renditions)
+      retry(
+        !isExhausted ? .retry : retries.exhaustion == .failsWhenStarved ? .failIfStarved : .fail,
+        at: next + retries.timeout + retries.delay(afterFailures: failures.timeouts))
+      return true
+    }
+    (failures.video, failures.audio) = (videoFails ? failures.video + 1 : 0, audioFails ? failures.audio + 1 : 0)
+    let receivedAt = next + wait + roundTrip
+    var avoided = excluded ?? ExcludedRenditions(renditions: renditions)
+    let reaction = retries.errors.react(
+      videoErrors: failures.video, audioErrors: failures.audio, rendition: quality, excluded: &avoided, at: receivedAt)
+    excluded = avoided.isActive(at: receivedAt) ? avoided : nil
+    if reaction.resetsRetries { failures.video = 0 }
+    retry(reaction.action, at: receivedAt + reaction.delay)
+    return true
+  }
+
+  private mutating func retry(_ action: HTTPErrorPolicy.Action, at time: SimTime) {
+    let starvesAt = player.buffer.dryTime ?? next
+    if action == .retry || action == .failIfStarved && time < starvesAt { return send(quality: quality, at: time) }
+    // After a fatal error, the viewer watches what is buffered.
+    quitsAt = min(quitsAt, max(starvesAt, action == .failIfStarved ? next : time))
+    (next, seeksAt) = (.distantFuture, .distantFuture)
+  }
+
+  // MARK: - The viewer
+
+  /// Whether the viewer has left by a time, if no segment arrives before.
+  private mutating func leaves(by time: SimTime) -> Bool {
+    guard ending == nil else { return true }
+    var (end, isWatched) = (patience.startupEnds, false)
+    if let dry = player.buffer.dryTime {
+      if time < min(dry, quitsAt), player.buffer.downloaded < patience.departsAt { return false }
+      isWatched = player.buffer.holdsEnd || patience.departsAt <= player.buffer.downloaded
+      end = isWatched ? dry - max(.zero, player.buffer.downloaded - patience.departsAt) : dry + patience.stall
+    } else if player.buffer.hasStarted {
+      end = (player.buffer.waitingSince ?? lastArrival) + patience.stall
+    }
+    if min(end, quitsAt) <= time { ending = (min(end, quitsAt) + shift, isWatched && end <= quitsAt) }
+    return ending != nil
+  }
+
+  private mutating func planSeek(after time: SimTime, _ rules: Rules) {
+    guard let seeks = rules.seeks else { return }
+    seeksAt = time + .seconds(min(1e7, stream.exponential(mean: 3_600 / seeks.perHour)))
+  }
+
+  /// Seeks between two requests; a viewer who waits for media does so later.
+  @inline(never)
+  private mutating func seek(_ rules: Rules, _ title: TitleView) {
+    let now = max(seeksAt, lastArrival, hinderedAt)
+    guard let seeks = rules.seeks, player.buffer.phase(at: now) == .playing else { return }
+    let from = player.buffer.playhead(at: now)
+    let target = seeks.target(from: from, last: title.start(ofSegment: title.segmentCount - 1), &stream)
+    _ = player.seek(to: target, at: now, title: title)
+    let length = rules.profile.catalog.length(ofTitle: Int(choice.title))
+    patience.jumped(from: from, to: player.buffer.playhead(at: now), end: length)
+    lastArrival = now
+    send(player.plannedRequest(at: now, settings: rules.profile.settings(of: choice).pointee, title: title))
+    planSeek(after: now, rules)
+  }
+}

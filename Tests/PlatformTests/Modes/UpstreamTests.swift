@@ -1,0 +1,84 @@
+import NetModel
+import Scenarios
+import SimEngine
+import TestTiers
+import Testing
+
+@testable import Findings
+@testable import PlatformCore
+
+@Suite("Sampled viewers below a failing tier or a full upstream link")
+struct UpstreamTests {
+  private static let platform =
+    FullLinkTests.platform + ["duration=8min", #"cdn.regional={"count": 1, "disk": "200GB", "link": "100Gbit/s"}"#]
+  private static let narrowOrigin = "network.origin_link=1200Mbit/s"
+
+  private static func failure(_ what: String, _ more: String = "") -> String {
+    #"failures=[{"at": "20:03", "what": "\#(what)", "duration": "3min"\#(more)}]"#
+  }
+
+  private func run(_ overrides: [String], jobs: Int = 1) throws -> PlatformResults {
+    try TestPlatform.run(TestPlatform.scenario(Self.platform + ["viewers.sample_rate=3"] + overrides), jobs: jobs)
+  }
+
+  @Test(
+    "the sample is kept, and agrees with exact mode", .long,
+    arguments: [
+      [failure("regional-cache")], [#"cdn.shield={"disk": "300GB"}"#, failure("shield")], [failure("origin")],
+      [failure("origin"), "cdn.origin.on_error=retry"], [failure("origin-link")], [narrowOrigin],
+      [narrowOrigin, failure("regional-cache")], [failure("origin-link", #", "remaining": 0.01"#)],
+      ["cdn.regional.link=2Gbit/s"],
+    ])
+  func slowTierAgrees(overrides: [String]) throws {
+    let (sampled, exact) = (try run(overrides), try run(overrides + ["fidelity=exact"]))
+    #expect(sampled.isComplete && sampled.value("viewer_sampled_sites") == 2)
+    #expect(abs(sampled.value("byte_hit_ratio") - exact.value("byte_hit_ratio")) < 0.03)
+    for (metric, bound) in [
+      ("origin_bytes", 0.1), ("edge_gbps", 0.05), ("mean_bitrate_kbps", 0.05), ("concurrency_mean", 0.03),
+    ] {
+      #expect(abs(sampled.value(metric) / exact.value(metric) - 1) < bound, "\(metric)")
+    }
+  }
+
+  @Test("threads change no result, and the link is reported full")
+  func threads() throws {
+    let overrides = [
+      Self.narrowOrigin, "viewers.sample_rate=10", "viewers.patience.return_share=0.5", "cdn.steering={}",
+      #"failures=[{"at": "20:03", "what": "edge-site", "which": [0], "duration": "1min"}]"#,
+    ]
+    let (alone, together) = (try run(overrides), try run(overrides, jobs: 3))
+    #expect(alone.digest == together.digest && alone.value("viewer_sampled_sites") == 2)
+    #expect(alone.timeseries.map(\.value.bitPattern) == together.timeseries.map(\.value.bitPattern))
+    #expect(alone.value("origin_full_s") == 360)
+  }
+
+  @Test("an origin that is down sends nothing")
+  func silentOrigin() throws {
+    let results = try run([Self.failure("origin"), "viewers.sample_rate=10", "output.interval=1min"])
+    let traffic = results.timeseries.filter { $0.metric == "origin_gbps" && $0.entity == "all" }.map(\.value)
+    #expect(traffic[4] < 0.01 * traffic[2] && traffic[7] > 0)
+  }
+
+  @Test("the fitted rate is the capacity over the fetches in flight", arguments: [3.0, 200, 50_000])
+  func fittedRate(fetches: Double) throws {
+    var link = SampledUpstreamLink(CapacitySchedule(.constant(BitRate(bitsPerSecond: 1e9)), faults: []), ampleRate: 1e9)
+    link.begin(SimTime.zero..<SimTime.seconds(8))
+    let rate = try #require(link.fittedRate { $0 * fetches })
+    #expect(abs(rate * fetches / 1e9 - 1) < 0.03)
+    #expect(link.fittedRate { min(0.9e9, $0 * fetches) } == nil)
+  }
+
+  @Test(
+    "a cluster without services stays in fast mode, and counts the commands of all sites", .long, arguments: [1, 5])
+  func slowTierClusterAlone(rate: Int) throws {
+    let overrides = [
+      "viewers.sample_rate=\(rate)", "cdn.edge.sites=12",
+      #"cluster={"resume": {"write_interval": "10s"}, "events": [{"at": "20:04", "action": "kill", "nodes": [0]}]}"#,
+    ]
+    let (fast, exact) = (try run(overrides), try run(overrides + ["fidelity=exact"]))
+    #expect(fast.isComplete && fast.value("told_sites") == 8)
+    for (metric, bound) in [("offset_writes_failed", 0.25), ("positions_unsaved_share", 0.25), ("startup_p50_s", 0.1)] {
+      #expect(abs(fast.value(metric) / exact.value(metric) - 1) < bound, "\(metric)")
+    }
+  }
+}
