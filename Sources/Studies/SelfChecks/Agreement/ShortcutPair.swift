@@ -120,7 +120,7 @@ struct ShortcutPair {
     }
     var first = command(kind == .headroom ? "headroom" : "run", common + shortcut)
     if kind == .shadow {
-      let other = Self.override(reference[0])
+      let other = ScenarioOverride(setting: reference[0])
       let resolved = (try? file([], seed: seed)).map { Scenario.settings.resolved($0.scenario) }
       let own = other.path.split(separator: ".").reduce(resolved) { $0?[String($1)] }?.plainText ?? ""
       first = command(
@@ -242,12 +242,14 @@ struct ShortcutPair {
   }
 
   private func file(_ settings: [String], seed: Int) throws -> ScenarioFile {
-    try base.with((common + settings + ["seed=\(seed)"]).map(Self.override))
+    try base.with((common + settings + ["seed=\(seed)"]).map(ScenarioOverride.init(setting:)))
   }
+}
 
-  private static func override(_ setting: String) -> ScenarioOverride {
+extension ScenarioOverride {
+  /// The override of `--set PATH=VALUE`.
+  init(setting: String) {
     let path = setting.prefix { $0 != "=" }
-    return ScenarioOverride(
-      path: String(path), value: String(setting.dropFirst(path.count + 1)), origin: "--set \(setting)")
+    self.init(path: String(path), value: String(setting.dropFirst(path.count + 1)), origin: "--set \(setting)")
   }
 }

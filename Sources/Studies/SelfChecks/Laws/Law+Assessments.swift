@@ -37,13 +37,23 @@ extension Law {
     var answer: CommandResults {
       get throws { try trial.simrun("what-if", set: settings, with: changes.flatMap { ["--change", $0] }) }
     }
+
+    /// The same designs and `--days`; the scenarios that `what-if` saves may state a longer period.
+    var comparison: CommandResults {
+      get throws {
+        let paths = try [settings, settings + changes].map { values in
+          let design = try ScenarioFile(
+            path: trial.file(trial.platform), overrides: values.map(ScenarioOverride.init(setting:)))
+          return try trial.file(design.document.root.value.text(indented: true) + "\n", suffix: "json")
+        }
+        return try trial.simrun("compare", file: paths[0], with: [paths[1], "--replications", "1"])
+      }
+    }
   }
 
   private static func whatIfAgreesWithCompare(_ trial: LawTrial) throws {
-    let answer = try Question(trial).answer
-    let comparison = try trial.simrun(
-      "compare", file: "\(answer.folder)/today.json", days: nil,
-      with: ["\(answer.folder)/changed.json", "--replications", "1"])
+    let question = Question(trial)
+    let (answer, comparison) = try (question.answer, question.comparison)
     let rows = try comparison.rows("ranking").sorted { $0["is_scenario"] > $1["is_scenario"] }
     let bills = try answer.rows("difference").first { $0["metric"] == "cost_per_month" }
     for (side, row) in zip(["today", "changed"], rows) {
