@@ -199,6 +199,20 @@ let package = Package(
   cLanguageStandard: .c11
 )
 
+// The Makefile's parallel build recompiles a module only when a direct dependency changes, but its code also depends on
+// the layout of the types below those. So each target lists all Swift modules that it reaches.
+// This relies on `targets` having each module after its dependencies.
+var reached: [String: [String]] = [:]
+for target in package.targets {
+  var names: [String] = []
+  for case .byNameItem(let name, _) in target.dependencies { names.append(name) }
+  for name in names.flatMap({ reached[$0] ?? [] }) where !names.contains(name) {
+    names.append(name)
+    target.dependencies.append(.byName(name: name))
+  }
+  if target.swiftSettings != nil { reached[target.name] = names.filter { reached[$0] != nil } }
+}
+
 // `make test ONLY=PlatformTests` builds these tests with what they need, and nothing else.
 if let only = Context.environment["SIMRUN_ONLY"], !only.isEmpty {
   var wanted = only.split(separator: ",").map(String.init)
