@@ -39,9 +39,11 @@ extension Scenario {
 
   /// Whether sampled viewers can wait for a full upstream link; if not, such a link restarts the run.
   ///
-  /// One fetch rate describes viewers who fetch one segment at a time, through a cache.
+  /// One fetch rate describes viewers who fetch one segment at a time, through a cache. Session keys make single
+  /// segments miss, which sampled caches cannot show a player.
   package var slowsVisitsOnFullLinks: Bool {
     !hasLiveViewers && cdn.edge.prefetch == 0 && !providerPoints.contains(where: \.isOrigin)
+      && cdn.tiers.allSatisfy { $0.cache.sessionKeys.share == 0 }
   }
 
   /// Whether sessions call services or a session cluster.

@@ -52,6 +52,21 @@ struct UpstreamTests {
     #expect(alone.value("origin_full_s") == 360)
   }
 
+  @Test("a template's dip is its first switch down from a quality")
+  func dip() {
+    let template = PlaybackTemplate(choices: (0..<64).map { .init(quality: (20..<23).contains($0) ? 1 : 2) })
+    defer { template.deallocate() }
+    let dip = template.dip(from: 2, in: 10..<30)
+    #expect(dip?.segment == 20 && dip?.quality == 1)
+    #expect(template.dip(from: 2, in: 21..<40) == nil && template.dip(from: 1, in: 10..<30) == nil)
+  }
+
+  @Test("with session keys, a full link makes the run play everyone", .long)
+  func slowTierSessionKeys() throws {
+    let overrides = [Self.narrowOrigin, "cdn.edge.session_keys.token=0.1"]
+    #expect(try run(overrides).value("edge_bytes") == run(overrides + ["fidelity=exact"]).value("edge_bytes"))
+  }
+
   @Test("an origin that is down sends nothing")
   func silentOrigin() throws {
     let results = try run([Self.failure("origin"), "viewers.sample_rate=10", "output.interval=1min"])

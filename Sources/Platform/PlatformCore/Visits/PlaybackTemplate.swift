@@ -58,6 +58,18 @@ struct PlaybackTemplate: BitwiseCopyable {
     for line in 0..<Self.longest / 64 { prefetch_line(qualities + 64 * line) }
   }
 
+  /// The first of some segments at which the player switches down from a quality.
+  func dip(from quality: Int, in segments: Range<Int>) -> (segment: Int, quality: Int)? {
+    guard settled.from > Self.rampLength else { return nil }
+    var last = Int(choice(ofSegment: segments.lowerBound - 1).quality)
+    for segment in segments {
+      let next = Int(choice(ofSegment: segment).quality)
+      if last == quality, next < last { return (segment, next) }
+      last = next
+    }
+    return nil
+  }
+
   /// The choice for a segment, counted from the start of the session.
   @inline(always)
   func choice(ofSegment segment: Int) -> Choice {

@@ -34,7 +34,7 @@ final class VisitModel: Sendable {
   /// `nil` where nothing is live.
   let live: LiveVisits?
   private let catalog: Catalog
-  private let templates: PlaybackTemplates
+  let templates: PlaybackTemplates
   private let hasEpisodes: Bool
   private let seeks: SeekSettings?
   /// Has the pauses and seeks of the sessions, in place of `seeks`.

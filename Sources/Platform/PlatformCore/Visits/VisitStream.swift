@@ -72,7 +72,7 @@ final class VisitStream: @unchecked Sendable {
   private static let planBatch = 96
 
   let hotSets: HotSets?
-  private let model: VisitModel
+  let model: VisitModel
   @exclusivity(unchecked) private var processes: [Process]
   /// The time of the run at which the processes have their time zero.
   private let start: SimDuration

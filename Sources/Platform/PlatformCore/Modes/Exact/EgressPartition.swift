@@ -1,5 +1,4 @@
 import NetModel
-import NetModel
 import Scenarios
 import SimEngine
 

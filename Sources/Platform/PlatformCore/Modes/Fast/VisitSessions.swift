@@ -378,6 +378,22 @@ extension VisitSessions {
 
   func lastSample(in slot: Int) -> LastSample { wishes[slot].lastSample }
 
+  /// The first segment of a run at which a dip of its line would make the player switch down, in that lower rendition.
+  ///
+  /// A visit keeps to one rendition, so this reads the switches from a template of its kind.
+  func dip(in run: VisitRun) -> SegmentKey? {
+    let slot = Int(run.session.slot)
+    let (plan, templates) = (plan(in: slot), stream.model.templates)
+    let draw = StreamKey.mixed(plan.visit.key(.slowedVisit).bits &+ run.next.rawValue)
+    let template = templates[templates.variants(for: plan, draw: Int(draw >> 40))]
+    let lowest = profile.catalog.representation(rendition: 0, codec: Int(run.codec))
+    let first = PlaybackTemplate.rampLength + Int(draw & 0xFFFF) % PlaybackTemplate.longest
+    guard let dip = template.pointee.dip(from: run.next.representation - lowest, in: first..<first + run.count) else {
+      return nil
+    }
+    return run.next.advanced(by: dip.segment - first).inFile(UInt8(lowest + dip.quality))
+  }
+
   /// Keeps what the runs of a batch find at the last samples of their files.
   mutating func noteLastSamples(of batch: VisitBatch, on route: FetchRoute) {
     for run in batch.runs where !run.isAbandoned && (run.entersFile || run.next.segment + run.count > run.nextSample) {

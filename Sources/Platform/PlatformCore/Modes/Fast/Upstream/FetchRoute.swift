@@ -45,6 +45,7 @@ final class FetchRoute: @unchecked Sendable {
   /// A bit for each hop that is asked for more than it carries.
   var shortHops: UInt8 = 0
   var originFails = false
+  var windowStart = SimTime.zero
   var secondsPerByte = ByHop.zero
   /// The furthest segment that visits have requested of each file of a premiere.
   private var premiereFronts = SegmentTable<Int>()
@@ -83,7 +84,10 @@ final class FetchRoute: @unchecked Sendable {
     // While the origin answers, a vendor's hits are drawn request by request. A lookup draws by the segment alone, so
     // that a slowed visit finds the misses for which it was taken over.
     let vendor = caches[0].originOutages.contains { $0.contains(now) } ? nil : caches[0].providerContent
-    if vendor != nil { end = key.segment + 1 }
+    // The same holds for a request that spills over to another server, which is drawn by its time.
+    let maySpill = shortHops != 0 && caches[0].servers.count > 1
+    let lookupTime = maySpill ? windowStart + .nanoseconds(Int64(key.segment)) : now
+    if vendor != nil || maySpill { end = key.segment + 1 }
     var source = Source(end: Int32(clamping: end))
     if vendor?.hits(key, at: .distantFuture) == true { return source }
     var needsBytes = true
@@ -92,7 +96,7 @@ final class FetchRoute: @unchecked Sendable {
       guard tier == 0 || cache.isUp else { continue }
       if needsBytes, tier > 0 { (source.tier, source.hops) = (UInt8(tier), source.hops | 1 << UInt8(tier - 1)) }
       let mayHold = tier >= missedTiers && cache.isUp(serverOf: standIn)
-      switch mayHold ? CacheSource(cache.peek(key, standIn: standIn, at: now)) : .fetch {
+      switch mayHold ? CacheSource(cache.peek(key, standIn: standIn, at: lookupTime)) : .fetch {
       case .memory, .disk: return source
       case .fetch: if followsCrowd, cache.wouldStore(key, earlierMisses: 1) { return source }
       case .revalidation:

@@ -32,6 +32,8 @@ struct SlowedVisit {
   /// `nil` once its session has ended; a fetch goes on without its viewer.
   var session: VisitRef?
   var place: Int
+  /// A coming request in a lower rendition, which its constant line would not cause.
+  var dip: SegmentKey?
   private(set) var lastSample: LastSample
   /// When the viewer has left, in the time of the run.
   private(set) var ending: (at: SimTime, isWatched: Bool)?
@@ -132,6 +134,10 @@ struct SlowedVisit {
       }
       if seeksAt < min(next, end), !leaves(by: seeksAt) { seek(rules, title) }
       if leaves(by: min(next, end)) || next >= end { return }
+      if let lower = dip, lower.segment <= player.segment {
+        quality = min(quality, max(0, lower.representation - lowest))
+        dip = nil
+      }
       let key = SegmentKey(title: Int(choice.title), representation: lowest + quality, segment: player.segment)
       let (now, entersFile) = (next + shift, key != following)
       if entersFile || key.segment >= source.end { source = route.source(of: key, after: lastSample, at: now) }

@@ -68,11 +68,22 @@ final class SlowedVisits: @unchecked Sendable {
   func takeOver(at now: SimTime) {
     for (index, found) in misses.enumerated() {
       let place = site.drawn[index].place
+      let route = routes[place]
+      guard route.shortHops != 0 || route.originFails else { continue }
       // By slot, the position in `firstRuns`.
-      var positions = [Int32](repeating: -1, count: found.isEmpty ? 0 : site.sessions.slotCount)
+      var positions = [Int32](repeating: -1, count: site.sessions.slotCount)
       var firstRuns: [VisitRun?] = []
-      for miss in found where positions[miss.slot] < 0 && routes[place].hinders(miss.source) {
+      for miss in found where positions[miss.slot] < 0 && route.hinders(miss.source) {
         positions[miss.slot] = Int32(firstRuns.count)
+        firstRuns.append(nil)
+      }
+      // A viewer who hits can switch down into a rendition that misses, and may not come back from there.
+      var dips: [Int: SegmentKey] = [:]
+      for run in site.drawn[index].runs where route.shortHops != 0 && positions[Int(run.session.slot)] < 0 {
+        guard !run.isAbandoned, let dip = site.sessions.dip(in: run), route.hinders(route.source(of: dip, at: now))
+        else { continue }
+        dips[Int(run.session.slot)] = dip
+        positions[Int(run.session.slot)] = Int32(firstRuns.count)
         firstRuns.append(nil)
       }
       guard !firstRuns.isEmpty else { continue }
@@ -91,6 +102,7 @@ final class SlowedVisits: @unchecked Sendable {
       for case let run? in firstRuns {
         let taken = site.sessions.takeOver(slot: Int(run.session.slot))
         visits.append(SlowedVisit(taken, from: run, at: max(now, run.time(ofSegment: 0)), rules))
+        visits[visits.count - 1].dip = dips[Int(run.session.slot)]
       }
     }
     misses = []

@@ -101,6 +101,7 @@ final class UpstreamTiers {
     }
     markRoutes()
     for route in routes {
+      route.windowStart = now
       route.notesSamples = route.isWatched || now < failuresEnd || route.links.contains { isNoted[$0] }
     }
   }
