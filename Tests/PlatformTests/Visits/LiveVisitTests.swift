@@ -36,6 +36,14 @@ struct LiveVisitTests {
     }
   }
 
+  @Test("behind a slow origin, they fetch no segment ahead of the players who wait for the one before", .long)
+  func slowTierSlowOrigin() throws {
+    let slow = ["duration=25min", "cdn.origin.service=1700ms", "player.abr=media3"]
+    let (whole, sampled) = (try run(slow), try run(slow + ["viewers.sample_rate=5"]))
+    #expect(whole.value("rebuffer_ratio") > 0.005)
+    #expect(abs(sampled.value("rebuffer_ratio") / whole.value("rebuffer_ratio") - 1) < 0.25)
+  }
+
   @Test("on a busy link they follow the players, with any number of threads", .long)
   func slowTierBusyLink() throws {
     let busy = ["network.edge_link=900Mbit/s"]

@@ -60,14 +60,18 @@ extension EdgeSiteState {
     var fetched = Transfers()
     guard let live = audience.live, let course = live.predictedCache?.course else { return fetched }
     for key in keys {
-      let ready = live.programme.stream(ofTitle: key.title).firstChunkReady(ofSegment: key.segment)
+      let stream = live.programme.stream(ofTitle: key.title)
+      let ready = stream.firstChunkReady(ofSegment: key.segment)
       let time = max(window.lowerBound, ready)
-      let found = live.predictedCache?.request(key, by: .max, store: node.cache.store(ofLive: key), at: time)
+      let askedAt = live.predictedCache?.timeOfVisits(asking: key, of: stream, from: time) ?? time
+      let found = live.predictedCache?.request(
+        key, by: FirstRequest.visits, store: node.cache.store(ofLive: key), at: askedAt)
       guard found?.isNew == true else { continue }
       // Older segments are requested throughout the window; all at its start would be a burst on the links above.
       let draw = StreamKey.mixed(key.rawValue ^ StreamKey.mixed(UInt64(index)))
       let spread = ready < time ? draw % UInt64((window.upperBound - time).nanoseconds) : 0
-      requests.fetchLive(key, at: course.reaches(sentAt: time + .nanoseconds(Int64(spread))))
+      let sentAt = max(time + .nanoseconds(Int64(spread)), window.contains(askedAt) ? askedAt : time)
+      requests.fetchLive(key, at: course.reaches(sentAt: sentAt))
       fetched.add(Transfers(segments: 1, bytes: live.programme.bytes(of: key, audience.profile.catalog)))
     }
     return fetched

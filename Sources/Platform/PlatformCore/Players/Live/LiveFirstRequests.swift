@@ -10,6 +10,11 @@ struct FirstRequest: BitwiseCopyable {
 
   init(by asker: UInt32, at time: SimTime) { (self.asker, at) = (asker, time) }
 
+  /// The asker that stands for all visits.
+  static var visits: UInt32 { .max }
+
+  func isOfVisits(after time: SimTime) -> Bool { asker == Self.visits && at > time }
+
   /// Somebody asks, not in the order of time.
   mutating func note(by asker: UInt32, at time: SimTime) {
     if asker == self.asker {

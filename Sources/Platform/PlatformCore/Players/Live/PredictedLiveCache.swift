@@ -26,6 +26,11 @@ struct PredictedLiveCache {
   /// What was first asked for since the last border.
   private var new: [SegmentKey] = []
 
+  /// In segment durations: the shortest delay that holds visits up, and their download of the late segment.
+  ///
+  /// The download is long, because a whole crowd waits for that segment. A player who is quicker starts the next fetch.
+  private static let lateSegment = (leastDelay: 1.0 / 6, download: 0.5)
+
   /// - Precondition: not everybody who comes before an answer is complete asks the tier above.
   init(_ course: LiveFetchTimes, coalescing: LiveCoalescing = .streamed) {
     precondition(coalescing != .none, "the order of requests would matter to the tiers above")
@@ -45,7 +50,11 @@ struct PredictedLiveCache {
     }
     let stream = course.programme.stream(ofTitle: key.title)
     // Of viewers who are taken one after the other the first one is seldom the first to ask.
-    let askedAt = inTurn || place != nil ? now : firstRequests.expected(key, of: stream, by: now, asker: asker)
+    // The time of visits that a slow fetch has held up is only an upper bound.
+    let isKnown = place.map {
+      !entries.values[$0].first.isOfVisits(after: stream.firstChunkReady(ofSegment: key.segment))
+    }
+    let askedAt = inTurn || isKnown == true ? now : firstRequests.expected(key, of: stream, by: now, asker: asker)
     var first = place.map { entries.values[$0].first } ?? FirstRequest(by: asker, at: now)
     first.note(by: asker, at: now)
     let times = course.times(of: key, askedAt: askedAt)
@@ -53,6 +62,17 @@ struct PredictedLiveCache {
     if place == nil { new.append(key) }
     if let old = stream.dropped(with: key) { entries[old] = nil }
     return (askedAt, times.last ?? now, place == nil)
+  }
+
+  /// Returns when visits request a segment that they want from a time on.
+  ///
+  /// Players load one segment after the other, so a slow fetch also delays the request for the next.
+  func timeOfVisits(asking key: SegmentKey, of stream: LiveStream, from time: SimTime) -> SimTime {
+    let seconds = stream.segmentDuration.seconds
+    guard key.segment > 0, let arrival = entries[key.at(key.segment - 1)]?.times.last,
+      (arrival - time).seconds > Self.lateSegment.leastDelay * seconds
+    else { return time }
+    return arrival + .seconds(Self.lateSegment.download * seconds)
   }
 
   /// When each chunk would be here for a cache below that asks at a time; changes nothing.
