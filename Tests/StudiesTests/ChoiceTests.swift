@@ -56,8 +56,8 @@ struct ChoiceTests {
         2  80GB              $11.70*           -45.6 %
         3  20GB              $21.50           baseline
 
-        * marks the best, and what is not significantly worse. The unchanged scenario was not run, and may
-        be better.
+        * marks the best, and what is not significantly worse. Today's design was not run, and may be
+        better.
 
         """)
   }

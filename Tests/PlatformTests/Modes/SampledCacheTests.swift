@@ -30,11 +30,26 @@ struct SampledCacheTests {
     #expect(try rate(empty, "cdn.edge.disk=\(disk(samples: 15_000 * 22.5))") == 19)
     #expect(try rate(empty, "cdn.edge.disk=\(disk(samples: 29_000))") == 1)
     #expect(
-      try rate(empty, "cdn.edge.disk=8TB", #"cdn.regional={"count": 1, "disk": "\#(disk(samples: 80_000))"}"#) == 5)
+      try rate(empty, "cdn.edge.disk=8TB", #"cdn.regional={"count": 1, "disk": "\#(disk(samples: 110_000))"}"#) == 7)
+    #expect(try rate(empty, "cdn.edge.disk=\(disk(samples: 80_000))") == 3, "the clip has 5 segments")
     #expect(try rate("cdn.edge.disk=8TB", "catalog.titles=10") == 1, "a disk holds no more than the catalog")
     #expect(try rate("cdn.edge.policy=hot-title-placement", "cdn.edge.disk=\(disk(samples: 15_000 * 22.5))") == 19)
     #expect(try rate("cdn.sample_rate=7") == 7)
     #expect(try rate("cdn.sample_rate=7", "fidelity=exact") == 1)
+  }
+
+  @Test("a busy small disk needs 3,000 samples in a cache run of a day, up to a rate of 31")
+  func busyCaches() throws {
+    func rate(samples: Double, _ overrides: String...) throws -> Int {
+      let busy = ["catalog.titles=5000", "fidelity=caches", "duration=2d", "viewers.memberships=1000000"]
+      let disk = try "cdn.edge.disk=\(Int(samples * plan(busy).catalog.meanSegmentBytes))B"
+      let world = try plan(busy + [disk] + overrides)
+      return SegmentSample.rate(scenario: world.scenario, catalog: world.catalog)
+    }
+    #expect(try rate(samples: 36_000) == 11)
+    #expect(try rate(samples: 200_000) == 31)
+    #expect(try rate(samples: 36_000, "duration=3h") == 2)
+    #expect(try rate(samples: 36_000, "viewers.memberships=10") == 2)
   }
 
   @Test("every file has one sample in each run of `rate` segments, and the probe stands for the start before it")

@@ -33,6 +33,8 @@ package struct SegmentSample: Sendable {
   private static let largestAudioFactor = 13
   /// Samples that the smallest cache should have room for.
   package static let leastResident = 15_000.0
+  /// The limits within which scripts/validate/cache-sample finds hit ratios within 0.5 points.
+  private static let busyCaches = (leastResident: 3_000.0, highestRate: 31.0)
 
   init(scenario: Scenario, catalog: Catalog, identity: RunIdentity) {
     rate = Self.rate(scenario: scenario, catalog: catalog)
@@ -65,7 +67,29 @@ package struct SegmentSample: Sendable {
     guard scenario.samplesCaches else { return 1 }
     if let chosen = scenario.cdn.sampleRate { return chosen }
     let room = residentSegments(scenario: scenario, catalog: catalog)
-    return prime(atMost: min(highestRate(scenario: scenario, catalog: catalog), room / leastResident))
+    let allowed = max(room / leastResident, rateOfBusyCaches(room: room, scenario: scenario, catalog: catalog))
+    return rate(atMost: min(highestRate(scenario: scenario, catalog: catalog), allowed), for: catalog)
+  }
+
+  /// The rate of a cache run that only guides a search, whose result a run at the usual rate confirms.
+  package static func rateOfSearch(_ scenario: Scenario, catalog: Catalog) -> Int {
+    let room = residentSegments(scenario: scenario, catalog: catalog)
+    return rate(atMost: min(highestRates.cachesOnly, room / busyCaches.leastResident), for: catalog)
+  }
+
+  /// Skips the period of the segment sizes, at which all samples of a file would have the same size.
+  private static func rate(atMost limit: Double, for catalog: Catalog) -> Int {
+    let rate = prime(atMost: limit)
+    return catalog.encodes[0].table.rows == rate ? prime(atMost: Double(rate - 1)) : rate
+  }
+
+  /// The rate that small disks allow in a cache run of a day or more, whose many turnovers average the errors out.
+  private static func rateOfBusyCaches(room: Double, scenario: Scenario, catalog: Catalog) -> Double {
+    guard scenario.runsCachesOnly, scenario.duration >= .day else { return 1 }
+    let sessions = scenario.sessionsPerDay * PlatformScale(scenario: scenario).keptShare
+    let dailyRequests = sessions * scenario.regularSessionS / catalog.meanSegmentSeconds
+    guard dailyRequests > 0 else { return 1 }
+    return min(busyCaches.highestRate, room / busyCaches.leastResident, dailyRequests / leastSamples.ofRun)
   }
 
   /// The rate of a large cache run that is only one of several repetitions, whose sampling errors average out.

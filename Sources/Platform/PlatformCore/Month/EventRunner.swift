@@ -18,17 +18,8 @@ struct EventRunner {
   let jobs: Int
   let continuation: RunContinuation?
 
-  private struct Inputs: Equatable {
-    let scenario: Scenario
-    let pattern: SegmentPattern
-    let seed: UInt64
-    let replication: UInt64
-  }
-
   /// Equal weekdays share a run, and so do designs that differ only in their caches or prices.
-  private static let recent = RecentValues<Inputs, TrafficAccounts?>(maxCount: 64)
-  /// More players than these are taken only to give each place its least number.
-  private static let mostPlayers = 2_000.0
+  private static let recent = RecentValues<RunInputs, TrafficAccounts?>(maxCount: 64)
 
   /// `nil` if the run was stopped.
   func audience(of first: Occurrence, in scenario: Scenario, keepsGoing: () -> Bool) -> EventAudience? {
@@ -45,19 +36,16 @@ struct EventRunner {
   {
     guard let played = scenario.crowdRun(of: period, with: occurrences) else { return nil }
     let continued = continuation?.accounts(
-      through: period, with: occurrences, rate: sampleRate(of: played.scenario), keepsGoing: keepsGoing)
+      through: period, with: occurrences,
+      rate: CrowdRun.sampleRate(of: played.scenario, pattern: world.pattern, seed: identity.seed),
+      keepsGoing: keepsGoing)
     if continued != nil || !keepsGoing() { return continued }
     return shared(played) { run in
-      var sampled = run
-      sampled.viewers.chosenSampleRate = .number(sampleRate(of: run))
-      var options = RunOptions(jobs: jobs)
-      (options.restarts, options.tolerance) = (false, .infinity)
-      options.purpose.isCutShort = true
-      let platform = try? World(
-        scenario: sampled, pattern: world.pattern, edgeTrace: world.edgeTrace, identity: identity)
-      guard let record = platform?.run(options, keepsGoing: { _ in keepsGoing() }),
-        record.reached == .zero + run.duration
-      else { return nil }
+      let sampled = CrowdRun.sampled(run, pattern: world.pattern, seed: identity.seed)
+      let record = CrowdRun.record(
+        of: sampled, pattern: world.pattern, edgeTrace: world.edgeTrace, identity: identity, jobs: jobs
+      ) { _ in keepsGoing() }
+      guard let record else { return nil }
       return record.accounts(in: ObservationGrid(record.counters.moments, of: sampled))
     }
   }
@@ -66,24 +54,9 @@ struct EventRunner {
 
   /// The accounts of a short run, in the time of the run that is billed.
   private func shared(_ run: EventRun, simulate: (Scenario) -> TrafficAccounts?) -> TrafficAccounts? {
-    let inputs = Inputs(
-      scenario: run.scenario, pattern: world.pattern, seed: world.identity.seed, replication: world.identity.replication
-    )
+    let inputs = RunInputs(run.scenario, world.pattern, identity)
     guard var accounts = Self.recent.value(for: inputs, compute: { simulate(run.scenario) }) else { return nil }
     accounts.periods = accounts.periods.map { $0.later(by: run.start.sinceStart) }
     return accounts
-  }
-
-  private func sampleRate(of scenario: Scenario) -> Int {
-    let forecast = TrafficForecast.shared(scenario: scenario, pattern: world.pattern, seed: world.identity.seed)
-    return Self.sampleRate(for: forecast.rates.map { ($0.max() ?? 0) / forecast.ratePerViewer }, in: scenario)
-  }
-
-  /// - Parameter viewers: the peak at each site.
-  static func sampleRate(for viewers: [Double], in scenario: Scenario) -> Int {
-    let (all, least) = (viewers.reduce(0, +), Double(ViewerSample.leastPlayers))
-    let everyPlace = least * Double(Topology(scenario).places.count)
-    let rate = max(min((viewers.min() ?? 0) / least, all / everyPlace), all / max(Self.mostPlayers, everyPlace))
-    return Int(rate >= 1 ? min(rate, Double(ViewerSettings.highestSampleRate)) : 1)
   }
 }

@@ -47,7 +47,7 @@ package struct ObservationGrid: Sendable {
 
 extension SimTime {
   /// The next multiple of a step.
-  func next(_ step: SimDuration) -> SimTime {
+  package func next(_ step: SimDuration) -> SimTime {
     self + step - .nanoseconds((nanoseconds % step.nanoseconds + step.nanoseconds) % step.nanoseconds)
   }
 }

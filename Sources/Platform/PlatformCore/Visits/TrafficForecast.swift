@@ -2,6 +2,7 @@ import CDNModel
 import NetModel
 import Scenarios
 import SimEngine
+import TextFormats
 
 /// The egress that each site is expected to have, minute by minute, if nothing fails and no link is full.
 ///
@@ -46,9 +47,11 @@ struct TrafficForecast {
 
   private static let recent = RecentValues<Inputs, TrafficForecast>(maxCount: 4)
 
-  /// The forecast of a scenario, which is made once for all its cache settings.
+  /// The forecast of a scenario, which is made once for all its cache settings and viewer sampling rates.
   static func shared(scenario: Scenario, pattern: SegmentPattern, seed: UInt64) -> TrafficForecast {
-    recent.value(for: Inputs(scenario: scenario.withDefaultCaches, pattern: pattern, seed: seed)) {
+    var scenario = scenario
+    scenario.viewers.chosenSampleRate = .number(1)
+    return recent.value(for: Inputs(scenario: scenario.withDefaultCaches, pattern: pattern, seed: seed)) {
       let identity = RunIdentity(seed: seed)
       let catalog = Catalog.shared(scenario: scenario, pattern: pattern, identity: identity)
       return TrafficForecast(

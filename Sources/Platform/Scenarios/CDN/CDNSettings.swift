@@ -90,7 +90,7 @@ public struct CDNSettings: SettingsGroup, Equatable {
         "sample_rate", \.chosenSampleRate, 0...1_000,
         "Except in exact mode, caches see one in this many segments, with disks scaled to match. Use a prime; 1 gives "
           + "exact caches. 0 chooses the largest prime that leaves the smallest disk 15,000 samples: up to 61 (499 in large runs with sampled viewers), or up to "
-          + "997 with \"fidelity\": \"caches\"."
+          + "997 with \"fidelity\": \"caches\". Busy small disks need only 3,000 samples in a cache run."
       )
       .marked(.assumption)
       .clock(

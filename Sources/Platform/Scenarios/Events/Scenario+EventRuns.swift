@@ -61,6 +61,7 @@ extension Scenario {
     guard occurrences.allSatisfy({ period.lowerBound - $0.span.lowerBound <= Self.longestLead }) else { return nil }
     var run = playedRun(of: period, with: occurrences)
     run.scenario = run.scenario.withDefaultCaches.withoutPrices
+    run.scenario.today = nil
     if viewers.recording == nil, liveCycleDays == 1 { run.scenario.weekday = run.scenario.firstEqualWeekday }
     return run.scenario.reasonToPlayEveryone == nil ? run : nil
   }

@@ -46,7 +46,7 @@ extension RankedChoices {
       figures.line(.demand).map { "Demand: \($0)." }, showsBill ? BillText.doubts(figures) : nil,
       results.hasShadows ? "The effect on viewers was not simulated (--shadow)." : nil,
       figures.line(.notModelled).map { "Not modelled: \($0)." }, capacityDoubt,
-      all.contains { !$0.decision.isAgainstScenario } ? "The unchanged scenario was not run, and may be better." : nil,
+      all.contains { !$0.decision.isAgainstScenario } ? "Today's design was not run, and may be better." : nil,
     ]
     return (doubts + all.map(\.oracle)).compactMap(\.self).withoutRepeats
   }

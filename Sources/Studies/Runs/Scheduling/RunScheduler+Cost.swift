@@ -1,14 +1,14 @@
 import Findings
 import Platform
 import Reporting
-import ScenarioFiles
+package import ScenarioFiles
 import Scenarios
 import TextFormats
 
 // The time and the memory that runs are expected to take.
 extension RunScheduler {
   /// Runs that are expected to take less CPU time need no announcement.
-  private static let shortestAnnouncedS = 20.0
+  private static let shortestAnnouncedS = 10.0
 
   /// Prints the expected cost of the runs that are not stored, if they are long.
   ///
@@ -22,6 +22,8 @@ extension RunScheduler {
       let stored = Dictionary(grouping: store?.runs(of: request) ?? [], by: \.source)
       let leaders = Set(request.groups.map(\.[0]))
       for (index, source) in request.sources.enumerated() {
+        // The time of a crowd was announced with its bill.
+        if source.file.purpose.isCrowd { continue }
         let runs = times * (request.numbers.count - stored[index, default: []].count)
         let played = request.played?.source == index ? request.played?.file : nil
         total += runs
@@ -35,6 +37,11 @@ extension RunScheduler {
       }
     }
     Self.announce(title, runs: total, seconds: seconds, gigabytes: gigabytes)
+  }
+
+  /// The same for some runs like that of one scenario.
+  package func announce(_ file: ScenarioFile, runs: Int) throws {
+    try announce(file.scenario.name, [(RunRequest([RunSource(name: "", file: file)]), runs)])
   }
 
   /// Reports why a run restarts and its expected cost, if it is long.

@@ -98,12 +98,8 @@ extension RunScheduler {
         Self.announceRestart(of: file, as: restarted, playing: sample, gigabytes: need)
         return true
       }
-      let shared = try history.map { try $0.batch.take($0.index) { !Interruption.requested } }
-      let world =
-        try shared
-        ?? World(scenario: file.scenario, pattern: file.pattern, edgeTrace: file.edgeTrace, identity: identity)
       var reported = SimTime.zero
-      return world.run(options) { run in
+      func keepsGoing(_ run: RunProgress) -> Bool {
         // Exact mode has millions of windows, so progress is reported in steps of a thousandth.
         if abs(run.time.nanoseconds - reported.nanoseconds) >= run.end.nanoseconds / 1_000 {
           reported = run.time
@@ -111,6 +107,18 @@ extension RunScheduler {
         }
         return !Interruption.requested
       }
+      if file.purpose.isCrowd,
+        let record = CrowdRun.record(
+          of: file.scenario, pattern: file.pattern, edgeTrace: file.edgeTrace, identity: identity, jobs: options.jobs,
+          keepsGoing: keepsGoing)
+      {
+        return record
+      }
+      let shared = try history.map { try $0.batch.take($0.index) { !Interruption.requested } }
+      let world =
+        try shared
+        ?? World(scenario: file.scenario, pattern: file.pattern, edgeTrace: file.edgeTrace, identity: identity)
+      return world.run(options, keepsGoing: keepsGoing)
     }
     return try memory.lending(try file.memory()) { reservation in
       let record = try simulate(in: reservation)

@@ -16,7 +16,7 @@ extension TableSchema {
       .integer("rank", "The position in the ranking, from 1."),
       .text("configuration", "The varied keys with their values."),
       .integer("is_baseline", "1 for the design that compare.csv takes differences from."),
-      .integer("is_scenario", "1 for the unchanged scenario."),
+      .integer("is_scenario", "1 for today's design."),
       .integer("is_contender", "1 for the best design, and for those that are not significantly worse."),
       .text("ranked_by", "The metric that decides on the order."),
       .text("objection", "Why the design is not recommended."),
@@ -94,7 +94,7 @@ extension TableSchema {
 
   package static let extraRuns = TableSchema(
     "recommendation_runs", "the metrics of the extra runs behind a recommendation",
-    notes: "These are repetitions of the finalists, stress tests, and the unchanged scenario if it was not compared.",
+    notes: "These are repetitions of the finalists, stress tests, and today's design if it was not compared.",
     fields: runKey + ofExtraRun + metricValue
       + [Field.integer("subsample", "If it is set, the value is the deviation of this subsample.")])
 
@@ -146,8 +146,8 @@ extension TableSchema {
       .text("worst_phase", "Whether the worst peak comes in the outage, or at the return of the failed site."),
       .number("add_servers", "The servers to add."),
       .number("add_disk_bytes", "The disk space to add, for the limit on writes."),
-      .number("add_investment", "The purchase price of all additions.", unit: "$"),
-      .number("add_total_cost_per_month", "The monthly cost of all additions."),
+      .number("add_investment", "The purchase price of all upgrades.", unit: "$"),
+      .number("add_total_cost_per_month", "The monthly cost of all upgrades."),
       .number("needed_gbps", "The capacity at which the worst peak meets the target."),
     ])
 

@@ -58,6 +58,7 @@ package struct GapExplanation: Sendable {
     let files = [study.file] + changes.map(\.1)
     var request = RunRequest(files.map { RunSource(name: "trial", file: $0) }, numbers: study.numbers.prefix(1))
     request.hasSeries = false
+    try scheduler.announce("trial runs", [(request, 1)])
     let found = try scheduler.run(request, title: "trial runs").map(\.first)
     func values(_ run: Replication?) -> [Double] { rows.map { run?.value($0.figure.metric) ?? .nan } }
     let base = values(found[0])

@@ -32,7 +32,7 @@ struct FollowUpStudy {
 
   /// - Parameter references: the unchanged scenarios that are not among the configurations.
   mutating func run(references: [Configuration]) throws {
-    try simulate(references.map { try add(reference: $0) }, 0..<study.replications, for: "the unchanged scenario")
+    try simulate(references.map { try add(reference: $0) }, 0..<study.replications, for: "today's design")
     if study.mayRepeat || study.replications > 1 { try runShapes() }
     if study.repeatsFinalists { try repeatFinalists() }
     if study.stresses { try stressFinalists() }
@@ -76,7 +76,9 @@ struct FollowUpStudy {
       for (shape, matched) in shapes {
         do {
           let shaped = try finalists.map { $0.with(try $0.file.with(shape.overrides(matched, for: $0.file.scenario))) }
-          try simulate(shaped, 0..<study.replications, under: shape.stress, for: "a \(shape.stress.words.label)")
+          try simulate(
+            shaped, 0..<study.replications, under: shape.stress, for: "a \(shape.stress.words.label)",
+            leader: Self.leader(of: decision))
         } catch let error as InputError {
           warn(of: error, in: "a \(shape.stress.words.label)")
         }
@@ -94,8 +96,8 @@ struct FollowUpStudy {
     var tried: Set<String> = []
     // A second round is needed only if the best finalists exceed a limit with the other catalogs.
     while true {
-      let names = decisions.filter { !$0.isSettled && $0.shapes == nil && !$0.firstRanking.isSame }
-        .flatMap { $0.finalists.map($0.name) }.filter { tried.insert($0).inserted }
+      let open = decisions.filter { !$0.isSettled && $0.shapes == nil && !$0.firstRanking.isSame }
+      let names = open.flatMap { $0.finalists.map($0.name) }.filter { tried.insert($0).inserted }
       if names.isEmpty { return }
       let finalists = names.compactMap { known[$0] }
       let rate = coarserRate(for: finalists.map(\.file))
@@ -106,7 +108,9 @@ struct FollowUpStudy {
             $0.cdn.chosenSampleRate = rate ?? $0.cdn.chosenSampleRate
           })
       }
-      try simulate(redrawn, study.replications..<Decision.finalistReplications, for: "other catalogs")
+      try simulate(
+        redrawn, study.replications..<Decision.finalistReplications, for: "other catalogs",
+        leader: open.count == 1 ? Self.leader(of: open[0]) : nil)
     }
   }
 
@@ -213,8 +217,17 @@ struct FollowUpStudy {
     WarningLog.post(RunWarning("extra-runs", "the recommendation lacks runs of \(purpose): \(error)"))
   }
 
+  /// The values of the design that would be recommended now, short enough for the progress line.
+  private static func leader(of decision: Decision) -> String? {
+    decision.winner.map { winner in
+      let values = decision.candidates.configurations[winner].settings.map(\.1).joined(separator: ", ")
+      return (values.isEmpty ? decision.name(winner) : values).shortened(to: 28)
+    }
+  }
+
   private mutating func simulate(
-    _ configurations: [Configuration], _ numbers: Range<Int>, under stress: Stress? = nil, for purpose: String
+    _ configurations: [Configuration], _ numbers: Range<Int>, under stress: Stress? = nil, for purpose: String,
+    leader: String? = nil
   ) throws {
     for isUnpaired in [false, true] {
       let wanted = configurations.filter { unpaired.contains($0.name) == isUnpaired }
@@ -224,7 +237,7 @@ struct FollowUpStudy {
         let paired = PairedRuns(sampled, numbers: numbers, areExtra: true, engine: study.engine)
         try paired.check()
         study.beginPhase(purpose)
-        let runs = try paired.run(on: scheduler, title: purpose)
+        let runs = try paired.run(on: scheduler, title: (leader.map { "\($0) leads so far; " } ?? "") + purpose)
         guard runs[0].count == numbers.count else { throw Interrupted() }
         if let failure = runs.joined().compactMap(\.failure).first { throw PolicyFailure(failure) }
         for (source, runs) in zip(paired.request.sources, runs) {

@@ -20,6 +20,8 @@ package struct PolicyComparison {
   private static let mostRepeatedSessions = 1e7
   /// A cache has warmed up when it has been asked for so many times its content.
   private static let turnovers = 20.0
+  /// Caches that warm up within two hours get one day of warm-up instead of three.
+  private static let quickWarmingDays = 2.0 / 24
 
   /// `nil` if the platform has no cache of its own for on-demand titles.
   package init?(_ file: ScenarioFile) {
@@ -67,7 +69,12 @@ package struct PolicyComparison {
     let disk = edge.ownsSites ? edge.typicalDiskBytes : scenario.cdn.shield?.cache.diskBytes ?? 0
     let held = min(Double(disk) / catalog.meanSegmentBytes, Double(catalog.segmentCount))
     let daily = scenario.sessionsPerDay / Double(edge.sites) * scenario.regularSessionS / catalog.meanSegmentSeconds
-    let warmup = min(49, max(3, turnovers * held / max(1, daily))).rounded(.up)
+    let warming = turnovers * held / max(1, daily)
+    // One day measures only one weekday, and says nothing about larger caches above the edge.
+    let isQuick =
+      warming < quickWarmingDays && Set(scenario.viewers.weekly).count == 1
+      && scenario.cdn.regional == nil && scenario.cdn.shield == nil
+    let warmup = min(49, max(isQuick ? 1 : 3, warming)).rounded(.up)
     let needed = warmup < 7 ? 2 * warmup : 7 + 7 * (warmup / 7).rounded(.up)
     let recorded = RecordedPeriod(scenario).map { ($0.lengthS - $0.run.lowerBound) / 86_400 } ?? 0
     return Int(min(365, max(needed, recorded.rounded(.down), (scenario.duration / .day).rounded(.down))))

@@ -100,6 +100,7 @@ extension FindStudy {
     let answer = try Self.search(values, promise: promise, from: ownValue, shares: values.map(range.share)) { value in
       let source = RunSource(name: "\(path)=\(value)", file: try file(value))
       let request = RunRequest([source], numbers: 0..<replications)
+      if runs.isEmpty { try scheduler.announce(file.scenario.name, [(request, mostTrials)]) }
       var found = try scheduler.run(
         request, title: "\(file.scenario.name), value \(runs.count + 1) of at most \(mostTrials)")[0]
       if runs.isEmpty { try found[0].check([promise.metric]) }

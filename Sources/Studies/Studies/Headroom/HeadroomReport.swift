@@ -126,7 +126,7 @@ package struct HeadroomReport {
       (rate: rate, use: rate / (link.capacity + (study.plan.order(.link, at: link)?.amount ?? 0)))
     }
     let highest = DisplayNumber.percent(enlarged.reduce(0) { max($0, $1.use) }, decimals: 0)
-    let added = portCount > 0 ? "; with the additions, the busiest link is at \(highest)" : ""
+    let added = portCount > 0 ? "; with the upgrades, the busiest link is at \(highest)" : ""
     let short = enlarged.filter { $0.use > study.target }
     guard let most = short.map(\.rate).max() else { return today + added }
     let needing = short.count == 1 ? "1 link needs" : "\(short.count) links need up to"
@@ -172,7 +172,7 @@ package struct HeadroomReport {
         + "\(DisplayNumber.duration((study.simulated.duration - start).seconds)). A worst peak is the demand if no link were too small.",
       "Disks are sized only for their drive_writes_per_day.",
       !study.simulated.events.isEmpty ? "Each event is measured in full, on its own weekday." : nil,
-      scenario.failures.isEmpty ? nil : "The additions are not sized for the scenario's own failures.",
+      scenario.failures.isEmpty ? nil : "The upgrades are not sized for the scenario's own failures.",
     ].compactMap(\.self)
   }
 
@@ -263,7 +263,7 @@ package struct HeadroomReport {
     screen.table(table(links.prefix(count)), continues: isVerbose)
     if links.count > count { screen.paragraph("... and \(links.count - count) more in \(HeadroomStudy.linksName)") }
     screen.gap()
-    let overrides = short.isEmpty ? [] : ["\(HeadroomStudy.overridesName) has the additions as --set options."]
+    let overrides = short.isEmpty ? [] : ["\(HeadroomStudy.overridesName) has the upgrades as --set options."]
     screen.paragraph(([Self.units] + overrides + doubts + (isVerbose ? method : [])).joined(separator: " "))
     for line in study.warnings.lines() { screen.paragraph(line, hanging: 2) }
     return screen
@@ -294,7 +294,7 @@ package struct HeadroomReport {
       figures.append((Self.gbps(study.failures.map(\.overflow).max() ?? 0), "most overflow to a vendor today"))
     }
     var files = DataPackage.simulation.links(to: directory.contains)
-    files.insert((HeadroomStudy.overridesName, "the additions as --set options, to try them in a run"), at: 2)
+    files.insert((HeadroomStudy.overridesName, "the upgrades as --set options, to try them in a run"), at: 2)
     var page = ReportPage(
       title: headline,
       subtitle: subtitle + ".",

@@ -71,6 +71,7 @@ package struct ExportStudy {
     }
     var everyone = file.viewerSample
     everyone.playEveryone(because: .export)
+    try scheduler.announce(file.playing(everyone), runs: 1)
     let record = try scheduler.record(of: file.playing(everyone), exporting: sites)
     let summary = try PlatformResults(record).summary
     return try outputs.flatMap { site, name, output in

@@ -9,7 +9,7 @@ extension PopularityShape {
   /// The shape with the stated hit ratio and the traffic of a run; `nil` if there is none.
   ///
   /// A stored one stays if it fits.
-  func solve(like matched: TodayRun, run: (ScenarioFile) throws -> TodayRun) throws -> MatchedShape? {
+  func solve(like matched: TodayRun, run: (ScenarioFile, _ isCoarse: Bool) throws -> TodayRun) throws -> MatchedShape? {
     let scenario = matched.file.scenario
     guard let stated = scenario.today?.byteHitRatio else { return nil }
     var shape = stored(in: scenario) ?? guess(for: scenario, hitRatio: stated)
@@ -17,10 +17,10 @@ extension PopularityShape {
     var best: (shape: MatchedShape, misfit: Double)?
     for number in 0..<10 {
       guard let file = try? matched.file.with(overrides(shape, for: scenario)) else { return nil }
-      let found = try run(file)
+      let found = try run(file, number == 0 && stored(in: scenario) == nil)
       let hitMisfit = abs(found[.byteHitRatio] - stated) / StatedFigure.Kind.byteHitRatio.tolerance
       let misfit = max(hitMisfit, abs(found[.traffic] / matched[.traffic] - 1) / Self.trafficTolerance)
-      if misfit <= best?.misfit ?? 1 { best = (shape, misfit) }
+      if !found.isCoarse, misfit <= best?.misfit ?? 1 { best = (shape, misfit) }
       if let best, best.misfit <= 0.4 || number >= 3 || shape == stored(in: scenario) { break }
       if hitMisfit > 0.3 { search.step(error: SecantSearch.error(ofHitRatio: found[.byteHitRatio], against: stated)) }
       if search.isStuck, hitMisfit > 1 { break }

@@ -21,6 +21,8 @@ package struct TodayFit {
   private let isUnchanged: Bool
   private let earlyWarnings: [RunWarning]
 
+  /// The announced number of runs; the search decides the real one.
+  private static let typicalRuns = 9
   /// The warnings that something other than the disk evicts.
   private static let codesOfOtherEvictions = ["nginx-inactive", "nginx-keys-zone"]
 
@@ -31,6 +33,13 @@ package struct TodayFit {
       return ScenarioOverride.cacheRun(days: PolicyComparison.days(for: file))
     }
     return [ScenarioOverride(path: "fidelity", value: "caches", origin: "--set fidelity=caches")]
+  }
+
+  /// The same run with a coarser sample of its caches; `nil` if the user has chosen the rate, or none is coarser.
+  private static func coarse(_ file: ScenarioFile) -> ScenarioFile? {
+    let rate = SegmentSample.rateOfSearch(file.scenario, catalog: file.catalog)
+    guard let usual = file.automaticSampleRate, rate > usual else { return nil }
+    return file.changed { $0.cdn.chosenSampleRate = rate }
   }
 
   /// Whether a file is meant as a scenario, even a faulty one, and not as a log or an export.
@@ -54,11 +63,15 @@ package struct TodayFit {
     try OpenedFiles.checkWritable(output)
     let targets = try TodayTargets(file)
     var count = 0
-    func run(_ file: ScenarioFile, onDaysOf other: ScenarioFile? = nil) throws -> TodayRun {
+    func run(_ file: ScenarioFile, onDaysOf other: ScenarioFile? = nil, isCoarse: Bool = false) throws -> TodayRun {
       defer { count += 1 }
       let cacheRun = file.scenario.runsCachesOnly ? file : try file.with(Self.comparedDays(of: other ?? file))
-      let results = try scheduler.results(of: cacheRun, title: "matching today, run \(count + 1)")
-      return TodayRun(file: file, usage: results.monthUsage, replication: Replication(results))
+      if count == 0 { try scheduler.announce(cacheRun, runs: Self.typicalRuns) }
+      let coarse = isCoarse ? Self.coarse(cacheRun) : nil
+      let results = try scheduler.results(of: coarse ?? cacheRun, title: "matching today, run \(count + 1)")
+      return TodayRun(
+        file: file, usage: results.monthUsage, replication: Replication(results, hasSeries: false),
+        isCoarse: coarse != nil)
     }
     (self.targets, self.output, before) = (targets, output, try run(file))
     earlyWarnings = before.replication.warnings.filter { Self.codesOfOtherEvictions.contains($0.code) }
@@ -70,12 +83,12 @@ package struct TodayFit {
     }
     var search = TodaySearch(from: .init(text: original, run: before), to: targets)
     matched = try search.solve {
-      try run(ScenarioFile(JSONText(lenient: $0.bytes, source: path), overrides: [], inputs: inputs))
+      try run(ScenarioFile(JSONText(lenient: $0.bytes, source: path), overrides: [], inputs: inputs), isCoarse: $1)
     }
     var text = matched.text
     for shape in PopularityShape.allCases where targets.ofExponent != nil {
       let base = matched.run
-      let solved = try shape.solve(like: base) { try run($0, onDaysOf: base.file) }
+      let solved = try shape.solve(like: base) { try run($0, onDaysOf: base.file, isCoarse: $1) }
       shapes.append(solved)
       guard solved != shape.stored(in: file.scenario) else { continue }
       text.set("today.\(shape.rawValue)", to: solved.map(MatchedShape.settings.resolved) ?? .null)

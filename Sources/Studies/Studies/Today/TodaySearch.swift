@@ -12,6 +12,8 @@ struct TodayRun {
   let file: ScenarioFile
   let usage: Usage
   let replication: Replication
+  /// Whether its caches had a coarser sample than usual, so that it guides the search but cannot end it.
+  let isCoarse: Bool
 
   subscript(kind: StatedFigure.Kind) -> Double { replication.value(kind.metric) ?? .nan }
 }
@@ -39,6 +41,8 @@ struct TodaySearch {
   private var wasSettled = false
 
   private static let mostRuns = 24
+  /// The first runs are coarse while a figure is further off than so many tolerances.
+  private static let coarse = (mostRuns: 4, misfit: 2.0)
   private static let sessionRange = 1e-6...1_000
 
   init(from original: Candidate, to targets: TodayTargets) {
@@ -59,14 +63,16 @@ struct TodaySearch {
   /// The original if it already matches.
   ///
   /// - Throws: `InputError` for figures that no setting reaches.
-  mutating func solve(run: (ScenarioText) throws -> TodayRun) throws -> Candidate {
+  mutating func solve(run: (ScenarioText, _ isCoarse: Bool) throws -> TodayRun) throws -> Candidate {
     var (best, last) = (original, original)
     if worst(best.run).misfit <= 1 { return best }
     for number in 1...Self.mostRuns {
       try step(after: last.run)
       let (text, changes) = written()
-      if text == last.text { break }
-      last = Candidate(text: text, changes: changes, run: try run(text))
+      if text == last.text, !last.run.isCoarse { break }
+      let isFar = number <= Self.coarse.mostRuns && text != last.text && worst(last.run).misfit > Self.coarse.misfit
+      last = Candidate(text: text, changes: changes, run: try run(text, isFar))
+      if last.run.isCoarse { continue }
       if worst(last.run).misfit < worst(best.run).misfit { best = last }
       // It aims well inside the tolerance, so that other seeds match too, but a noisy service gets only so close.
       if worst(best.run).misfit <= (number < 6 ? 0.4 : number < 9 ? 0.7 : 1) { break }

@@ -31,9 +31,9 @@ struct PlayedPeriod {
   ///   - events: those that the change adds; without any, the month's busiest hour is played.
   ///   - changed: the cache run with the change.
   init(of events: [Occurrence], sides: [Scenario], changed: Replication) {
-    let (load, calendar) = (MonthLoad(changed), sides[1].calendar)
+    let load = MonthLoad(changed)
     let demand = load.series()
-    func clock(_ time: SimTime) -> Substring { calendar.dayAndTime(atSeconds: time.seconds).time.prefix(5) }
+    func clock(_ time: SimTime) -> Substring { Self.clock(time, in: sides[1]) }
     let spans = events.map { Self.playedSpan(of: $0, in: sides[1], load) }
     let peak = load.busiestStart(for: Self.hour) ?? .zero + sides[1].warmup
     let worst = spans.max { Self.peak(of: demand, in: $0) < Self.peak(of: demand, in: $1) } ?? peak..<peak + Self.hour
@@ -51,6 +51,11 @@ struct PlayedPeriod {
     let isWhole = !events.isEmpty && events.allSatisfy { $0.span.clamped(to: measured) == $0.span }
     let isHour = measured.seconds <= (Self.hour + Self.margin).seconds
     part = isWhole ? nil : isHour ? "in \(events.count == 1 ? "its" : "the") busiest hour" : "from \(time)"
+  }
+
+  /// The hours and minutes of a time.
+  static func clock(_ time: SimTime, in scenario: Scenario) -> Substring {
+    scenario.calendar.dayAndTime(atSeconds: time.seconds).time.prefix(5)
   }
 
   private static func peak(of demand: RateSeries, in span: Range<SimTime>) -> Double {
@@ -78,7 +83,7 @@ struct PlayedPeriod {
   }
 
   /// The events of a side in a period, each once.
-  private static func occurrences(of scenario: Scenario, in period: Range<SimTime>) -> [Occurrence] {
+  static func occurrences(of scenario: Scenario, in period: Range<SimTime>) -> [Occurrence] {
     (scenario.occurrences + scenario.regularOccurrences(in: period)).reduce(into: []) { found, next in
       if next.span.overlaps(period), !found.contains(where: { $0.event.isSame(as: next.event) }) { found.append(next) }
     }

@@ -36,10 +36,16 @@ extension WhatIfStudy {
     if let plugin = sides.lazy.compactMap(\.scenario.pluginSetting).first {
       return answer.remarks.append("Players cannot be simulated with \(plugin).")
     }
-    let period = PlayedPeriod(of: events, sides: sides.map(\.scenario), changed: cacheRuns[1])
     let changesCaches = answer.changesCaches || keys.contains { Feature.of(key: $0)?.keepsRequests == true }
     let hasFullLink = cacheRuns.contains(where: Self.overloadsUpstream)
     let budget = playCommand == nil ? .infinity : Self.mostCacheRuns * Self.seconds(sides[0])
+    if !changesCaches, !hasFullLink, let crowd = BilledCrowd(events, sides: sides, cacheRuns: cacheRuns),
+      Self.seconds(crowd.files[0]) <= budget
+    {
+      answer.played = try difference(of: crowd.files, time: crowd.time, part: nil, on: scheduler)
+      return
+    }
+    let period = PlayedPeriod(of: events, sides: sides.map(\.scenario), changed: cacheRuns[1])
     func affordable(hasHistory: Bool) -> [ScenarioFile]? {
       for players in Self.sampleSizes {
         let files = Self.paired(
@@ -47,9 +53,10 @@ extension WhatIfStudy {
             let file = period.scenario(of: side, after: run, players: players, hasHistory: hasHistory)
             return changesCaches ? file.changed(Self.removePrefill) : file
           }, leastRate: changesCaches && events.isEmpty ? Self.leastSampledRate : 1)
-        // With live viewers, a full upstream link makes the run play everyone.
+        // A full upstream link that gets no fetch rate makes the run play everyone.
         let times = files.map {
-          Self.seconds($0) * Double(hasHistory && hasFullLink && $0.scenario.hasLiveViewers ? $0.viewerSampleRate : 1)
+          Self.seconds($0)
+            * Double(hasHistory && hasFullLink && !$0.scenario.slowsVisitsOnFullLinks ? $0.viewerSampleRate : 1)
         }
         if times.reduce(0, +) <= budget { return files }
       }
@@ -62,15 +69,21 @@ extension WhatIfStudy {
       if files != nil { answer.remarks.append("These players had ample upstream links, so viewers may fare worse.") }
     }
     guard let files else { return }
+    answer.played = try difference(of: files, time: period.time, part: period.part, on: scheduler)
+    answer.remarks += period.remarks
+  }
+
+  private func difference(of files: [ScenarioFile], time: String, part: String?, on scheduler: RunScheduler) throws
+    -> PlayedDifference
+  {
     let runs = try Self.run(zip(Self.names, files).map { RunSource(name: "\($0), played", file: $1) }, on: scheduler)
     let liveShares = files.map { file in
       let live = ViewerSample.expectedLive(file.scenario).sessions
       return live / max(1, live + ViewerSample.expectedSessions(file.scenario))
     }
-    answer.played = PlayedDifference(
-      RunDifference(results(of: runs)), time: period.time, part: period.part,
+    return PlayedDifference(
+      RunDifference(results(of: runs)), time: time, part: part,
       hasLikeAudiences: abs(liveShares[0] - liveShares[1]) <= Self.likeLiveShares)
-    answer.remarks += period.remarks
   }
 
   private static func overloadsUpstream(_ run: Replication) -> Bool {

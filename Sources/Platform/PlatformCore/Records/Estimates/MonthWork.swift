@@ -29,7 +29,7 @@ package struct MonthWork {
       // Weekdays with equal demand share a run.
       let days = MonthPlan.weekdayWeights(every: first.event.every).count { $0 > 0 }
       let runs = max(isPlayedInRun ? 0 : 1, min(days, Set(scenario.viewers.weekly).count))
-      let players = viewers.reduce(0, +) / Double(EventRunner.sampleRate(for: viewers, in: scenario))
+      let players = viewers.reduce(0, +) / Double(CrowdRun.sampleRate(for: viewers, in: scenario))
       let seconds = Double(runs) * players * first.span.seconds
       played.segments += seconds / channel.segment.seconds
       played.pieces += seconds / channel.piece.seconds
