@@ -1,5 +1,6 @@
 import CDNModel
 package import Findings
+import Glibc
 package import Platform
 import Reporting
 package import ScenarioFiles
@@ -99,11 +100,13 @@ extension RunScheduler {
         return true
       }
       var reported = SimTime.zero
+      // Counting the events visits every site, and only a terminal shows them.
+      let countsEvents = !isQuiet && isatty(STDERR_FILENO) == 1
       func keepsGoing(_ run: RunProgress) -> Bool {
         // Exact mode has millions of windows, so progress is reported in steps of a thousandth.
         if abs(run.time.nanoseconds - reported.nanoseconds) >= run.end.nanoseconds / 1_000 {
           reported = run.time
-          progress(run.time.sinceStart / run.end.sinceStart, run.events())
+          progress(run.time.sinceStart / run.end.sinceStart, countsEvents ? run.events() : nil)
         }
         return !Interruption.requested
       }
