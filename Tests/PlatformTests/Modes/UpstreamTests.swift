@@ -63,8 +63,12 @@ struct UpstreamTests {
 
   @Test("with session keys, a full link makes the run play everyone", .long)
   func slowTierSessionKeys() throws {
-    let overrides = [Self.narrowOrigin, "cdn.edge.session_keys.token=0.1"]
-    #expect(try run(overrides).value("edge_bytes") == run(overrides + ["fidelity=exact"]).value("edge_bytes"))
+    let overrides = ["viewers.sample_rate=3", Self.narrowOrigin, "cdn.edge.session_keys.token=0.1"]
+    let world = try World(
+      scenario: TestPlatform.scenario(Self.platform + overrides), pattern: TestPlatform.pattern,
+      identity: RunIdentity(seed: 1))
+    let record = world.run(jobs: 1)
+    #expect(record.viewerSample.sampledSites == 0 && record.reached == .seconds(480))
   }
 
   @Test("an origin that is down sends nothing")

@@ -38,10 +38,13 @@ struct LiveVisitTests {
 
   @Test("behind a slow origin, they fetch no segment ahead of the players who wait for the one before", .long)
   func slowTierSlowOrigin() throws {
-    let slow = ["duration=25min", "cdn.origin.service=1700ms", "player.abr=media3"]
-    let (whole, sampled) = (try run(slow), try run(slow + ["viewers.sample_rate=5"]))
-    #expect(whole.value("rebuffer_ratio") > 0.005)
-    #expect(abs(sampled.value("rebuffer_ratio") / whole.value("rebuffer_ratio") - 1) < 0.25)
+    func rebufferingRatio(firstByte: String) throws -> Double {
+      let slow = ["duration=25min", "cdn.origin.service=\(firstByte)", "player.abr=media3"]
+      return try run(slow + ["viewers.sample_rate=5"]).value("rebuffer_ratio") / run(slow).value("rebuffer_ratio")
+    }
+    #expect(try abs(rebufferingRatio(firstByte: "1700ms") - 1) < 0.25)
+    // Behind an origin that is slower than the stream, the sample errs on the high side (docs/validation.md).
+    #expect(try rebufferingRatio(firstByte: "2500ms") > 0.75)
   }
 
   @Test("on a busy link they follow the players, with any number of threads", .long)
