@@ -220,7 +220,8 @@ struct FollowUpStudy {
   /// The values of the design that would be recommended now, short enough for the progress line.
   private static func leader(of decision: Decision) -> String? {
     decision.winner.map { winner in
-      let values = decision.candidates.configurations[winner].settings.map(\.1).joined(separator: ", ")
+      let values = decision.candidates.configurations[winner].settings
+        .map { "\($0.0.split(separator: ".").last ?? "")=\($0.1)" }.joined(separator: ", ")
       return (values.isEmpty ? decision.name(winner) : values).shortened(to: 28)
     }
   }

@@ -50,18 +50,18 @@ final class FetchRoute: @unchecked Sendable {
   /// The furthest segment that visits have requested of each file of a premiere.
   private var premiereFronts = SegmentTable<Int>()
 
-  init(place: Int, of platform: Assembly) {
-    let middle = platform.caches.middle
-    caches = Array(sequence(first: platform.caches.edges[place], next: \.parent))
+  init(place: Int, in hierarchy: CacheHierarchy, of plan: WorldPlan) {
+    let middle = hierarchy.middle
+    caches = Array(sequence(first: hierarchy.edges[place], next: \.parent))
     links = caches.map { cache in middle.firstIndex { $0 === cache.parent } ?? middle.count }
     catalog = caches[0].catalog
     sample = caches[0].sample
-    let numbers = [place] + links.dropLast().map { platform.plan.topology.middle[$0] }
+    let numbers = [place] + links.dropLast().map { plan.topology.middle[$0] }
     for (hop, number) in numbers.enumerated() {
-      latencies[hop + 1] = latencies[hop] + 2 * platform.plan.latency(above: number).seconds
+      latencies[hop + 1] = latencies[hop] + 2 * plan.latency(above: number).seconds
     }
     for (tier, cache) in caches.enumerated() { latencies[tier] += cache.diskLatency.seconds }
-    latencies[caches.count] += platform.scenario.cdn.origin.service.seconds
+    latencies[caches.count] += plan.scenario.cdn.origin.service.seconds
   }
 
   /// Whether segments from a source are slow or fail in this window.

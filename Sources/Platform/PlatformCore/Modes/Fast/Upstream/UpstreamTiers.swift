@@ -46,7 +46,7 @@ final class UpstreamTiers {
     let scenario = platform.scenario
     (self.platform, self.jobs) = (platform, jobs)
     sites = platform.sites + platform.providers
-    let routes = sites.indices.map { FetchRoute(place: $0, of: platform) }
+    let routes = sites.indices.map { FetchRoute(place: $0, in: platform.caches, of: platform.plan) }
     let rules = SlowedVisit.Rules(scenario, profile: platform.plan.profile)
     (self.routes, self.rules) = (routes, rules)
     let rates = platform.middle.map { _ in Double(scenario.network.fetchBitsPerSecond) }
