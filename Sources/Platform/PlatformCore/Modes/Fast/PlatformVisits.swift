@@ -35,7 +35,9 @@ final class PlatformVisits {
     self.platform = platform
     self.options = options
     places = sites.map { _ in PlaceState() }
-    upstream = UpstreamTiers(platform, playing: sample, jobs: options.jobs)
+    upstream = UpstreamTiers(
+      platform.plan, caches: platform.caches, sites: sites, middle: platform.middle, origin: platform.origin,
+      capacities: platform.upstreamLinks, playing: sample, jobs: options.jobs)
     let counted = CountedLoad(sampleRate: platform.caches.edges[0].sample.rate)
     loads = platform.upstreamLinks.map { (counted, $0) }
     atOrigin = zip(platform.providers, platform.scenario.providerPoints).filter(\.1.isOrigin).map(\.0)

@@ -9,7 +9,9 @@ import SimEngine
 ///       '--> visits that miss there are slowed --> trials fit one fetch rate to each full link
 ///              --> slowed visits and players wait for their misses at that rate
 final class UpstreamTiers {
-  private let platform: Assembly
+  private let caches: CacheHierarchy
+  private let middle: [MidTierPartition]
+  private let origin: Origin
   private let jobs: Int
   /// Edge sites, then providers.
   private let sites: [EdgeSite]
@@ -42,15 +44,21 @@ final class UpstreamTiers {
   /// The time in which the hit ratio of an empty cache rises fast.
   private static let warming = SimDuration.seconds(300)
 
-  init(_ platform: Assembly, playing sample: ViewerSample, jobs: Int) {
-    let scenario = platform.scenario
-    (self.platform, self.jobs) = (platform, jobs)
-    sites = platform.sites + platform.providers
-    let routes = sites.indices.map { FetchRoute(place: $0, in: platform.caches, of: platform.plan) }
-    let rules = SlowedVisit.Rules(scenario, profile: platform.plan.profile)
+  init(
+    _ plan: WorldPlan, caches: CacheHierarchy, sites: [EdgeSite], middle: [MidTierPartition], origin: Origin,
+    capacities: [CapacitySchedule], playing sample: ViewerSample, jobs: Int
+  ) {
+    let scenario = plan.scenario
+    self.caches = caches
+    self.sites = sites
+    self.middle = middle
+    self.origin = origin
+    self.jobs = jobs
+    let routes = sites.indices.map { FetchRoute(place: $0, in: caches, of: plan) }
+    let rules = SlowedVisit.Rules(scenario, profile: plan.profile)
     (self.routes, self.rules) = (routes, rules)
-    let rates = platform.middle.map { _ in Double(scenario.network.fetchBitsPerSecond) }
-    links = zip(platform.upstreamLinks, rates + [scenario.originFetchRate.bitsPerSecond]).map(SampledUpstreamLink.init)
+    let rates = middle.map { _ in Double(scenario.network.fetchBitsPerSecond) }
+    links = zip(capacities, rates + [scenario.originFetchRate.bitsPerSecond]).map(SampledUpstreamLink.init)
     slowed = sites.compactMap { $0.state.visits }.map {
       SlowedVisits($0, routes: routes, rules: rules, links: rates.count + 1)
     }
@@ -144,7 +152,7 @@ final class UpstreamTiers {
     }
     guard fitsRates else { return }
     let rate = Double(routes[0].sample.rate)
-    for (index, tally) in platform.caches.upstreamTallies.enumerated() {
+    for (index, tally) in caches.upstreamTallies.enumerated() {
       links[index].end(
         window, total: Double(tally.requestedBytes - tally[.unsentBytes]) * rate,
         predicted: links[index].isWatched && !originFails ? fetchedBytes(on: index) : nil,
@@ -262,8 +270,8 @@ final class UpstreamTiers {
         cache.path.setRates(route.links[tier...].map { BitRate(bitsPerSecond: rate(of: $0)) })
       }
     }
-    for (tier, link) in zip(platform.middle, links) { tier.state.beginWindow(on: link) }
-    platform.origin.state.beginWindow(on: links[links.count - 1])
+    for (tier, link) in zip(middle, links) { tier.state.beginWindow(on: link) }
+    origin.state.beginWindow(on: links[links.count - 1])
   }
 }
 
