@@ -20,6 +20,7 @@ extension PlatformResults {
     for provider in playedProviders where provider.sampling.hasFewPlayers {
       let span = ViewerSampleSpan(rate: provider.sampling.rate, sites: [], providers: [provider.sampling])
       rows += Metrics.viewerSample.rows(of: span, entity: provider.name, in: .eachSummary)
+        .filter { $0.metric == Metrics.viewerSample.fewPlayers.name }
     }
     for (site, found) in zip(playedSites[ownSites], each) {
       rows += Metrics.viewerSample.rows(
