@@ -1,3 +1,5 @@
+import TextFormats
+
 /// Knuth's linear congruential generator of MMIX (The Art of Computer Programming 2, section 3.3.4).
 ///
 /// Its low bits have short periods: bit k repeats after 2^(k+1) draws. libCacheSim draws hash buckets with them, so the
@@ -107,7 +109,7 @@ struct HashedResidents<Payload: BitwiseCopyable & Sendable>: ~Copyable, @uncheck
 
   @inline(__always)
   private func link(_ id: Int32) {
-    let bucket = Int(nodes[id].hash) & mask
+    let bucket = nodes[id].hash.asInt & mask
     nodes[id].next = heads[bucket] + 1
     heads[bucket] = id + 1
   }
@@ -115,7 +117,7 @@ struct HashedResidents<Payload: BitwiseCopyable & Sendable>: ~Copyable, @uncheck
   @discardableResult
   mutating func remove(_ id: Int32) -> Payload {
     let node = nodes[id]
-    let bucket = Int(node.hash) & mask
+    let bucket = node.hash.asInt & mask
     if heads[bucket] == id + 1 {
       heads[bucket] = node.next - 1
     } else {
@@ -203,7 +205,7 @@ struct HashedResidents<Payload: BitwiseCopyable & Sendable>: ~Copyable, @uncheck
       while id >= 0 {
         members += 1
         if members > count { throw InvariantViolation("chains hold more than the counted \(count) objects") }
-        if Int(nodes[id].hash) & mask != bucket { throw InvariantViolation("object \(id) is in bucket \(bucket)") }
+        if nodes[id].hash.asInt & mask != bucket { throw InvariantViolation("object \(id) is in bucket \(bucket)") }
         id = nodes[id].next - 2
       }
     }

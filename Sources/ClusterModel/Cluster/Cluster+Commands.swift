@@ -1,5 +1,7 @@
 // Commands to a node: clients' reads and writes, and what operators do to slots.
 
+import TextFormats
+
 /// What SETSLOT does to a slot.
 public enum SlotAssignment: Sendable, Equatable {
   /// Keys will come from this node.
@@ -27,12 +29,12 @@ extension Cluster {
       guard owner == node else { throw CommandError("I'm not the owner of hash slot \(slot)") }
       try checkMaster(peer, for: node)
       nodes[node].migrating.removeAll { $0.slot == slot }
-      nodes[node].migrating.append(OpenSlot(slot: Int32(slot), peer: Int32(peer)))
+      nodes[node].migrating.append(OpenSlot(slot: slot.asInt32, peer: peer.asInt32))
     case .importing(let peer):
       guard owner != node else { throw CommandError("I'm already the owner of hash slot \(slot)") }
       try checkMaster(peer, for: node)
       nodes[node].importing.removeAll { $0.slot == slot }
-      nodes[node].importing.append(OpenSlot(slot: Int32(slot), peer: Int32(peer)))
+      nodes[node].importing.append(OpenSlot(slot: slot.asInt32, peer: peer.asInt32))
     case .stable:
       nodes[node].migrating.removeAll { $0.slot == slot }
       nodes[node].importing.removeAll { $0.slot == slot }
@@ -52,7 +54,7 @@ extension Cluster {
     }
     if !hasKeys { nodes[node].migrating.removeAll { $0.slot == slot } }
     if peer == node, let open = nodes[node].importing.first(where: { $0.slot == slot }) {
-      moveWrites(ofSlots: 1, from: Int(open.peer), to: node)
+      moveWrites(ofSlots: 1, from: open.peer.asInt, to: node)
     }
     setOwner(peer, of: slot, for: node)
     if wasMine, peer != node, belief(node, node).pointee.slotCount == 0, settings.allowsReplicaMigration {
@@ -63,7 +65,7 @@ extension Cluster {
     // The end of a migration: a greater epoch without a vote, so that all others believe it at once.
     bumpEpoch(node)
     nodes[node].importing.removeAll { $0.slot == slot }
-    note(.slotAssigned, node, value: Int64(slot))
+    note(.slotAssigned, node, value: slot.asInt64)
     broadcastPong(from: node)
   }
 

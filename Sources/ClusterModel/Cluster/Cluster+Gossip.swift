@@ -1,6 +1,7 @@
 // Gossip: what heartbeats tell about third nodes, and what is made of it.
 
 import SimEngine
+import TextFormats
 
 extension Cluster {
   /// Fills a heartbeat with what its sender believes of others.
@@ -11,7 +12,7 @@ extension Cluster {
     let wanted = min(max(3, nodeCount / 10), nodeCount - 2)
     let suspects = rules.piggybacksSuspects ? nodes[node].suspectsAtTick : 0
     slab.reserve(wanted + suspects, at: place)
-    let message = slab.messages + Int(place)
+    let message = slab.messages + place.asInt
     guard let entries = message.pointee.entries else { return }
     var count = addRandomGossip(to: entries, wanted: wanted, from: node)
     if suspects > 0 {
@@ -22,7 +23,7 @@ extension Cluster {
         count += 1
       }
     }
-    message.pointee.entryCount = Int32(count)
+    message.pointee.entryCount = count.asInt32
   }
 
   /// Names random nodes; returns how many.
@@ -48,7 +49,7 @@ extension Cluster {
       for position in 0..<batch { drawn[position] = UInt16(truncatingIfNeeded: stream.below(nodeCount)) }
       random = stream
       for position in 0..<batch {
-        let peer = Int(drawn[position])
+        let peer = drawn[position].asInt
         let clock = row[peer]
         let flags = clock.flags
         if peer == node || flags.contains(.suspected) { continue }
@@ -67,24 +68,25 @@ extension Cluster {
 
   private func entry(about peer: Int, _ flags: NodeFlags, _ pong: Int64) -> GossipEntry {
     GossipEntry(
-      pongSeconds: UInt32(truncatingIfNeeded: UInt64(pong) / 1000), node: UInt16(truncatingIfNeeded: peer), flags: flags
+      pongSeconds: UInt32(truncatingIfNeeded: pong.asUInt64 / 1000), node: UInt16(truncatingIfNeeded: peer),
+      flags: flags
     )
   }
 
   /// Believes, or not, what a known sender tells.
   mutating func hearGossip(_ place: UInt32, at node: Int, from sender: Int) {
-    let message = slab.messages[Int(place)]
+    let message = slab.messages[place.asInt]
     guard let entries = message.entries, message.entryCount > 0 else { return }
     let now = nowMs
     let isWordOfMaster = isMaster(sender, for: node)
     let replacesPongs = rules.gossipReplacesPongs
     let latest = replacesPongs ? now + 500 : 0
     let row = clocks + node * capacity
-    for index in 0..<Int(message.entryCount) {
+    for index in 0..<message.entryCount.asInt {
       let entry = entries[index]
-      let peer = Int(entry.node)
+      let peer = entry.node.asInt
       let clock = row + peer
-      let pong = Int64(entry.pongSeconds) * 1000
+      let pong = entry.pongSeconds.asInt64 * 1000
       if clock.pointee.isPlainlyWell, entry.flags.isDisjoint(with: .unwell) {
         // Half of all entries are news, without a pattern: no branch.
         clock.pointee.pongReceived = max(clock.pointee.pongReceived, pong <= latest ? pong : 0)

@@ -1,5 +1,7 @@
 // What the outside may ask about nodes' views.
 
+import TextFormats
+
 extension Cluster {
   /// Who serves a slot in the view of a node; `nil` if nobody does.
   public func slotOwner(_ slot: Int, seenBy node: Int) -> Int? { owner(of: slot, for: node) }
@@ -16,7 +18,7 @@ extension Cluster {
   /// The master of a replica in its own view; `nil` for a master.
   public func masterOf(_ node: Int) -> Int? {
     let master = belief(node, node).pointee.master
-    return master < 0 ? nil : Int(master)
+    return master < 0 ? nil : master.asInt
   }
 
   /// The epoch of a node's configuration in its own view: its master's if it is a replica.
@@ -33,19 +35,19 @@ extension Cluster {
 
   /// The slots that a node migrates or imports.
   public func openSlots(at node: Int) -> [Int] {
-    (nodes[node].migrating + nodes[node].importing).map { Int($0.slot) }
+    (nodes[node].migrating + nodes[node].importing).map { $0.slot.asInt }
   }
 
   /// The open slots of a node whose other end has failed, or is no master any more, as far as the node knows.
   public func abandonedSlots(at node: Int) -> [Int] {
     (nodes[node].migrating + nodes[node].importing).filter { open in
-      let peer = Int(open.peer)
+      let peer = open.peer.asInt
       return !isMaster(peer, for: node) || clock(node, peer).pointee.flags.contains(.failed)
-    }.map { Int($0.slot) }
+    }.map { $0.slot.asInt }
   }
 
   /// How many slots a node serves in its own view.
-  public func servedSlots(_ node: Int) -> Int { Int(belief(node, node).pointee.slotCount) }
+  public func servedSlots(_ node: Int) -> Int { belief(node, node).pointee.slotCount.asInt }
 
   /// Whether every running node considers the cluster as up and all agree who serves each slot.
   public var isConverged: Bool {
@@ -75,7 +77,7 @@ extension Cluster {
   /// How many different slots some masters serve, each in its own view.
   mutating func slotCount(of masters: [Int]) -> Int {
     var covered = SlotSet()
-    for node in masters { covered.formUnion(claims[Int(claim(of: node, for: node))].slots) }
+    for node in masters { covered.formUnion(claims[claim(of: node, for: node).asInt].slots) }
     return covered.count
   }
 

@@ -1,3 +1,5 @@
+import TextFormats
+
 /// Visits the fields of a box in file order.
 ///
 /// A box describes its layout once, as a sequence of calls on a coder; reading, writing, measuring and printing are
@@ -34,7 +36,7 @@ extension FieldCoder {
   mutating func integer<T: FixedWidthInteger & UnsignedInteger>(
     _ name: StaticString, _ value: inout T, width: Int
   ) throws(MediaError) {
-    var wide = UInt64(value)
+    var wide = value.asUInt64
     try unsigned(name, &wide, width: width)
     value = T(truncatingIfNeeded: wide)
   }
@@ -54,7 +56,7 @@ extension FieldCoder {
     if wide { return try signed(name, &value) }
     var narrow = Int32(truncatingIfNeeded: value)
     try signed(name, &narrow)
-    value = Int64(narrow)
+    value = narrow.asInt64
   }
 
   /// An unsigned value stored as 32 or 64 bits.
@@ -65,7 +67,7 @@ extension FieldCoder {
 
   /// A four-character code.
   mutating func code(_ name: StaticString, _ value: inout FourCC) throws(MediaError) {
-    var wide = UInt64(value.code)
+    var wide = value.code.asUInt64
     try unsigned(name, &wide, width: 4)
     value = FourCC(UInt32(truncatingIfNeeded: wide))
   }

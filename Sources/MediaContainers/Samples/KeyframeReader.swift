@@ -15,12 +15,12 @@ package struct KeyframeReader {
     }
     var ticks: Int64 = 0
     for sample in track.samples.samples {
-      if sample.isSync, let time = duration.adding(RationalTime(ticks: ticks, timescale: Int64(timescale))) {
+      if sample.isSync, let time = duration.adding(RationalTime(ticks: ticks, timescale: timescale.asInt64)) {
         times.append(time)
       }
-      ticks += Int64(sample.duration)
+      ticks += sample.duration.asInt64
     }
-    guard let end = duration.adding(RationalTime(ticks: ticks, timescale: Int64(timescale))) else {
+    guard let end = duration.adding(RationalTime(ticks: ticks, timescale: timescale.asInt64)) else {
       throw InputError(InputPlace(source: source), "the durations add up beyond 64 bits")
     }
     duration = end

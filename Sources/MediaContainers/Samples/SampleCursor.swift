@@ -1,3 +1,5 @@
+import TextFormats
+
 /// Walks the samples of a table in order; one step costs O(1).
 public struct SampleCursor: Sequence, IteratorProtocol {
   private let table: SampleTable
@@ -40,17 +42,17 @@ public struct SampleCursor: Sequence, IteratorProtocol {
       offset = table.extentOffsets[extent]
     }
     let time = table.timeRuns[timeRun]
-    let decodeTime = time.decodeTime &+ Int64(row - table.timeStarts[timeRun]) &* Int64(time.duration)
+    let decodeTime = time.decodeTime &+ Int64(row - table.timeStarts[timeRun]) &* time.duration.asInt64
     let sizes = table.sizeRuns[sizeRun]
     let size =
       sizes.storedStart < 0
       ? sizes.constant : table.storedSizes[sizes.storedStart + row - table.sizeStarts[sizeRun]]
     let sample = MediaSample(
       decodeTime: decodeTime,
-      compositionTime: decodeTime &+ Int64(table.compositionOffsets.values[compositionRun]),
+      compositionTime: decodeTime &+ table.compositionOffsets.values[compositionRun].asInt64,
       duration: time.duration, size: size, isSync: table.syncs.values[syncRun], offset: offset,
       origin: table.origins.values[originRun])
-    offset &+= Int64(size)
+    offset &+= size.asInt64
     row += 1
     return sample
   }
@@ -78,10 +80,10 @@ extension SampleTable {
       let stop = min(runEnd, rows.upperBound)
       let sizes = sizeRuns[run]
       if sizes.storedStart < 0 {
-        total += Int64(stop - row) * Int64(sizes.constant)
+        total += Int64(stop - row) * sizes.constant.asInt64
       } else {
         let first = sizes.storedStart + row - sizeStarts[run]
-        for index in first..<first + (stop - row) { total += Int64(storedSizes[index]) }
+        for index in first..<first + (stop - row) { total += storedSizes[index].asInt64 }
       }
       row = stop
       run += 1
@@ -93,6 +95,6 @@ extension SampleTable {
 extension SampleTable {
   /// The number of samples that a file of so many bytes does not contain in full.
   package func count(outsideFileOf bytes: Int64) -> Int {
-    samples.count { $0.offset < 0 || $0.offset > bytes - Int64($0.size) }
+    samples.count { $0.offset < 0 || $0.offset > bytes - $0.size.asInt64 }
   }
 }

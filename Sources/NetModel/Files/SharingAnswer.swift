@@ -1,6 +1,7 @@
 // What `simrun network share` and `simrun network transfer` answer.
 
 import SimEngine
+import TextFormats
 
 extension SharingProblem {
   /// Weighted max-min fair rates in kbit/s, in the order of `flows`.
@@ -13,7 +14,7 @@ extension SharingProblem {
     }
     filling.fill()
     var rates = [Double](repeating: 0, count: flows.count)
-    for share in filling.shares { rates[Int(share.route)] = share.rate }
+    for share in filling.shares { rates[share.route.asInt] = share.rate }
     return rates
   }
 
@@ -34,7 +35,7 @@ extension SharingProblem {
     while let event = queue.popNext(through: .distantFuture) {
       switch event {
       case .start(let index):
-        let flow = flows[Int(index)]
+        let flow = flows[index.asInt]
         let key = RouteKey(path: flow.path, weight: flow.weight, capKbps: flow.capKbps)
         let route =
           routes[key]
@@ -45,7 +46,7 @@ extension SharingProblem {
         _ = network.startFlow(quanta: quanta, route: route, owner: index, at: queue.now)
       case .link:
         guard alarm.rings(at: queue.now) else { continue }
-        while let done = network.popCompleted(at: queue.now) { completions[Int(done.owner)] = queue.now.seconds }
+        while let done = network.popCompleted(at: queue.now) { completions[done.owner.asInt] = queue.now.seconds }
       }
       if let next = alarm.move(to: network.nextCompletion) { queue.schedule(.link, at: next) }
     }

@@ -1,5 +1,7 @@
 // Which of many groups of flows completes a member first: a heap that finds its entries again when their time changes.
 
+import TextFormats
+
 /// Indices 0 ..< n, each with a time or none, earliest first; ties by index, so that runs repeat exactly.
 struct DueQueue {
   private var times: [Int64] = []
@@ -13,25 +15,25 @@ struct DueQueue {
   }
 
   /// The earliest time, `FairGroup.never` if there is none.
-  var earliest: Int64 { heap.first.map { times[Int($0)] } ?? FairGroup.never }
+  var earliest: Int64 { heap.first.map { times[$0.asInt] } ?? FairGroup.never }
 
   /// An index with the earliest time.
-  var first: Int? { heap.first.map { Int($0) } }
+  var first: Int? { heap.first.map { $0.asInt } }
 
   /// Complexity: O(log n).
   mutating func update(_ index: Int, to time: Int64) {
     guard time != times[index] else { return }
     times[index] = time
-    let place = Int(places[index])
+    let place = places[index].asInt
     if time == FairGroup.never {
       remove(at: place)
       places[index] = -1
     } else if place < 0 {
-      heap.append(Int32(index))
+      heap.append(index.asInt32)
       rise(from: heap.count - 1)
     } else {
       rise(from: place)
-      sink(from: Int(places[index]))
+      sink(from: places[index].asInt)
     }
   }
 
@@ -39,13 +41,13 @@ struct DueQueue {
     let last = heap.removeLast()
     guard place < heap.count else { return }
     heap[place] = last
-    places[Int(last)] = Int32(place)
+    places[last.asInt] = place.asInt32
     rise(from: place)
-    sink(from: Int(places[Int(last)]))
+    sink(from: places[last.asInt].asInt)
   }
 
   private func precedes(_ left: Int32, _ right: Int32) -> Bool {
-    let (leftTime, rightTime) = (times[Int(left)], times[Int(right)])
+    let (leftTime, rightTime) = (times[left.asInt], times[right.asInt])
     return leftTime < rightTime || (leftTime == rightTime && left < right)
   }
 
@@ -56,11 +58,11 @@ struct DueQueue {
       let parent = (place - 1) / 2
       guard precedes(item, heap[parent]) else { break }
       heap[place] = heap[parent]
-      places[Int(heap[place])] = Int32(place)
+      places[heap[place].asInt] = place.asInt32
       place = parent
     }
     heap[place] = item
-    places[Int(item)] = Int32(place)
+    places[item.asInt] = place.asInt32
   }
 
   private mutating func sink(from start: Int) {
@@ -72,10 +74,10 @@ struct DueQueue {
       if child + 1 < heap.count, precedes(heap[child + 1], heap[child]) { child += 1 }
       guard precedes(heap[child], item) else { break }
       heap[place] = heap[child]
-      places[Int(heap[place])] = Int32(place)
+      places[heap[place].asInt] = place.asInt32
       place = child
     }
     heap[place] = item
-    places[Int(item)] = Int32(place)
+    places[item.asInt] = place.asInt32
   }
 }

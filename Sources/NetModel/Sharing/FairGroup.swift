@@ -6,6 +6,7 @@
 // the rate changes nothing in the heap.
 
 import Glibc
+import TextFormats
 
 /// One group.
 ///
@@ -88,7 +89,7 @@ struct FairGroup {
     settle(at: now, in: &slab)
     guard due <= now, let heap else { return nil }
     let first = heap[0]
-    let record = slab.records[Int(first.slot)]
+    let record = slab.records[first.slot.asInt]
     startSum &-= record.target &- record.size
     members -= 1
     removeTop()
@@ -110,11 +111,11 @@ struct FairGroup {
   ///
   /// Complexity: O(1) amortised.
   mutating func cancel(slot: UInt32, at now: Int64, in slab: inout FlowSlab) -> Int64 {
-    let record = slab.records[Int(slot)]
+    let record = slab.records[slot.asInt]
     let received = delivered(record, at: now)
     startSum &-= record.target &- record.size
     members -= 1
-    slab.records[Int(slot)].size = FlowRecord.cancelledSize
+    slab.records[slot.asInt].size = FlowRecord.cancelledSize
     slab.retire(slot)
     isDueStale = true
     if heapCount > 32, heapCount > 2 * members { sweep(&slab) }
@@ -125,8 +126,8 @@ struct FairGroup {
   ///
   /// Complexity: O(1) amortised.
   mutating func extend(slot: UInt32, by size: Int64, in slab: inout FlowSlab) {
-    slab.records[Int(slot)].target &+= size
-    slab.records[Int(slot)].size += size
+    slab.records[slot.asInt].target &+= size
+    slab.records[slot.asInt].size += size
     isDueStale = true
   }
 
@@ -154,7 +155,7 @@ struct FairGroup {
     isDueStale = false
     while heapCount > 0, let heap {
       let first = heap[0]
-      let record = slab.records[Int(first.slot)]
+      let record = slab.records[first.slot.asInt]
       if record.size < 0 {
         removeTop()
         slab.release(first.slot)
@@ -184,14 +185,14 @@ struct FairGroup {
   @inline(never)
   private mutating func growHeap() {
     heapCapacity = grownCapacity(heapCapacity)
-    heap = reallocate(heap, count: Int(heapCapacity))
+    heap = reallocate(heap, count: heapCapacity.asInt)
   }
 
   /// Places an entry from the last position upwards; whether it became the first.
   @inline(__always)
   private func siftUp(_ entry: Entry) -> Bool {
     guard let heap else { return false }
-    var index = Int(heapCount) - 1
+    var index = heapCount.asInt - 1
     while index > 0 {
       let parent = (index - 1) >> 2
       guard entry.finish &- heap[parent].finish < 0 else { break }
@@ -205,7 +206,7 @@ struct FairGroup {
   @inline(__always)
   private func siftDown(_ entry: Entry, from start: Int) {
     guard let heap else { return }
-    let count = Int(heapCount)
+    let count = heapCount.asInt
     var index = start
     while true {
       let firstChild = 4 * index + 1
@@ -228,7 +229,7 @@ struct FairGroup {
   private mutating func removeTop() {
     guard let heap else { return }
     heapCount -= 1
-    if heapCount > 0 { siftDown(heap[Int(heapCount)], from: 0) }
+    if heapCount > 0 { siftDown(heap[heapCount.asInt], from: 0) }
   }
 
   /// Drops the entries of cancelled flows and rebuilds the heap.
@@ -238,18 +239,18 @@ struct FairGroup {
   private mutating func sweep(_ slab: inout FlowSlab) {
     guard let heap else { return }
     var kept: UInt32 = 0
-    for index in 0..<Int(heapCount) {
+    for index in 0..<heapCount.asInt {
       let entry = heap[index]
-      let record = slab.records[Int(entry.slot)]
+      let record = slab.records[entry.slot.asInt]
       if record.size < 0 {
         slab.release(entry.slot)
       } else {
-        heap[Int(kept)] = Entry(finish: record.target, slot: entry.slot, owner: entry.owner)
+        heap[kept.asInt] = Entry(finish: record.target, slot: entry.slot, owner: entry.owner)
         kept += 1
       }
     }
     heapCount = kept
-    for index in stride(from: (Int(kept) - 2) >> 2, through: 0, by: -1) where kept > 1 {
+    for index in stride(from: (kept.asInt - 2) >> 2, through: 0, by: -1) where kept > 1 {
       siftDown(heap[index], from: index)
     }
   }

@@ -5,6 +5,8 @@
 // freezes next: links by the level at which they would be full (which only rises as others freeze, so an entry that is
 // too low is corrected when it comes up), and capped routes by cap / weight.
 
+import TextFormats
+
 /// Links and the routes across them; unit of all rates is the caller's.
 ///
 /// Routes stand for `members` flows with one path, weight and cap. Changes are noted and take effect in `fill`, which
@@ -78,11 +80,11 @@ struct WaterFilling {
 
   /// A route without members over distinct links; its index.
   mutating func addRoute(path: [Int], weight: Double, cap: Double) -> Int {
-    let start = Int32(pathLinks.count)
-    pathLinks.append(contentsOf: path.map { Int32($0) })
+    let start = pathLinks.count.asInt32
+    pathLinks.append(contentsOf: path.map { $0.asInt32 })
     pathPlaces.append(contentsOf: path.map { _ in -1 })
     routes.append(
-      Route(weight: weight, cap: cap, capLevel: cap / weight, pathStart: start, pathEnd: Int32(pathLinks.count)))
+      Route(weight: weight, cap: cap, capLevel: cap / weight, pathStart: start, pathEnd: pathLinks.count.asInt32))
     return routes.count - 1
   }
 
@@ -90,12 +92,12 @@ struct WaterFilling {
 
   mutating func setCapacity(_ capacity: Double, ofLink link: Int) {
     links[link].capacity = capacity
-    notedLinks.append(Int32(link))
+    notedLinks.append(link.asInt32)
   }
 
   /// The links of a route.
   func path(of route: Int) -> ArraySlice<Int32> {
-    pathLinks[Int(routes[route].pathStart)..<Int(routes[route].pathEnd)]
+    pathLinks[routes[route].pathStart.asInt..<routes[route].pathEnd.asInt]
   }
 
   /// The routes with members on a link, in no particular order.
@@ -111,25 +113,25 @@ struct WaterFilling {
     if had > 0 && members == 0 { delist(route) }
     guard !routes[route].isNoted else { return }
     routes[route].isNoted = true
-    notedRoutes.append(Int32(route))
+    notedRoutes.append(route.asInt32)
   }
 
   private mutating func enlist(_ route: Int) {
-    for place in Int(routes[route].pathStart)..<Int(routes[route].pathEnd) {
-      let link = Int(pathLinks[place])
-      pathPlaces[place] = Int32(links[link].crossings.count)
-      links[link].crossings.append(Crossing(route: Int32(route), place: Int32(place)))
+    for place in routes[route].pathStart.asInt..<routes[route].pathEnd.asInt {
+      let link = pathLinks[place].asInt
+      pathPlaces[place] = links[link].crossings.count.asInt32
+      links[link].crossings.append(Crossing(route: route.asInt32, place: place.asInt32))
     }
   }
 
   private mutating func delist(_ route: Int) {
-    for place in Int(routes[route].pathStart)..<Int(routes[route].pathEnd) {
-      let link = Int(pathLinks[place])
+    for place in routes[route].pathStart.asInt..<routes[route].pathEnd.asInt {
+      let link = pathLinks[place].asInt
       let last = links[link].crossings.removeLast()
-      let hole = Int(pathPlaces[place])
+      let hole = pathPlaces[place].asInt
       if hole < links[link].crossings.count {
         links[link].crossings[hole] = last
-        pathPlaces[Int(last.place)] = Int32(hole)
+        pathPlaces[last.place.asInt] = hole.asInt32
       }
     }
   }
@@ -147,11 +149,11 @@ struct WaterFilling {
     linkLevels.removeAll()
     capLevels.removeAll()
     for route in notedRoutes {
-      routes[Int(route)].isNoted = false
-      let path = Int(routes[Int(route)].pathStart)..<Int(routes[Int(route)].pathEnd)
+      routes[route.asInt].isNoted = false
+      let path = routes[route.asInt].pathStart.asInt..<routes[route.asInt].pathEnd.asInt
       for place in path { reach(pathLinks[place]) }
-      if path.isEmpty, routes[Int(route)].members > 0 {
-        shares.append(Share(route: route, rate: routes[Int(route)].cap))
+      if path.isEmpty, routes[route.asInt].members > 0 {
+        shares.append(Share(route: route, rate: routes[route.asInt].cap))
       }
     }
     notedRoutes.removeAll(keepingCapacity: true)
@@ -160,15 +162,15 @@ struct WaterFilling {
 
     var visited = 0
     while visited < component.count {
-      let link = Int(component[visited])
+      let link = component[visited].asInt
       visited += 1
       for position in 0..<links[link].crossings.count {
-        open(Int(links[link].crossings[position].route))
+        open(links[link].crossings[position].route.asInt)
       }
     }
-    for link in component where links[Int(link)].openRoutes > 0 {
-      links[Int(link)].summedWeight = links[Int(link)].openWeight
-      linkLevels.collect(links[Int(link)].fullLevel, link)
+    for link in component where links[link.asInt].openRoutes > 0 {
+      links[link.asInt].summedWeight = links[link.asInt].openWeight
+      linkLevels.collect(links[link.asInt].fullLevel, link)
     }
     linkLevels.build()
     capLevels.build()
@@ -177,7 +179,7 @@ struct WaterFilling {
 
   /// Adds a link to the component.
   private mutating func reach(_ link: Int32) {
-    let index = Int(link)
+    let index = link.asInt
     guard links[index].epoch != epoch else { return }
     links[index].epoch = epoch
     links[index].left = links[index].capacity
@@ -192,19 +194,19 @@ struct WaterFilling {
     routes[route].epoch = epoch
     routes[route].isFrozen = false
     let weight = routes[route].members * routes[route].weight
-    for place in Int(routes[route].pathStart)..<Int(routes[route].pathEnd) {
+    for place in routes[route].pathStart.asInt..<routes[route].pathEnd.asInt {
       let link = pathLinks[place]
       reach(link)
-      links[Int(link)].openWeight += weight
-      links[Int(link)].openRoutes += 1
+      links[link.asInt].openWeight += weight
+      links[link.asInt].openRoutes += 1
     }
-    if routes[route].capLevel < .infinity { capLevels.collect(routes[route].capLevel, Int32(route)) }
+    if routes[route].capLevel < .infinity { capLevels.collect(routes[route].capLevel, route.asInt32) }
   }
 
   /// Raises the level and freezes routes, until every link of the component is full or has only frozen routes.
   private mutating func freeze() {
     while let next = linkLevels.first {
-      let link = Int(next.index)
+      let link = next.index.asInt
       guard links[link].openRoutes > 0 else {
         linkLevels.removeFirst()
         continue
@@ -216,20 +218,20 @@ struct WaterFilling {
       }
       if let cap = capLevels.first, cap.level <= level {
         capLevels.removeFirst()
-        freeze(Int(cap.index), at: cap.level)
+        freeze(cap.index.asInt, at: cap.level)
         continue
       }
       linkLevels.removeFirst()
       for position in 0..<links[link].crossings.count {
-        freeze(Int(links[link].crossings[position].route), at: level)
+        freeze(links[link].crossings[position].route.asInt, at: level)
       }
     }
   }
 
   private mutating func sumWeights(of link: Int) {
     var sum = 0.0
-    for crossing in links[link].crossings where !routes[Int(crossing.route)].isFrozen {
-      sum += routes[Int(crossing.route)].members * routes[Int(crossing.route)].weight
+    for crossing in links[link].crossings where !routes[crossing.route.asInt].isFrozen {
+      sum += routes[crossing.route.asInt].members * routes[crossing.route.asInt].weight
     }
     links[link].openWeight = sum
     links[link].summedWeight = sum
@@ -240,14 +242,14 @@ struct WaterFilling {
     routes[route].isFrozen = true
     let rate = min(level * routes[route].weight, routes[route].cap)
     let members = routes[route].members
-    for place in Int(routes[route].pathStart)..<Int(routes[route].pathEnd) {
-      let link = Int(pathLinks[place])
+    for place in routes[route].pathStart.asInt..<routes[route].pathEnd.asInt {
+      let link = pathLinks[place].asInt
       links[link].left -= rate * members
       links[link].openWeight -= routes[route].weight * members
       links[link].openRoutes -= 1
       // Where heavy flows leave light ones behind, rounding errors of the heavy must not stay in the sum.
       if links[link].openWeight < links[link].summedWeight * 1e-3 { sumWeights(of: link) }
     }
-    shares.append(Share(route: Int32(route), rate: rate))
+    shares.append(Share(route: route.asInt32, rate: rate))
   }
 }

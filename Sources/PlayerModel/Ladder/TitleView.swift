@@ -1,6 +1,7 @@
 // A title as a session sees it: a shared ladder, the cut into segments, and real sizes where they are known.
 
 public import SimEngine
+import TextFormats
 
 /// A title as a session sees it.
 ///
@@ -41,7 +42,7 @@ public struct TitleView: BitwiseCopyable {
     self.segmentDuration = segmentDuration
     self.segmentCount = segmentCount
     self.sizes = sizes
-    duration = segmentDuration * Int64(segmentCount)
+    duration = segmentDuration * segmentCount.asInt64
   }
 
   /// A title whose segments start at `starts`, ascending from zero, which the caller keeps alive.
@@ -63,7 +64,7 @@ public struct TitleView: BitwiseCopyable {
   /// Media time at which a segment starts.
   @inline(__always)
   public func start(ofSegment segment: Int) -> SimDuration {
-    starts.map { $0[segment] } ?? segmentDuration * Int64(segment)
+    starts.map { $0[segment] } ?? segmentDuration * segment.asInt64
   }
 
   /// Playing time of a segment.
@@ -72,7 +73,7 @@ public struct TitleView: BitwiseCopyable {
     if let starts {
       return (segment == segmentCount - 1 ? duration : starts[segment + 1]) - starts[segment]
     }
-    return segment == segmentCount - 1 ? duration - segmentDuration * Int64(segment) : segmentDuration
+    return segment == segmentCount - 1 ? duration - segmentDuration * segment.asInt64 : segmentDuration
   }
 
   /// Size of a segment in bytes, at least 1: from the table, else bitrate times its playing time.

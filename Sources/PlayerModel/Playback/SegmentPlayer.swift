@@ -9,6 +9,7 @@
 // time: `plannedRequest` does.
 
 public import SimEngine
+import TextFormats
 
 /// What a session wants to do next.
 @frozen public enum SegmentAction: BitwiseCopyable, Sendable, Equatable {
@@ -80,12 +81,12 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
     estimate = EstimatorState(settings.estimator.makeEstimator())
     rule = RuleState(
       SessionRule(settings.abr, bufferMs: capacity.milliseconds, ladder: title.ladder, options: settings.options))
-    nextSegment = Int32(first)
+    nextSegment = first.asInt32
     if first > 0 { rule.sought(segment: first) }
   }
 
   /// The quality that the player begins with because an earlier session found it out; `nil` where the rule chooses.
-  public var remembered: Int? { firstQuality < 0 ? nil : Int(firstQuality) }
+  public var remembered: Int? { firstQuality < 0 ? nil : firstQuality.asInt }
 
   /// What to do at `now`.
   public mutating func nextRequest(
@@ -118,7 +119,7 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   public mutating func begin(at offset: SimDuration, now: SimTime, title: TitleView) {
     buffer.seek(to: offset, at: now)
     statistics.sought(to: offset)
-    nextSegment = Int32(title.segment(at: offset))
+    nextSegment = title.segment(at: offset).asInt32
     rule.sought(segment: segment)
   }
 
@@ -131,7 +132,7 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   /// When the buffer has room for the next segment; `nil` if it has by now.
   @inline(always)
   private mutating func waitForRoom(at now: SimTime, settings: PlayerSettings, title: TitleView) -> SimTime? {
-    let capacity = settings.bufferTarget(quality: Int(quality), title: title)
+    let capacity = settings.bufferTarget(quality: quality.asInt, title: title)
     var excess = buffer.level(at: now) + title.duration(ofSegment: segment) - capacity
     guard excess > .zero else { return nil }
     if settings.fullBufferInterval > .zero {
@@ -166,7 +167,7 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
     // The request may be planned for later; what is watched until then is not booked yet.
     var later = statistics
     later.played(to: playhead, segmentDuration: title.segmentDuration, ladder: title.ladder)
-    if let shown = later.nextPlayed, shown < quality { nextSegment = Int32(title.segment(at: playhead)) }
+    if let shown = later.nextPlayed, shown < quality { nextSegment = title.segment(at: playhead).asInt32 }
   }
 
   /// Delay from a decision to its request: processing time, and the small files that the first use of a quality needs.
@@ -176,7 +177,7 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   private mutating func open(_ quality: Int, _ settings: PlayerSettings) -> SimDuration {
     let bit: UInt32 = 1 << UInt32(truncatingIfNeeded: quality)
     defer { opened |= bit }
-    let processing = quality == Int(self.quality) ? settings.requestDelay : settings.switchDelay
+    let processing = quality == self.quality.asInt ? settings.requestDelay : settings.switchDelay
     self.quality = Int8(truncatingIfNeeded: quality)
     guard opened & bit == 0 else { return processing }
     guard opened != 0 else { return .zero }
@@ -334,7 +335,7 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
     buffer.seek(to: border, at: now)
     statistics.sought(to: border)
     hasPart = false
-    nextSegment = Int32(segment)
+    nextSegment = segment.asInt32
     rule.sought(segment: segment)
     return true
   }
@@ -367,7 +368,7 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
     settle(at: now, title)
     return PlaybackTally(
       at: now, played: buffer.playTime(at: now), stalled: buffer.stallTime(at: now),
-      stalls: Int32(buffer.stallCount(at: now)), switches: Int32(statistics.switches),
+      stalls: buffer.stallCount(at: now).asInt32, switches: statistics.switches.asInt32,
       playedKbit: statistics.playedKbit, playedScore: statistics.playedScore)
   }
 

@@ -1,5 +1,7 @@
 // BOLA: choose the quality that maximises a Lyapunov drift-plus-penalty objective over the buffer level.
 
+import TextFormats
+
 /// BOLA in its basic, U and O variants (Spiteri, Urgaonkar, Sitaraman, "BOLA: Near-Optimal Bitrate Adaptation for Online
 /// Videos", INFOCOM 2016; practical variants: Spiteri, Sitaraman, Sparacio, MMSys 2018, section 4).
 ///
@@ -60,7 +62,7 @@ public struct BolaRule: AdaptationRule {
   /// The distance in segments to the nearer end of the session, as far as the control parameter depends on it.
   @inline(always)
   fileprivate func horizon(_ context: DecisionContext) -> Int32 {
-    let nearerEnd = min(context.segment - Int(seekSegment), context.segmentCount - context.segment)
+    let nearerEnd = min(context.segment - seekSegment.asInt, context.segmentCount - context.segment)
     return Double(nearerEnd) * context.ladder.segmentMs >= 2 * bufferMs ? .max : Int32(clamping: nearerEnd)
   }
 
@@ -68,7 +70,7 @@ public struct BolaRule: AdaptationRule {
   fileprivate mutating func decide(_ context: DecisionContext, best: Int) -> Decision {
     let ladder = context.ladder
     var (quality, delayMs) = (best, 0.0)
-    let last = Int(lastQuality)
+    let last = lastQuality.asInt
     if quality > last {
       let sustainable = ladder.sustainableQuality(
         throughputKbps: context.throughputKbps, latencyMs: context.latencyMs)
@@ -92,7 +94,7 @@ public struct BolaRule: AdaptationRule {
   /// Vp for a segment: it follows the part of the title that is played or to come, whichever is shorter.
   @inline(__always)
   private func control(segment: Int, of count: Int, _ ladder: LadderView) -> Double {
-    let nearerEnd = min(segment - Int(seekSegment), count - segment)
+    let nearerEnd = min(segment - seekSegment.asInt, count - segment)
     let dynamicMs = max(Double(nearerEnd) / 2, 3) * ladder.segmentMs
     return (min(bufferMs, dynamicMs) - ladder.segmentMs) / (ladder.utility(ladder.top) + gammaP)
   }
@@ -107,7 +109,7 @@ public struct BolaRule: AdaptationRule {
   public func repeats(_ context: DecisionContext, through last: Int) -> Bool {
     let ladder = context.ladder
     func wins(_ controlMs: Double) -> Bool {
-      best(controlMs: controlMs, levelMs: context.levelMs, ladder) == Int(lastQuality)
+      best(controlMs: controlMs, levelMs: context.levelMs, ladder) == lastQuality.asInt
     }
     if basic { return wins(controlMs) }
     let first = control(segment: context.segment, of: context.segmentCount, ladder)
@@ -156,7 +158,7 @@ struct MemoizedBola: AdaptationRule {
     if context.levelMs != levelMs || horizon != self.horizon || ladder != self.ladder {
       (levelMs, self.horizon, self.ladder, best) = (context.levelMs, horizon, ladder, Int16(rule.maximise(context)))
     }
-    return rule.decide(context, best: Int(best))
+    return rule.decide(context, best: best.asInt)
   }
 
   func considerAbandon(_ progress: DownloadProgress) -> Int? { rule.considerAbandon(progress) }

@@ -1,6 +1,7 @@
 // Sabre's playback bookkeeping: the buffer in doubles, what was played, and how fast the player followed its network.
 
 internal import Glibc
+internal import TextFormats
 
 /// The buffer of a Sabre session and everything that is counted while it plays.
 ///
@@ -50,7 +51,7 @@ struct SabrePlayback {
   /// Media in the buffer.
   var levelMs: Double { segmentMs * Double(count) - partialMs }
   /// Quality of a buffered segment, counted from the head.
-  func quality(_ index: Int) -> Int { Int(kept[head + index]) }
+  func quality(_ index: Int) -> Int { kept[head + index].asInt }
 
   mutating func append(_ quality: Int) { kept.append(UInt8(quality)) }
 
@@ -115,9 +116,9 @@ struct SabrePlayback {
     let kbps = ladder.bitrateKbps(quality)
     utility += ladder.utility(quality)
     bitrateSum += kbps
-    if let last = played.last, Int(last) != quality {
+    if let last = played.last, last.asInt != quality {
       switches += 1
-      let lastKbps = ladder.bitrateKbps(Int(last))
+      let lastKbps = ladder.bitrateKbps(last.asInt)
       bitrateChange += abs(kbps - lastKbps)
       // determinism: Sabre uses the C library, and this profile agrees with it.
       logBitrateChange += abs(Glibc.log(kbps / lastKbps))

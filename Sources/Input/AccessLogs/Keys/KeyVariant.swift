@@ -1,3 +1,5 @@
+import TextFormats
+
 /// The tokens and CMCD that were taken out of a URL, which the server's own cache key may have had.
 package struct KeyVariant: Hashable, Sendable, BitwiseCopyable {
   /// A hash of the tokens, and CMCD in the lowest bit.
@@ -14,13 +16,13 @@ package struct KeyVariant: Hashable, Sendable, BitwiseCopyable {
   /// Adds a query parameter with its name, or a part of the path.
   mutating func add(_ text: UnsafeRawBufferPointer) {
     guard !text.starts(with: "CMCD=".utf8) else { return bits |= 1 }
-    bits = UInt32(truncatingIfNeeded: NameTable.hash(text, seed: UInt64(token))) << 2 | 2 | bits & 1
+    bits = UInt32(truncatingIfNeeded: NameTable.hash(text, seed: token.asUInt64)) << 2 | 2 | bits & 1
   }
 }
 
 extension ViewingLog.Request {
   /// The object together with its variant.
-  package var cacheKey: UInt64 { UInt64(variant.bits) << 32 | UInt64(object) }
+  package var cacheKey: UInt64 { variant.bits.asUInt64 << 32 | object.asUInt64 }
 }
 
 extension ViewingLog.Content {

@@ -1,3 +1,5 @@
+import TextFormats
+
 /// The objects of a log: their addresses, and how large they are as far as the log shows.
 public struct LoggedObjects: Sendable {
   /// Paths with their queries, without the tokens of viewers, by number.
@@ -35,7 +37,7 @@ public struct LoggedObjects: Sendable {
     for index in 0..<waiting.count {
       let number = names.number(hash: waiting.at(index).pointee.hash, name: waiting.at(index).pointee.name)
       waiting.at(index).pointee.request.object = number
-      if Int(number) == bytes.count {
+      if number.asInt == bytes.count {
         let start = waiting.at(index).pointee.request.rangeStart
         bytes.append(0)
         starts.append(rangesAreObjects ? max(-1, start) : -1)
@@ -59,7 +61,7 @@ public struct LoggedObjects: Sendable {
     let (request, wholeBytes) = (entry.request, entry.wholeBytes)
     // An error's text says nothing about the size of the object.
     if request.status >= 400 && request.status != 499 { return }
-    let index = Int(request.object)
+    let index = request.object.asInt
     let isPart = rangesAreObjects && request.rangeStart >= 0
     var size = isPart ? request.bytes : max(request.rangeStart, 0) + request.bytes
     if isPart && request.rangeEnd >= 0 {
@@ -99,7 +101,7 @@ public struct LoggedObjects: Sendable {
   ///
   /// - Complexity: O(n log n).
   public func wholes() -> [Int32] {
-    var owners = (0..<Int32(count)).map { $0 }
+    var owners = (0..<count.asInt32).map { $0 }
     if !rangesAreObjects { return owners }
     let parts = (0..<count).filter { starts[$0] >= 0 }.map {
       (path: NameTable.hash(of: names.name($0)) ^ Self.seed(host: hosts[$0]), object: $0)
@@ -111,7 +113,7 @@ public struct LoggedObjects: Sendable {
     var whole: (path: UInt64, object: Int)?
     for part in sorted {
       if let whole, whole.path == part.path, starts[part.object] <= ends[whole.object] {
-        owners[part.object] = Int32(whole.object)
+        owners[part.object] = whole.object.asInt32
       } else {
         whole = part
       }
@@ -127,7 +129,7 @@ public struct LoggedObjects: Sendable {
     copy.names = NameTable(keepsNames: true)
     for object in 0..<count {
       let slash: [UInt8] = names.name(object).first == 0x2F ? [] : [0x2F]
-      let host = withHost ? [0x2F, 0x2F] + Array(hostNames.name(Int(hosts[object]))) + slash : []
+      let host = withHost ? [0x2F, 0x2F] + Array(hostNames.name(hosts[object].asInt)) + slash : []
       let name = host + (withQuery ? names.name(object) : names.name(object).withoutQuery)
       copy.names.appendUnlisted(name)
     }

@@ -1,4 +1,5 @@
 public import SimEngine
+import TextFormats
 
 // The death of a primary, its succession, and what must hold across it.
 
@@ -13,13 +14,13 @@ extension RelationalStore {
     epoch &+= 1
     forgetGathering()
     for departure in primary.interruptAll(&queue) {
-      finish(UInt32(departure.job.tag), .unavailable, at: now, &replies)
+      finish(departure.job.tag.asUInt32, .unavailable, at: now, &replies)
     }
     let loss = log.crash(at: now)
     for transaction in loss.unacknowledged { finish(transaction, .unavailable, at: now, &replies) }
     guard hasStandby else { return }
-    lostCommits += Int64(loss.lost)
-    inDoubtCommits += Int64(loss.inDoubt)
+    lostCommits += loss.lost.asInt64
+    inDoubtCommits += loss.inDoubt.asInt64
     hasStandby = false
     isPromoting = true
     queue.schedule(.relational(.promoted(epoch: epoch)), after: settings.detection + settings.promotion)
@@ -73,7 +74,7 @@ extension RelationalStore {
     for station in [primary] + replicas {
       if let violation = station.invariantViolation(at: now) { return "relational store: \(violation)" }
     }
-    let inside = Int64(transactions.count)
+    let inside = transactions.count.asInt64
     let ended = reads.totals.finished + writes.totals.finished
     if reads.totals.arrivals + writes.totals.arrivals != ended + inside {
       return "relational store: transactions that came are neither ended nor inside"

@@ -1,4 +1,5 @@
 import SimEngine
+import TextFormats
 
 /// A machine and what it works on.
 struct Worker: BitwiseCopyable, Sendable {
@@ -63,7 +64,7 @@ struct WorkerPool: Sendable {
 
   private mutating func pop(preemptible: Bool) -> Int? {
     while let number = preemptible ? idlePreemptible.popLast() : idleReliable.popLast() {
-      let index = Int(number)
+      let index = number.asInt
       workers[index].isStacked = false
       if !workers[index].isBusy, workers[index].absences == 0 { return index }
     }
@@ -74,9 +75,9 @@ struct WorkerPool: Sendable {
     guard !workers[index].isStacked else { return }
     workers[index].isStacked = true
     if workers[index].isPreemptible {
-      idlePreemptible.append(UInt32(index))
+      idlePreemptible.append(index.asUInt32)
     } else {
-      idleReliable.append(UInt32(index))
+      idleReliable.append(index.asUInt32)
     }
   }
 
@@ -141,8 +142,8 @@ struct WorkerPool: Sendable {
       if worker.absences > 0 { awayFound += 1 }
       if worker.isBusy, worker.absences > 0 { claims.append("worker \(index) works while it is away") }
       if worker.isBusy, worker.twin >= 0 {
-        let twin = workers[Int(worker.twin)]
-        if !twin.isBusy || twin.task != worker.task || twin.title != worker.title || Int(twin.twin) != index {
+        let twin = workers[worker.twin.asInt]
+        if !twin.isBusy || twin.task != worker.task || twin.title != worker.title || twin.twin.asInt != index {
           claims.append("workers \(index) and \(worker.twin) disagree about their common task")
         }
       }

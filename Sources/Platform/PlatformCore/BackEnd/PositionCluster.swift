@@ -1,6 +1,7 @@
 import ClusterModel
 import Scenarios
 import SimEngine
+import TextFormats
 
 /// The cluster that keeps sessions and resume offsets, behind the gateway's instances.
 ///
@@ -86,7 +87,7 @@ struct PositionClusterState: PartitionState, ~Copyable {
     outbox = Outbox(of: address)
     queue = EventQueue(backing: run.queue)
     self.clients = clients
-    keys = UInt64(max(1, settings.keys))
+    keys = max(1, settings.keys).asUInt64
     instances = settings.instances
     observation = ObservationSchedule(scenario: scenario)
     record = EventRecord("cluster", named: "cluster", at: address, run: run)
@@ -126,7 +127,7 @@ struct PositionClusterState: PartitionState, ~Copyable {
       let command = waiting[place].command
       store.submit(
         StoreCommand(
-          token: UInt64(place), instance: Int(command.key % UInt64(instances)), key: command.key % keys,
+          token: place.asUInt64, instance: Int(command.key % instances.asUInt64), key: command.key % keys,
           isWrite: command.isWrite), at: now)
     case .load:
       let command = load.command(keys: keys, instances: instances)
@@ -145,7 +146,7 @@ struct PositionClusterState: PartitionState, ~Copyable {
     for reply in replies {
       note(PositionClusterEvent.reply(to: reply.token), at: now)
       guard reply.token != Self.nobody else { continue }
-      let (command, from) = waiting.remove(UInt32(reply.token))
+      let (command, from) = waiting.remove(reply.token.asUInt32)
       let body = PositionReply(token: command.token, isWrite: reply.isWrite, isServed: reply.isServed)
       outbox.send(.positionReply(body), to: from, after: clients.latency(to: from), at: reply.at)
     }

@@ -1,5 +1,6 @@
 import CDNModel
 import SimEngine
+import TextFormats
 
 /// A cache and the way to fill it: the same for an edge site, a regional cache and a shield.
 ///
@@ -243,7 +244,7 @@ final class CacheFetcher {
       if reply.outcome == .failed, reply.request.isConditional, cache.servesOnError(reply.request.key, at: now) {
         count(reply.request.key) { $0.refusalsPassedOn += 1 }
         takeConcerned(by: reply)
-        count(reply.request.key) { $0.staleOnError += Int64(concerned.count) }
+        count(reply.request.key) { $0.staleOnError += concerned.count.asInt64 }
         return .serves
       }
       if reply.outcome == .failed {
@@ -303,7 +304,7 @@ final class CacheFetcher {
   private func store(_ key: SegmentKey, at now: SimTime) {
     let bytes = catalog.bytes(of: key)
     if !audioServers.isEmpty, let servers = audioServers.removeValue(forKey: key) {
-      for server in servers { cache.store(key, bytes: bytes, on: Int(server), at: now) }
+      for server in servers { cache.store(key, bytes: bytes, on: server.asInt, at: now) }
       return
     }
     guard cache.servers.count > 1, !concerned.isEmpty else { return cache.store(key, bytes: bytes, at: now) }
@@ -357,21 +358,21 @@ final class CacheFetcher {
   func finish(waiter: UInt32) {
     guard let server = server(of: waiter) else { return }
     cache.servers.end(on: server)
-    assigned[Int(waiter)] = CacheAnswer.noServer
+    assigned[waiter.asInt] = CacheAnswer.noServer
   }
 
   /// The server that works for a waiter, where there are several.
   func server(of waiter: UInt32) -> Int? {
-    guard Int(waiter) < assigned.count, assigned[Int(waiter)] != CacheAnswer.noServer else { return nil }
-    return Int(assigned[Int(waiter)])
+    guard waiter.asInt < assigned.count, assigned[waiter.asInt] != CacheAnswer.noServer else { return nil }
+    return assigned[waiter.asInt].asInt
   }
 
   private func assign(_ server: UInt8, to waiter: UInt32) {
     finish(waiter: waiter)
     guard server != CacheAnswer.noServer else { return }
-    while assigned.count <= Int(waiter) { assigned.append(CacheAnswer.noServer) }
-    assigned[Int(waiter)] = server
-    cache.servers.begin(on: Int(server))
+    while assigned.count <= waiter.asInt { assigned.append(CacheAnswer.noServer) }
+    assigned[waiter.asInt] = server
+    cache.servers.begin(on: server.asInt)
   }
 
   // MARK: - Observation
@@ -392,7 +393,7 @@ final class CacheFetcher {
       asked += own.tally[.fetches] + own.tally[.revalidations]
       over += own.tally[.fetched] + own.tally[.revalidated] + own.fetchesGivenUp + own.refusalsPassedOn
     }
-    return asked == over + Int64(fetchesInFlight)
+    return asked == over + fetchesInFlight.asInt64
       ? nil : "\(asked) fetches began, \(over) ended, \(fetchesInFlight) are in flight"
   }
 }

@@ -2,6 +2,7 @@ import CDNModel
 internal import CPrefetch
 import Scenarios
 import SimEngine
+internal import TextFormats
 
 /// The popularity of the titles hour by hour, before and during a run.
 ///
@@ -71,15 +72,15 @@ final class PopularityTimeline: Sendable {
     var (changed, order, factors) = ([(rank: Int, change: Change)](), [Int](), RandomStream(key.child(2)))
     for hour in -Self.lead...hours.upperBound {
       model.advance(toStep: hour + Self.lead) { rank, title in
-        if hour > hours.lowerBound { changed.append((rank, Change(hour: Int32(hour), title: Int32(title)))) }
+        if hour > hours.lowerBound { changed.append((rank, Change(hour: hour.asInt32, title: title.asInt32))) }
         guard title == released.count else { return }
         let factor = shape.boostCV > 0 ? factors.lognormal(mean: 1, cv: shape.boostCV) : 1
         releases.append(Release(title: title, rank: rank, factor: factor))
-        released.append(Int32(hour))
+        released.append(hour.asInt32)
       }
       firstReleases.append(releases.count)
       if hour == hours.lowerBound {
-        changed = model.titles.enumerated().map { ($0, Change(hour: .min, title: Int32($1))) }
+        changed = model.titles.enumerated().map { ($0, Change(hour: .min, title: $1.asInt32)) }
       }
       if hour == 0 { order = model.titles }
     }
@@ -92,7 +93,7 @@ final class PopularityTimeline: Sendable {
     }
     for index in releases.indices { releases[index].title = numbers[releases[index].title] }
     (changes, firstChanges) = Self.byRank(changed, ranks: ranks, numbers: numbers)
-    lastChanges = firstChanges.dropFirst().map { [changes] in changes[Int($0) - 1] }
+    lastChanges = firstChanges.dropFirst().map { [changes] in changes[$0.asInt - 1] }
     let (boosts, factorSums) = (
       Self.boosts(shape, ranks: ranks), releases.reduce(into: [0.0]) { $0.append($0[$0.count - 1] + $1.factor) }
     )
@@ -110,7 +111,7 @@ final class PopularityTimeline: Sendable {
       return (0..<Self.guideSize).map { part in
         let least = Double(part) / Double(Self.guideSize) * (sums.last ?? 0)
         while place < sums.count, sums[place] <= least { place += 1 }
-        return Int32(place)
+        return place.asInt32
       }
     }
     (self.hours, self.releases, self.firstReleases) = (hours, releases, firstReleases)
@@ -127,7 +128,7 @@ final class PopularityTimeline: Sendable {
     for rank in 0..<ranks { firsts[rank + 1] += firsts[rank] }
     var (changes, next) = (changed.map(\.change), firsts)
     for (rank, change) in changed {
-      changes[Int(next[rank])] = Change(hour: change.hour, title: Int32(numbers[Int(change.title)]))
+      changes[next[rank].asInt] = Change(hour: change.hour, title: numbers[change.title.asInt].asInt32)
       next[rank] += 1
     }
     return (changes, firsts)
@@ -158,10 +159,10 @@ final class PopularityTimeline: Sendable {
 
   @inline(always)
   private func title(ofRank rank: Int, in hour: Int) -> Int {
-    if lastChanges[rank].hour <= hour { return Int(lastChanges[rank].title) }
-    var index = Int(firstChanges[rank + 1]) - 1
+    if lastChanges[rank].hour <= hour { return lastChanges[rank].title.asInt }
+    var index = firstChanges[rank + 1].asInt - 1
     while changes[index].hour > hour { index -= 1 }
-    return Int(changes[index].title)
+    return changes[index].title.asInt
   }
 
   /// The title of a session that begins at a time.
@@ -246,7 +247,7 @@ final class PopularityTimeline: Sendable {
   func isAvailable(_ title: Int, at time: SimTime) -> Bool { releaseHours[title] <= Self.hour(of: time) }
 
   private func isAnnounced(_ title: Int) -> Bool {
-    var stream = RandomStream(announcements.key.child(UInt64(title)))
+    var stream = RandomStream(announcements.key.child(title.asUInt64))
     return stream.chance(announcements.share)
   }
 

@@ -11,6 +11,7 @@ import CDNModel
 import NetModel
 import PlayerModel
 import SimEngine
+import TextFormats
 
 extension EdgeSiteState {
   // MARK: - Arrival
@@ -36,10 +37,10 @@ extension EdgeSiteState {
     steering.route(newSession: &viewer.pointee, at: index, displacedFrom: displacedFrom, now)
     audience.observer.arrived(viewer.pointee)
     audience.observer.titles.countPlay(
-      of: plan.title, side: steering.titles?.hotSets[Int(name.home)].side(of: plan.title, at: now))
+      of: plan.title, side: steering.titles?.hotSets[name.home.asInt].side(of: plan.title, at: now))
     audience.scheduleTimer(slot: ref.slot, at: now)
     // A viewer who was steered here goes on with the next episode directly.
-    if Int(name.home) != index {
+    if name.home.asInt != index {
       audience.profile.providerPaths.connect(&viewer.pointee, to: index)
       if plan.visit.returns == 0 { return audience.begin(slot: ref.slot, at: now) }
     }
@@ -57,7 +58,7 @@ extension EdgeSiteState {
       }
       let name = arrivals.name(visit.number, of: arrivals.all.count, site: index)
       guard let ref = audience.insertUnderway(visit, named: name) else { continue }
-      arrivals.count(draws: UInt64(visit.plan.draws))
+      arrivals.count(draws: visit.plan.draws.asUInt64)
       if steering.sendsNewcomers {
         steering.route(newcomer: &audience.viewers.at(ref.slot).pointee, at: index, .zero, since: .zero - visit.ago)
       }
@@ -176,7 +177,7 @@ extension EdgeSiteState {
       return
     }
     let from = viewer.pointee.player.buffer.playhead(at: time)
-    let title = Int(viewer.pointee.choice.title)
+    let title = viewer.pointee.choice.title.asInt
     let end = catalog.length(ofTitle: title)
     guard
       let (target, draws) = jumps?.target(

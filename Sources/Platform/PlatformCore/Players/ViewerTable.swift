@@ -1,6 +1,7 @@
 internal import CPrefetch
 import Glibc
 import SimEngine
+internal import TextFormats
 
 /// Names a viewer in events: the slot may be reused, the generation tells whether it has been.
 ///
@@ -10,7 +11,7 @@ struct ViewerRef: BitwiseCopyable, Equatable {
   var generation: UInt32
 
   /// The name in one word, as it travels through the cluster and back.
-  var token: UInt64 { UInt64(slot) << 32 | UInt64(generation) }
+  var token: UInt64 { slot.asUInt64 << 32 | generation.asUInt64 }
 
   init(slot: UInt32, generation: UInt32) {
     self.slot = slot
@@ -57,15 +58,15 @@ struct ViewerTable {
   ///
   /// - Precondition: the slot has been taken before.
   func at(_ slot: UInt32) -> UnsafeMutablePointer<Viewer> {
-    precondition(Int(slot) < used, "no such viewer")
-    return slots + Int(slot)
+    precondition(slot.asInt < used, "no such viewer")
+    return slots + slot.asInt
   }
 
   /// Whether the viewer that an event names is still there.
-  func isPresent(_ ref: ViewerRef) -> Bool { generations[Int(ref.slot)] == ref.generation }
+  func isPresent(_ ref: ViewerRef) -> Bool { generations[ref.slot.asInt] == ref.generation }
 
   /// The name of the viewer in a slot.
-  func ref(_ slot: UInt32) -> ViewerRef { ViewerRef(slot: slot, generation: generations[Int(slot)]) }
+  func ref(_ slot: UInt32) -> ViewerRef { ViewerRef(slot: slot, generation: generations[slot.asInt]) }
 
   /// Takes a slot for a new viewer.
   mutating func insert(_ viewer: Viewer) -> ViewerRef {
@@ -74,27 +75,27 @@ struct ViewerTable {
       slot = reused
     } else {
       if used == records.capacity { grow() }
-      slot = UInt32(used)
+      slot = used.asUInt32
       used += 1
       generations.append(0)
     }
-    (slots + Int(slot)).initialize(to: viewer)
+    (slots + slot.asInt).initialize(to: viewer)
 
-    generations[Int(slot)] &+= 1
+    generations[slot.asInt] &+= 1
     count += 1
-    return ViewerRef(slot: slot, generation: generations[Int(slot)])
+    return ViewerRef(slot: slot, generation: generations[slot.asInt])
   }
 
   /// Frees a slot; events that name the viewer find them gone.
   mutating func remove(_ slot: UInt32) {
-    slots[Int(slot)].stage = .gone
-    generations[Int(slot)] &+= 1
+    slots[slot.asInt].stage = .gone
+    generations[slot.asInt] &+= 1
     free.append(slot)
     count -= 1
   }
 
   /// Slots of the viewers at the site, in slot order.
-  var presentSlots: [UInt32] { (0..<UInt32(used)).filter { generations[Int($0)] & 1 == 1 } }
+  var presentSlots: [UInt32] { (0..<used.asUInt32).filter { generations[$0.asInt] & 1 == 1 } }
 
   private mutating func grow() {
     let larger = Records(capacity: records.capacity * 2)

@@ -1,5 +1,6 @@
 import Scenarios
 import SimEngine
+import TextFormats
 
 /// The titles in bands of popularity ranks: 1, 2, 3 to 5, 6 to 10, 11 to 20, and so on.
 ///
@@ -60,13 +61,13 @@ package struct RankedPlays: Sendable {
   @inline(__always)
   mutating func countPlay(of title: Int, side: TitleSide?) {
     guard title < bandOfTitle.count else { return }
-    plays[Int(bandOfTitle[title])] += 1
-    if side == .hot { hotPlays[Int(bandOfTitle[title])] += 1 }
+    plays[bandOfTitle[title].asInt] += 1
+    if side == .hot { hotPlays[bandOfTitle[title].asInt] += 1 }
   }
 
   @inline(__always)
   mutating func count(bytes count: Int64, of title: Int) {
-    if title < bandOfTitle.count { bytes[Int(bandOfTitle[title])] &+= count }
+    if title < bandOfTitle.count { bytes[bandOfTitle[title].asInt] &+= count }
   }
 
   mutating func reset() {
@@ -98,7 +99,7 @@ package final class RankedHits: @unchecked Sendable {
 
   @inline(__always)
   func count(bytes: Int64, of title: Int, isHit: Bool, at now: SimTime) {
-    if now >= measuredFrom { count(bytes: bytes, inBand: Int(bandOfTitle[title]), isHit: isHit) }
+    if now >= measuredFrom { count(bytes: bytes, inBand: bandOfTitle[title].asInt, isHit: isHit) }
   }
 
   @inline(__always)

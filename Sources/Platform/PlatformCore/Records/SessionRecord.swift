@@ -1,5 +1,6 @@
 import PlayerModel
 public import SimEngine
+import TextFormats
 
 /// One line of sessions.csv: what a viewer asked for and what came of it; a property a column.
 public struct SessionRecord: Sendable {
@@ -60,24 +61,24 @@ public struct SessionRecord: Sendable {
 
   init(_ viewer: Viewer, ending: Ending, catalog: Catalog, devices: [DeviceClass]) {
     let statistics = viewer.player.statistics
-    site = Int(viewer.name.home)
+    site = viewer.name.home.asInt
     number = viewer.name.number
     arrivedAt = viewer.arrivedAt
-    title = Int(viewer.choice.title)
+    title = viewer.choice.title.asInt
     process = title >= catalog.firstLiveTitle ? "live" : catalog.isPremiere(title) ? "premiere" : "regular"
     if viewer.visit.watchesHighlights { process = "highlights" }
-    accessClass = Int(viewer.choice.accessClass)
-    device = devices[Int(viewer.choice.device)].name
-    codec = catalog.codecNames[Int(viewer.choice.codec)]
-    seeks = Int(viewer.jumps)
+    accessClass = viewer.choice.accessClass.asInt
+    device = devices[viewer.choice.device.asInt].name
+    codec = catalog.codecNames[viewer.choice.codec.asInt]
+    seeks = viewer.jumps.asInt
     roundTrip = viewer.roundTrip
-    offset = catalog.mediaTime(segments: Int(viewer.firstSegment), ofTitle: Int(viewer.choice.title))
+    offset = catalog.mediaTime(segments: viewer.firstSegment.asInt, ofTitle: viewer.choice.title.asInt)
     startupDelay = viewer.player.buffer.startupDelay
     played = viewer.counted.played
-    stalls = Int(viewer.counted.stalls)
+    stalls = viewer.counted.stalls.asInt
     stalled = viewer.counted.stalled
     meanBitrateKbps = statistics.meanBitrateKbps(playTime: viewer.counted.played)
-    switches = Int(statistics.switches)
+    switches = statistics.switches.asInt
     opinion = viewer.score(catalog)
     receivedBytes = statistics.receivedBytes
     self.ending = ending

@@ -1,13 +1,14 @@
 import CDNModel
 import Scenarios
 import SimEngine
+import TextFormats
 
 /// Names a session in the table of a `VisitSink`.
 struct VisitRef: BitwiseCopyable {
   let slot: UInt32
   let serial: UInt32
 
-  var bits: UInt64 { UInt64(slot) << 32 | UInt64(serial) }
+  var bits: UInt64 { slot.asUInt64 << 32 | serial.asUInt64 }
 }
 
 /// Successive segments of one file that a visit has yet to request.
@@ -23,7 +24,7 @@ struct VisitRun: BitwiseCopyable {
 
     @inline(always)
     func time(ofSegment position: Int) -> SimTime {
-      SimTime(nanoseconds: at.nanoseconds &+ step.nanoseconds &* Int64(position))
+      SimTime(nanoseconds: at.nanoseconds &+ step.nanoseconds &* position.asInt64)
     }
 
     /// The segments that are due before a time.
@@ -61,18 +62,18 @@ struct VisitRun: BitwiseCopyable {
   var session = VisitRef(slot: 0, serial: 0)
 
   /// The bytes of all its segments, for all its viewers.
-  @inline(__always) var bytes: Int64 { Int64(segmentBytes) * Int64(count) * Int64(weight) }
+  @inline(__always) var bytes: Int64 { segmentBytes.asInt64 * count.asInt64 * weight.asInt64 }
 
   @inline(always)
   mutating func setSize(from catalog: borrowing Catalog) {
     let title = catalog.titles[next.title]
-    segmentBytes = meanBytes(of: title, in: catalog.tables + Int(title.encode))
+    segmentBytes = meanBytes(of: title, in: catalog.tables + title.encode.asInt)
   }
 
   /// The value for `segmentBytes`; video and audio are each rounded as in `Catalog.bytes(from:count:)`.
   @inline(always)
   func meanBytes(of title: CatalogTitle, in table: UnsafeMutablePointer<SizeTable>) -> Int32 {
-    let rows = table.pointee.span(position: Int(title.patternStart) &+ next.segment, count: count)
+    let rows = table.pointee.span(position: title.patternStart.asInt &+ next.segment, count: count)
     let segments = Double(count)
     @inline(always)
     func bytes(ofBits bits: Double) -> Double {
@@ -81,7 +82,7 @@ struct VisitRun: BitwiseCopyable {
       return rounded > segments ? rounded : segments
     }
     var sum = bytes(ofBits: table.pointee.videoBits(file: next.representation, in: rows, scale: title.sizeScale))
-    if let audioFile { sum += bytes(ofBits: table.pointee.sum(ofColumn: Int(audioFile), in: rows)) }
+    if let audioFile { sum += bytes(ofBits: table.pointee.sum(ofColumn: audioFile.asInt, in: rows)) }
     return Int32(min(Double(Int32.max), sum / segments))
   }
 

@@ -7,6 +7,7 @@
 import CDNModel
 import Scenarios
 import SimEngine
+import TextFormats
 
 /// How the edge sites of a run are filled: what they all have in common.
 struct FillingPlan {
@@ -51,7 +52,7 @@ extension FillingPlan {
     fileBytes = table.bytes
     interval = edge.refillInterval
     bitsPerSecond = scenario.simulatedFillRate
-    forecastTime = edge.forecastTime * Int64(fileBytes.count)
+    forecastTime = edge.forecastTime * fileBytes.count.asInt64
     var forecaster = choice.make(fileBytes: fileBytes)
     for hour in source.hourlyPlaysBeforeRun() {
       forecaster.observe(
@@ -115,7 +116,7 @@ struct PeriodicPlacement: PlacementPlanner {
   /// An interval is over: begins to forecast the next one, which is known after the plan's `forecastTime`.
   private mutating func forecast(at now: SimTime) {
     (totals, begunAt) = (totals(at: now), now)
-    totals.forecasts += Int64(sessions.count)
+    totals.forecasts += sessions.count.asInt64
     forecaster.observe(plan.demand(sessions))
     for title in sessions.indices { sessions[title] = 0 }
     expected = plan.expectedSessions(forecaster)
@@ -134,7 +135,7 @@ struct PeriodicPlacement: PlacementPlanner {
     // Servers that share the rate are filled at once, each with its part of it.
     let window = FillWindow(
       startSecond: 0, lengthSeconds: max(1, min(86_400, Int(plan.interval.seconds))),
-      bitsPerSecond: max(1, plan.bitsPerSecond / Int64(servers.count)))
+      bitsPerSecond: max(1, plan.bitsPerSecond / servers.count.asInt64))
     var fills = PlannedFills(bitsPerSecond: plan.bitsPerSecond, within: plan.interval)
     let copies = servers.copies(of: candidates)
     for server in 0..<servers.count {

@@ -1,6 +1,7 @@
 import CDNModel
 import Scenarios
 import SimEngine
+import TextFormats
 
 /// The sessions of one site that are not played: where each is served, and whether it has given up.
 ///
@@ -28,7 +29,7 @@ struct VisitSessions {
     /// Whether it is part of `settled`.
     var isSettled = false
 
-    var title: Int { Int(titleNumber) }
+    var title: Int { titleNumber.asInt }
     var returnsFromS: UInt16 { 0 }
   }
 
@@ -142,7 +143,7 @@ struct VisitSessions {
     return batch.runs.reduce(0) { sum, run in
       guard !run.isAbandoned, titles.provider(ofTitle: run.next.title, site: home, at: window.lowerBound) == batch.place
       else { return sum }
-      return sum + Int64(run.segmentBytes) * Int64(run.count) * Int64(run.weight)
+      return sum + run.segmentBytes.asInt64 * run.count.asInt64 * run.weight.asInt64
     }
   }
 
@@ -160,7 +161,7 @@ struct VisitSessions {
   private mutating func free(_ slot: Int) {
     sessions[slot].serial = 0
     checks.set(slot, dueAt: .distantFuture)
-    freeSlots.append(UInt32(slot))
+    freeSlots.append(slot.asUInt32)
   }
 
   // MARK: - Departures and routes
@@ -181,17 +182,17 @@ struct VisitSessions {
         replaceViewer(in: slot)
         continue
       }
-      let leavingHere = places[Int(session.place)].leavingShare
+      let leavingHere = places[session.place.asInt].leavingShare
       var leaving = leavingHere
-      if session.displacedFrom != Viewer.stays, places[Int(session.displacedFrom)].isLost {
-        leaving += places[Int(session.displacedFrom)].leavingShare
+      if session.displacedFrom != Viewer.stays, places[session.displacedFrom.asInt].isLost {
+        leaving += places[session.displacedFrom.asInt].leavingShare
       }
-      if leaving > 0, case let draw = steering.draw(session, .givesUp, StreamKey.mixed(UInt64(now.nanoseconds))),
+      if leaving > 0, case let draw = steering.draw(session, .givesUp, StreamKey.mixed(now.nanoseconds.asUInt64)),
         draw < leaving
       {
         let place = draw >= leavingHere ? session.displacedFrom : session.place
         // A live viewer who gives up for another reason than an outage or a full link is replaced at once.
-        if !isLive(session) || places[Int(place)].keepsViewersAway {
+        if !isLive(session) || places[place.asInt].keepsViewersAway {
           if draw >= leavingHere { takeBackFailover(of: session) }
           guard isLive(session) else {
             let left = max(session.arrivedAt, now - .seconds(last.seconds * draw / leaving))
@@ -207,7 +208,7 @@ struct VisitSessions {
           continue
         }
       }
-      if let course = places[Int(session.place)].course,
+      if let course = places[session.place.asInt].course,
         let place = steering.destination(ofWatching: session, course, at: now)
       {
         move(&session, to: place)
@@ -222,12 +223,12 @@ struct VisitSessions {
   /// Lets another viewer take over a vacant session, some time after its place has recovered.
   private mutating func replaceViewer(in slot: Int) {
     var session = sessions[slot]
-    guard !places[Int(session.place)].keepsViewersAway, let arrival = arrivalOfReplacement(of: session) else {
+    guard !places[session.place.asInt].keepsViewersAway, let arrival = arrivalOfReplacement(of: session) else {
       return hasVacancies = true
     }
     session.isVacant = false
     session.goesTo = Viewer.stays
-    batches[batch(for: Int(session.place))].counters.arrivals += Int64(session.viewers)
+    batches[batch(for: session.place.asInt)].counters.arrivals += session.viewers.asInt64
     route(&session, displacedFrom: Viewer.stays, at: arrival)
     sessions[slot] = session
   }
@@ -236,13 +237,13 @@ struct VisitSessions {
   private func arrivalOfReplacement(of session: Session) -> SimTime? {
     let start = window.lowerBound
     let longestDelay = Replacements.meanDelay * 2
-    let recoveries = steering.outages[Int(session.place)].map(\.upperBound)
+    let recoveries = steering.outages[session.place.asInt].map(\.upperBound)
     if let recovery = recoveries.last(where: { $0 <= start }), start <= recovery + Replacements.pause + longestDelay {
       let delay = SimDuration.seconds(longestDelay.seconds * steering.draw(session, .givesUp))
       let arrival = max(start, recovery + Replacements.pause + delay)
       return arrival < window.upperBound ? arrival : nil
     }
-    let draw = steering.draw(session, .givesUp, StreamKey.mixed(UInt64(start.nanoseconds)))
+    let draw = steering.draw(session, .givesUp, StreamKey.mixed(start.nanoseconds.asUInt64))
     return draw < window.seconds / Replacements.meanDelay.seconds ? start : nil
   }
 
@@ -254,45 +255,45 @@ struct VisitSessions {
     _ session: inout Session, displacedFrom: UInt16, at now: SimTime, since start: SimTime? = nil
   ) {
     guard steering.movesViewers else { return }
-    steering.route(newSession: &session, at: Int(session.place), displacedFrom: displacedFrom, now, since: start)
-    if session.goesTo != Viewer.stays { move(&session, to: Int(session.goesTo)) }
+    steering.route(newSession: &session, at: session.place.asInt, displacedFrom: displacedFrom, now, since: start)
+    if session.goesTo != Viewer.stays { move(&session, to: session.goesTo.asInt) }
     if !places.isEmpty { failOverOrReturn(&session) }
     if session.displacedFrom != Viewer.stays { hasDisplaced = true }
   }
 
   /// The players at a failed place show only a window later who has given up there, and so has never moved.
   private mutating func takeBackFailover(of session: Session) {
-    let (from, to) = (batch(for: Int(session.displacedFrom)), batch(for: Int(session.place)))
-    batches[from].counters.steeredAway -= Int64(session.viewers)
-    batches[to].counters.steeredHere -= Int64(session.viewers)
+    let (from, to) = (batch(for: session.displacedFrom.asInt), batch(for: session.place.asInt))
+    batches[from].counters.steeredAway -= session.viewers.asInt64
+    batches[to].counters.steeredHere -= session.viewers.asInt64
   }
 
   /// A viewer who fails over within the window makes up for the wait, so all its requests go to the new place.
   private mutating func failOverOrReturn(_ session: inout Session) {
     let middle = window.lowerBound + (window.upperBound - window.lowerBound) / 2
     if session.displacedFrom != Viewer.stays,
-      steering.hasRecovered(Int(session.displacedFrom), for: session, at: max(middle, session.arrivedAt))
+      steering.hasRecovered(session.displacedFrom.asInt, for: session, at: max(middle, session.arrivedAt))
     {
-      move(&session, to: Int(session.displacedFrom))
+      move(&session, to: session.displacedFrom.asInt)
     }
-    guard places[Int(session.place)].isLost,
-      let place = steering.failover(for: session, from: Int(session.place), at: window.upperBound - .nanoseconds(1))
+    guard places[session.place.asInt].isLost,
+      let place = steering.failover(for: session, from: session.place.asInt, at: window.upperBound - .nanoseconds(1))
     else { return }
     if session.displacedFrom == Viewer.stays { session.displacedFrom = session.place }
     move(&session, to: place)
   }
 
   private mutating func move(_ session: inout Session, to place: Int) {
-    let returns = place == Int(session.displacedFrom)
+    let returns = place == session.displacedFrom.asInt
     if returns { session.displacedFrom = Viewer.stays }
-    guard place != Int(session.place) else { return }
+    guard place != session.place.asInt else { return }
     isUndisturbed = false
-    let (from, to) = (batch(for: Int(session.place)), batch(for: place))
-    batches[from].counters.steeredAway += Int64(session.viewers)
-    batches[to].counters.steeredHere += Int64(session.viewers)
+    let (from, to) = (batch(for: session.place.asInt), batch(for: place))
+    batches[from].counters.steeredAway += session.viewers.asInt64
+    batches[to].counters.steeredHere += session.viewers.asInt64
     if returns {
-      batches[from].counters.returnedAway += Int64(session.viewers)
-      batches[to].counters.returnedHere += Int64(session.viewers)
+      batches[from].counters.returnedAway += session.viewers.asInt64
+      batches[to].counters.returnedHere += session.viewers.asInt64
     }
     session.place = UInt16(place)
   }
@@ -302,7 +303,7 @@ struct VisitSessions {
     let (start, end) = (window.lowerBound, window.upperBound)
     let firstLiveTitle = profile.catalog.firstLiveTitle
     func count(_ session: Session, in audience: inout VisitAudience, _ sessionNs: inout Double) {
-      let viewers = Int(session.viewers)
+      let viewers = session.viewers.asInt
       audience.present += viewers
       if session.title >= firstLiveTitle { audience.live += viewers }
       audience.weight += Double(session.weight) * Double(viewers)
@@ -336,15 +337,15 @@ struct VisitSessions {
       if session.place == home {
         count(session, in: &atHome.audience, &atHome.sessionNs)
       } else {
-        let index = batch(for: Int(session.place))
+        let index = batch(for: session.place.asInt)
         var sessionNs = 0.0
         count(session, in: &batches[index].audience, &sessionNs)
         batches[index].counters.sessionNs += sessionNs
       }
       guard session.displacedFrom != Viewer.stays else { continue }
       hasDisplaced = true
-      if places[Int(session.displacedFrom)].isLost {
-        batches[batch(for: Int(session.displacedFrom))].audience.displaced += Int(session.viewers)
+      if places[session.displacedFrom.asInt].isLost {
+        batches[batch(for: session.displacedFrom.asInt)].audience.displaced += session.viewers.asInt
       }
     }
     batches[0].audience.add(atHome.audience)
@@ -374,7 +375,7 @@ extension VisitSessions {
   var slotCount: Int { sessions.count }
 
   /// `nil` if the session has ended.
-  func place(of session: VisitRef) -> Int? { goesOn(session) ? Int(sessions[Int(session.slot)].place) : nil }
+  func place(of session: VisitRef) -> Int? { goesOn(session) ? sessions[session.slot.asInt].place.asInt : nil }
 
   func lastSample(in slot: Int) -> LastSample { wishes[slot].lastSample }
 
@@ -382,11 +383,11 @@ extension VisitSessions {
   ///
   /// A visit keeps to one rendition, so this reads the switches from a template of its kind.
   func dip(in run: VisitRun) -> SegmentKey? {
-    let slot = Int(run.session.slot)
+    let slot = run.session.slot.asInt
     let (plan, templates) = (plan(in: slot), stream.model.templates)
     let draw = StreamKey.mixed(plan.visit.key(.slowedVisit).bits &+ run.next.rawValue)
     let template = templates[templates.variants(for: plan, draw: Int(draw >> 40))]
-    let lowest = profile.catalog.representation(rendition: 0, codec: Int(run.codec))
+    let lowest = profile.catalog.representation(rendition: 0, codec: run.codec.asInt)
     let first = PlaybackTemplate.rampLength + Int(draw & 0xFFFF) % PlaybackTemplate.longest
     guard let dip = template.pointee.dip(from: run.next.representation - lowest, in: first..<first + run.count) else {
       return nil
@@ -400,7 +401,7 @@ extension VisitSessions {
       guard
         let last = route.lastSample(from: run.next, count: run.count, entersFile: run.entersFile, at: window.lowerBound)
       else { continue }
-      wishes[Int(run.session.slot)].lastSample = last
+      wishes[run.session.slot.asInt].lastSample = last
     }
   }
 
@@ -413,16 +414,16 @@ extension VisitSessions {
       lastSerial = lastSerial == .max ? 1 : lastSerial + 1
       sessions[slot].serial = lastSerial
       setOutcome(VisitModel.Outcome(leavesAt: .distantFuture), in: slot)
-      session = VisitRef(slot: UInt32(slot), serial: lastSerial)
+      session = VisitRef(slot: slot.asUInt32, serial: lastSerial)
     }
     return Taken(
-      session: session, name: old.name, plan: plan(in: slot), place: Int(old.place), arrivedAt: old.arrivedAt,
+      session: session, name: old.name, plan: plan(in: slot), place: old.place.asInt, arrivedAt: old.arrivedAt,
       leavesAt: old.leavesAt, givesUp: old.givesUp, lastSample: wishes[slot].lastSample)
   }
 
   /// Lets a session follow a template again, from the end of the present window on.
   mutating func handBack(_ session: VisitRef, unwatched: Range<SimDuration>, lastSample: LastSample) {
-    let (slot, now, catalog) = (Int(session.slot), window.upperBound, profile.catalog)
+    let (slot, now, catalog) = (session.slot.asInt, window.upperBound, profile.catalog)
     let plan = plan(in: slot).watching(unwatched.lowerBound - Self.settlingTime..<unwatched.upperBound, of: catalog)
     let played = unwatched.lowerBound - catalog.mediaTime(segments: plan.firstSegment, ofTitle: plan.title)
     setOutcome(stream.resume(arrival(of: plan, in: slot, at: now - played), as: session, at: now), in: slot)
@@ -433,7 +434,7 @@ extension VisitSessions {
   ///
   /// - Parameter unwatched: `nil` unless the viewer gives up.
   mutating func end(_ session: VisitRef, at time: SimTime, unwatched: Range<SimDuration>?) {
-    let (slot, end) = (Int(session.slot), window.upperBound)
+    let (slot, end) = (session.slot.asInt, window.upperBound)
     let plan = plan(in: slot)
     var outcome = VisitModel.Outcome(leavesAt: time, isWatched: unwatched == nil)
     if let unwatched {
@@ -474,50 +475,50 @@ extension VisitSessions: VisitSink {
   }
 
   @inline(__always)
-  func goesOn(_ ref: VisitRef) -> Bool { sessions[Int(ref.slot)].serial == ref.serial }
+  func goesOn(_ ref: VisitRef) -> Bool { sessions[ref.slot.asInt].serial == ref.serial }
 
   mutating func session(_ arrival: VisitArrival, _ outcome: VisitModel.Outcome, firstRun: VisitRun?) -> VisitRef? {
     let (plan, now) = (arrival.plan, max(.zero, arrival.at))
     lastSerial = lastSerial == .max ? 1 : lastSerial + 1
     let weight = firstRun.map {
       profile.weight(
-        title: plan.title, codec: Int($0.codec), qualities: profile.qualities(of: plan), access: plan.accessClass)
+        title: plan.title, codec: $0.codec.asInt, qualities: profile.qualities(of: plan), access: plan.accessClass)
     }
     var session = Session(
       name: RequestRecord.Session(
-        home: UInt32(home), process: arrival.process, replication: replication, number: arrival.number),
-      arrivedAt: arrival.at, leavesAt: outcome.leavesAt, titleNumber: Int32(plan.title), weight: Float(weight ?? 0),
+        home: home.asUInt32, process: arrival.process, replication: replication, number: arrival.number),
+      arrivedAt: arrival.at, leavesAt: outcome.leavesAt, titleNumber: plan.title.asInt32, weight: Float(weight ?? 0),
       viewers: arrival.weight,
       serial: lastSerial, place: UInt16(home), givesUp: !outcome.isWatched, awaitsEpisode: outcome.hasNextEpisode)
     var displacedFrom = Viewer.stays
-    if let slot = arrival.previous.map({ Int($0.slot) }) {
+    if let slot = arrival.previous.map({ $0.slot.asInt }) {
       (session.place, displacedFrom) = (sessions[slot].place, sessions[slot].displacedFrom)
       sessions[slot].awaitsEpisode = false
       if isLive(session), !places.isEmpty {
-        session.isVacant = sessions[slot].isVacant || places[Int(session.place)].keepsViewersAway
+        session.isVacant = sessions[slot].isVacant || places[session.place.asInt].keepsViewersAway
         if session.isVacant { (isUndisturbed, hasVacancies) = (false, true) }
       }
     }
-    if !session.isVacant { count(arrival, at: Int(session.place)) }
+    if !session.isVacant { count(arrival, at: session.place.asInt) }
     if firstRun != nil, !session.isVacant {
       route(&session, displacedFrom: displacedFrom, at: now, since: arrival.at < .zero ? arrival.at : nil)
     }
     if let firstRun, plan.title < profile.catalog.firstLiveTitle {
-      batches[batch(for: Int(session.place))].sessionStarts.append(
+      batches[batch(for: session.place.asInt)].sessionStarts.append(
         LoggedRequest(firstRun.next, .sessionStart, at: max(now, window.lowerBound)))
     }
-    let slot = freeSlots.popLast() ?? UInt32(sessions.count)
-    if Int(slot) == sessions.count { sessions.append(session) } else { sessions[Int(slot)] = session }
-    if Int(slot) == wishes.count { wishes.append(VisitWishes(plan)) } else { wishes[Int(slot)] = VisitWishes(plan) }
-    checks.set(Int(slot), dueAt: .zero)
+    let slot = freeSlots.popLast() ?? sessions.count.asUInt32
+    if slot.asInt == sessions.count { sessions.append(session) } else { sessions[slot.asInt] = session }
+    if slot.asInt == wishes.count { wishes.append(VisitWishes(plan)) } else { wishes[slot.asInt] = VisitWishes(plan) }
+    checks.set(slot.asInt, dueAt: .zero)
     return VisitRef(slot: slot, serial: lastSerial)
   }
 
   private mutating func count(_ arrival: VisitArrival, at place: Int) {
     let (index, title) = (batch(for: place), arrival.plan.title)
     guard arrival.at >= .zero else { return batches[index].counters.alreadyThere += 1 }
-    batches[index].counters.arrivals += Int64(arrival.weight)
-    batches[index].counters.deviceArrivals[arrival.plan.device] += Int64(arrival.weight)
+    batches[index].counters.arrivals += arrival.weight.asInt64
+    batches[index].counters.deviceArrivals[arrival.plan.device] += arrival.weight.asInt64
     batches[index].titles.countPlay(of: title, side: steering.titles?.hotSets[home].side(of: title, at: arrival.at))
   }
 
@@ -526,8 +527,8 @@ extension VisitSessions: VisitSink {
     var index = 0
     if !isUndisturbed {
       guard goesOn(run.session) else { return run.count = 0 }
-      if sessions[Int(run.session.slot)].isVacant { return run.advance(by: count) }
-      let place = Int(sessions[Int(run.session.slot)].place)
+      if sessions[run.session.slot.asInt].isVacant { return run.advance(by: count) }
+      let place = sessions[run.session.slot.asInt].place.asInt
       // The requests wait until the viewer fails over, or the place is back.
       if places[place].isLost { return }
       index = batch(for: place)
@@ -550,7 +551,7 @@ extension VisitSessions: VisitSink {
   private func nextSample(of run: VisitRun) -> Int32 {
     guard let sample else { return run.nextSample }
     let audio = run.audioFile.map { sample.next(from: run.next.inFile($0)) }
-    return Int32(min(sample.next(from: run.next), audio ?? .max))
+    return min(sample.next(from: run.next), audio ?? .max).asInt32
   }
 }
 
@@ -561,6 +562,6 @@ extension VisitBatch {
     // A run that is changed before it is copied makes the copy wait for these stores.
     runs.append(run)
     runs.withUnsafeMutableBufferPointer { ($0[$0.count - 1].count, $0[$0.count - 1].nextSample) = (count, nextSample) }
-    if !run.isAbandoned { audience.wantedBytes += Int64(run.segmentBytes) * Int64(count) * Int64(run.weight) }
+    if !run.isAbandoned { audience.wantedBytes += run.segmentBytes.asInt64 * count.asInt64 * run.weight.asInt64 }
   }
 }
