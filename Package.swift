@@ -42,13 +42,13 @@ func systemLibrary(_ name: String, pkgConfig: String? = nil, apt: String) -> Tar
   .systemLibrary(name: name, path: "Sources/System/\(name)", pkgConfig: pkgConfig, providers: [.apt([apt])])
 }
 
-func tests(_ name: String, _ dependencies: [Target.Dependency], computesMuch: Bool = false) -> Target {
+func tests(_ name: String, _ dependencies: [Target.Dependency]) -> Target {
   // A separate job for the interface would expand all test macros a second time. SwiftPM's test discovery needs an
   // index of the tests, but none of the system's modules.
   let lessWork = SwiftSetting.unsafeFlags(
     ["-no-emit-module-separately-wmo", "-index-ignore-system-modules"], .when(configuration: .release))
   return .testTarget(
-    name: name, dependencies: dependencies + ["TestTiers"], swiftSettings: settings(isCold: !computesMuch) + [lessWork])
+    name: name, dependencies: dependencies + ["TestTiers"], swiftSettings: settings(isCold: true) + [lessWork])
 }
 
 let package = Package(
@@ -173,16 +173,16 @@ let package = Package(
       swiftSettings: settings(isCold: false)),
     .target(name: "TestTiers", path: "Tests/TestTiers", swiftSettings: settings(isCold: true)),
 
-    tests("SimEngineTests", ["SimEngine", "ReferenceData", "CGSL"], computesMuch: true),
+    tests("SimEngineTests", ["SimEngine", "ReferenceData", "CGSL"]),
     tests("TextFormatsTests", ["TextFormats"]),
     tests("MediaFormatsTests", ["MediaFormats", "ReferenceData", "TextFormats"]),
     tests("AccessLogsTests", ["AccessLogs", "ReferenceData", "TextFormats"]),
-    tests("NetModelTests", ["NetModel", "ReferenceData", "SimEngine", "TextFormats"], computesMuch: true),
-    tests("CDNModelTests", ["CDNModel", "ReferenceData", "SimEngine", "TextFormats"], computesMuch: true),
+    tests("NetModelTests", ["NetModel", "ReferenceData", "SimEngine", "TextFormats"]),
+    tests("CDNModelTests", ["CDNModel", "ReferenceData", "SimEngine", "TextFormats"]),
     tests("ClusterModelTests", ["ClusterModel", "ReferenceData", "SimEngine", "TextFormats"]),
-    tests("BackendModelTests", ["BackendModel", "ReferenceData", "SimEngine", "TextFormats"], computesMuch: true),
+    tests("BackendModelTests", ["BackendModel", "ReferenceData", "SimEngine", "TextFormats"]),
     tests("PlayerModelTests", ["PlayerModel", "ReferenceData", "SimEngine", "TextFormats", "MediaFormats"]),
-    tests("IngestModelTests", ["IngestModel", "SimEngine", "TextFormats", "MediaFormats"], computesMuch: true),
+    tests("IngestModelTests", ["IngestModel", "SimEngine", "TextFormats", "MediaFormats"]),
     tests(
       "PlatformTests", ["Findings", "Platform", "PlatformCore", "Scenarios", "NetModel", "SimEngine", "TextFormats"]),
     tests("QuantEvalTests", ["QuantEval", "ReferenceData", "SimEngine", "TextFormats"]),
