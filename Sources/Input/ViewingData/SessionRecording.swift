@@ -49,6 +49,8 @@ package final class SessionRecording: Sendable, Equatable {
   private let bySite: ScratchArray<RecordedSession>
   private let pages: [[Page]]
   private let actions: ScratchArray<RecordedAction>
+  /// By site, the page that was read last: callers advance in time, and ask for it again.
+  private let lastPages = Mutex<[Int: (index: Int, sessions: [RecordedSession])]>([:])
   private let knownTrends = Mutex<[Range<Double>: [TitleTrend]]>([:])
 
   package init(_ builder: inout Builder) throws {
@@ -98,8 +100,11 @@ package final class SessionRecording: Sendable, Equatable {
   }
 
   private func page(_ index: Int, ofSite site: Int) -> [RecordedSession] {
+    if let last = lastPages.withLock({ $0[site] }), last.index == index { return last.sessions }
     let start = pages[site][index].start.asInt
-    return bySite[start..<start + min(Self.pageSize, totals.bySite[site] - index * Self.pageSize)]
+    let sessions = bySite[start..<start + min(Self.pageSize, totals.bySite[site] - index * Self.pageSize)]
+    lastPages.withLock { $0[site] = (index, sessions) }
+    return sessions
   }
 
   /// The sessions of a site that arrive in a period, in time order.

@@ -6,13 +6,14 @@ import ViewingData
 import ViewingExports
 
 /// A session export or a table of daily plays as the files of a scenario.
-struct FittedExport {
+final class FittedExport {
   let record: ExportRecord
   let ladder: ExportLadder
   let sessions: ExportSessions
   let options: ExportOptions
   let disks: [(site: String, bytes: Int64)]
-
+  /// The numbers of the titles that have sessions, the most played first.
+  let titles: [Int]
   let live: FittedLive?
 
   private static let segmentS = 4.0
@@ -22,6 +23,10 @@ struct FittedExport {
     disks: [(site: String, bytes: Int64)]
   ) {
     (self.record, self.ladder, self.sessions, self.options, self.disks) = (record, ladder, sessions, options, disks)
+    let (names, plays) = (record.titleNames, sessions.titles.map { $0.sessions })
+    titles = plays.indices.filter { plays[$0] > 0 }.sortedOutOfLine {
+      plays[$0] == plays[$1] ? names[$0] < names[$1] : plays[$0] > plays[$1]
+    }
     live = FittedLive(
       names: zip(record.titleLabels, record.titleNames).map { $0.isEmpty ? $1 : $0 },
       localStart: sessions.curves.localStart,
@@ -46,16 +51,7 @@ struct FittedExport {
     }
   }
 
-  /// The numbers of the titles that have sessions, the most played first.
-  var titles: [Int] {
-    let names = record.titleNames
-    let uses = sessions.titles
-    return uses.indices.filter { uses[$0].sessions > 0 }.sorted {
-      (uses[$1].sessions, names[$0]) < (uses[$0].sessions, names[$1])
-    }
-  }
-
-  /// The same titles with their plays; none if all viewing is live.
+  /// `titles` with their plays; none if all viewing is live.
   var plays: [(name: String, plays: Double)] {
     (record.isAllLive ? [] : titles).map { title in
       let (label, id) = (record.titleLabels[title], record.titleNames[title])

@@ -31,6 +31,10 @@ package struct DecimalMarks: Sendable {
     for row in rows {
       while found.count < row.count { found.append((false, false)) }
       for (column, cell) in row.enumerated() where cell.utf8.contains(where: { $0 == Self.point || $0 == Self.comma }) {
+        // One point and no comma can only show a decimal point again.
+        if found[column].point, cell.utf8.count(where: { $0 == Self.point }) == 1, !cell.utf8.contains(Self.comma) {
+          continue
+        }
         guard let number = WrittenNumber(cell), number.isQuantity, let mark = number.certainMark else { continue }
         if mark == Self.point { found[column].point = true } else { found[column].comma = true }
         seen.insert(mark)
@@ -95,8 +99,9 @@ private struct WrittenNumber {
     }
     var hasSpacedGroups = false
     while let scalar = rest.first {
-      let digits = rest.dropFirst().prefix(4).prefix { "0"..."9" ~= $0 }.count
-      if "0"..."9" ~= scalar || (scalar == "." || scalar == ",") && digits > 0 {
+      let isDigit = "0"..."9" ~= scalar
+      let digits = isDigit ? 0 : rest.dropFirst().prefix(4).prefix { "0"..."9" ~= $0 }.count
+      if isDigit || (scalar == "." || scalar == ",") && digits > 0 {
         body.append(UInt8(ascii: scalar))
       } else if " '\u{A0}\u{2009}\u{202F}\u{2019}".unicodeScalars.contains(scalar), digits == 3, !body.isEmpty,
         body.allSatisfy(\.isDigit), hasSpacedGroups || body.count <= 3

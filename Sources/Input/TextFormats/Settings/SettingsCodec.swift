@@ -1,6 +1,8 @@
 // How single values are read from a scenario and printed into it. Each codec knows its shape, which is what the JSON
 // Schema and the documentation show.
 
+import Synchronization
+
 /// Reads and prints the value of a setting.
 public struct SettingsCodec<Value: Sendable>: Sendable {
   /// What the value looks like in JSON.
@@ -243,15 +245,16 @@ extension SettingsCodec where Value: RawRepresentable & CaseIterable, Value.RawV
 extension SettingsCodec where Value: SettingsGroup {
   /// A nested group; keys that are left out keep the values that the outer default gives them.
   public static var group: SettingsCodec {
-    SettingsCodec(
-      shape: .group { Value.settings.description },
+    let cache = TableCache<Value>()
+    return SettingsCodec(
+      shape: .group { cache.table.description },
       decode: { node, current, findings in
         var value = current
         let before = findings.diagnostics.count
-        Value.settings.decode(node, into: &value, &findings)
+        cache.table.decode(node, into: &value, &findings)
         return findings.diagnostics.count == before ? value : nil
       },
-      encode: { Value.settings.resolved($0) })
+      encode: { cache.table.resolved($0) })
   }
 
   /// A nested group, or the value of its most important key alone: `"3Mbit/s"` for `{"rate": "3Mbit/s"}`.
@@ -275,5 +278,17 @@ extension SettingsCodec where Value: SettingsGroup {
         }
       },
       encode: { isAlone($0) ? codec.encode($0[keyPath: path]) : group.encode($0) })
+  }
+}
+
+/// The table of a nested group, built at its first use; `settings` may be a computed property.
+private final class TableCache<Group: SettingsGroup>: Sendable {
+  private let built = Mutex<SettingsTable<Group>?>(nil)
+
+  var table: SettingsTable<Group> {
+    if let table = built.withLock({ $0 }) { return table }
+    let table = Group.settings
+    built.withLock { $0 = table }
+    return table
   }
 }

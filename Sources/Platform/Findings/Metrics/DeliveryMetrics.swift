@@ -13,7 +13,7 @@ package struct EdgeMetrics: MetricGroup {
   package let byteHitRatio = Measure<SiteSpan>(
     "byte_hit_ratio", "edge byte hit ratio", better: .more, in: [.summary, .series, .eachSummary, .eachSeries],
     .comparison,
-    .comparedOverTime, .precision, .line(.edgeHits, "{} of bytes"),
+    .comparedOverTime, .line(.edgeHits, "{} of bytes"),
     .chart(.hitRatio, as: "edge, bytes"), .cacheRuns
   ) { Double($0.totals.cache.hitBytes) / Double($0.totals.cache.requestedBytes) }
   package let coalesced = Measure<SiteSpan>("coalesced", "coalesced requests", .cacheRuns) {
@@ -222,7 +222,7 @@ package struct OriginMetrics: MetricGroup {
     return Double(totals.link.sent + totals.revalidations + totals.notFound + totals.manifestRequests + totals.failures)
   }
   package let bytes = Measure<OriginSpan>(
-    "origin_bytes", "origin traffic", unit: "bytes", better: .less, .comparison, .ranked(.origin), .precision,
+    "origin_bytes", "origin traffic", unit: "bytes", better: .less, .comparison, .ranked(.origin),
     .cacheRuns
   ) {
     Double($0.totals.link.sentBytes)

@@ -96,36 +96,27 @@ package protocol MetricGroup: Sendable {
 ///     Metrics.player.rows(of: span, in: .summary)         rows for a table
 @dynamicMemberLookup
 package final class MetricList<Group: MetricGroup>: Sendable {
-  private typealias Entry = (metric: Metric, measure: Measure<Group.Subject>, isOfCacheRuns: Bool)
-
   /// The metrics, in the order of their declaration.
   package let all: [Metric]
   private let component: String
   private let group: Group
-  /// For each table, the metrics that stand in it.
-  private let byTable: [MetricTables: [Entry]]
-  private let byMeasure: [ObjectIdentifier: Metric]
+  private let measures: [Measure<Group.Subject>]
+  private let index: MetricIndex
 
   init(_ component: String, _ group: Group) {
     self.component = component
     self.group = group
     // A property is one metric, or one for each of several kinds.
-    let measures = Mirror(reflecting: group).children.flatMap { _, value in
+    measures = Mirror(reflecting: group).children.flatMap { _, value in
       (value as? Measure<Group.Subject>).map { [$0] } ?? value as? [Measure<Group.Subject>] ?? []
     }
     all = measures.map { Metric(component, $0) }
-    var entries: [MetricTables: [Entry]] = [:]
-    for (metric, measure) in zip(all, measures) {
-      let entry: Entry = (metric, measure, metric.shown.contains(.cacheRuns))
-      for table in MetricTables.each where metric.tables.contains(table) { entries[table, default: []].append(entry) }
-    }
-    byTable = entries
-    byMeasure = Dictionary(uniqueKeysWithValues: zip(measures.map { ObjectIdentifier($0) }, all))
+    index = MetricIndex(all, measures: measures.map { ObjectIdentifier($0) })
   }
 
   package subscript(dynamicMember measure: KeyPath<Group, Measure<Group.Subject>>) -> Metric {
     let wanted = group[keyPath: measure]
-    return byMeasure[ObjectIdentifier(wanted)] ?? Metric(component, wanted)
+    return index.byMeasure[ObjectIdentifier(wanted)] ?? Metric(component, wanted)
   }
 
   /// The rows of what was observed.
@@ -139,9 +130,10 @@ package final class MetricList<Group: MetricGroup>: Sendable {
     isCacheRun: Bool = false
   ) -> [MetricRow] {
     var rows: [MetricRow] = []
-    for (metric, measure, isOfCacheRuns) in byTable[tables] ?? [] {
-      guard !isCacheRun || isOfCacheRuns, measure.isPresent(subject) else { continue }
-      let value = measure.value(subject)
+    for place in (isCacheRun ? index.byTableOfCacheRuns : index.byTable)[tables] ?? [] {
+      let measure = measures[place]
+      guard measure.isPresent(subject) else { continue }
+      let (metric, value) = (all[place], measure.value(subject))
       if !(value > 0), tables == .eachSummary, metric.shown.contains(.namesParts) { continue }
       rows.append(
         MetricRow(
@@ -149,6 +141,24 @@ package final class MetricList<Group: MetricGroup>: Sendable {
           timeS: time?.seconds))
     }
     return rows
+  }
+}
+
+/// The lookups of a `MetricList`; not generic, so that start-up does not instantiate their types for every group.
+private struct MetricIndex {
+  /// For each table, the positions of its metrics in the list.
+  private(set) var byTable: [MetricTables: [Int]] = [:]
+  private(set) var byTableOfCacheRuns: [MetricTables: [Int]] = [:]
+  let byMeasure: [ObjectIdentifier: Metric]
+
+  init(_ metrics: [Metric], measures: [ObjectIdentifier]) {
+    byMeasure = Dictionary(uniqueKeysWithValues: zip(measures, metrics))
+    for (place, metric) in metrics.enumerated() {
+      for table in MetricTables.each where metric.tables.rawValue & table.rawValue != 0 {
+        byTable[table, default: []].append(place)
+        if metric.shown.contains(.cacheRuns) { byTableOfCacheRuns[table, default: []].append(place) }
+      }
+    }
   }
 }
 

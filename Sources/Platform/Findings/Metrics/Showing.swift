@@ -14,8 +14,6 @@ package enum Showing: Hashable, Sendable {
   case samplingError
   /// It is counted at the sites that call the back end, and this is how it becomes that of all simulated sites.
   case backEnd(BackEndScale.Rule)
-  /// Decides on the number of replications, unless other metrics are asked for.
-  case precision
   /// In a line of the summary at the end of a run: `{}` stands for the value, `{where}` for the site or cache that has
   /// the greatest; `{s}` is left out where the value is 1.
   case line(SummaryLine, String)
@@ -39,7 +37,7 @@ package enum Showing: Hashable, Sendable {
   func filled(component: String) -> Showing {
     func filled(_ text: String) -> String { text.replacingIfPresent("{component}", with: component) }
     return switch self {
-    case .comparison, .ranked, .comparedOverTime, .cacheRuns, .samplingError, .precision, .quiet,
+    case .comparison, .ranked, .comparedOverTime, .cacheRuns, .samplingError, .quiet,
       .quietAtAllSites, .namesParts, .backEnd:
       self
     case .line(let line, let text): .line(line, filled(text))

@@ -118,7 +118,6 @@ package struct StartupDelayMetrics: MetricGroup {
 
   package let mean = Measure<SiteSpan>(
     "startup_mean_s", "mean start-up time", unit: "s", better: .less, in: [.summary, .series], .comparedOverTime,
-    .precision,
     .chart(.startup, as: "mean"), .samplingError
   ) { Double($0.totals.startupNs) / 1e9 / Double($0.totals.starts) }
   package let median = Measure<SiteSpan>(
@@ -147,7 +146,7 @@ package struct PlaybackMetrics: MetricGroup {
   package let meanBitrate = Measure<DeviceCounters>(
     "mean_bitrate_kbps", "mean bit rate", unit: "kbit/s", better: .more,
     in: [.summary, .series, .eachSummary, .devices],
-    .comparison, .comparedOverTime, .precision, .line(.bitrate, "{} on average"),
+    .comparison, .comparedOverTime, .line(.bitrate, "{} on average"),
     .chart(.bitrate, as: "mean"), .chart(.deviceBitrate), .samplingError
   ) { $0.playedKbit / (Double($0.playNs) / 1e9) }
   /// P.1203 of every session that was seen, without its random forest.

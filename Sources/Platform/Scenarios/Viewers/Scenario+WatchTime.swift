@@ -17,10 +17,11 @@ extension Scenario {
   /// The mean watch time in a table of sessions, and the share of them that end before their title does.
   package var recordedViewing: (watchS: Double, leavesEarly: Double)? {
     guard let sessions = viewers.recording?.totals.sample(limit: 10_000) else { return nil }
+    let titles = catalog.listed
     var watched = 0.0
     var early = 0.0
     for session in sessions {
-      let rest = catalog.listed[Int(session.title)].lengthS - session.fromS
+      let rest = titles[Int(session.title)].lengthS - session.fromS
       watched += max(1, min(rest, session.watchS))
       if session.watchS < rest { early += 1 }
     }

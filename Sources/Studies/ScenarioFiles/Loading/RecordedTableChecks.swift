@@ -76,14 +76,16 @@ struct RecordedTableChecks {
   private func checkWeights() {
     let titles = scenario.catalog.listed
     guard scenario.viewers.like.isEmpty else { return }
+    let wasEdited = isEdited(scenario.catalog.titleTable)
+    guard wasEdited != false else { return }
     let plays = titles.indices.map { Double($0 < totals.byTitle.count ? totals.byTitle[$0] : 0) }
     // `fit` writes the plays of a title, times the same factor if it has thinned them.
     let factors = zip(titles, plays).filter { $1 > 0 }.map { $0.weight / $1 }.sorted()
     let usual = factors[factors.count / 2]
     let differing = titles.indices.filter { abs(titles[$0].weight - usual * plays[$0]) > 1e-6 * usual }
     guard let first = differing.first,
-      titles.contains(where: { $0.weight != titles[0].weight }) || isEdited(scenario.catalog.titleTable) == true,
-      isEdited(scenario.catalog.titleTable) ?? (usual == 1 && differing.count * 2 < titles.count)
+      titles.contains(where: { $0.weight != titles[0].weight }) || wasEdited == true,
+      wasEdited ?? (usual == 1 && differing.count * 2 < titles.count)
     else { return }
     InputWarnings.post(
       InputPlace(source: source(scenario.catalog.titleTable)),

@@ -13,7 +13,9 @@ package struct PrecisionTarget: Sendable {
   package var metrics: [Metric]
 
   /// Figures of viewers, cache and cost that settle within tens of replications.
-  package static let standardMetrics = Metrics.all.filter { $0.shown.contains(.precision) }
+  package static let standardMetrics = [
+    Metrics.startupDelays.mean, Metrics.playback.meanBitrate, Metrics.edge.byteHitRatio, Metrics.origin.bytes,
+  ]
 
   /// A target for some metrics.
   package init(rule: StoppingRule, metrics: [Metric] = standardMetrics) {
