@@ -1,4 +1,5 @@
 internal import SimEngine
+internal import TextFormats
 
 /// Hit ratios under independent requests without simulating: the characteristic-time approximation.
 ///
@@ -59,7 +60,7 @@ public enum CheApproximation {
 
   /// The hit ratio of the best fixed content of objects of one size: the sum of the largest probabilities.
   public static func staticCeiling(probabilities: [Double], capacity: Int) -> Double {
-    probabilities.sorted(by: >).prefix(capacity).reduce(0, +)
+    probabilities.sortedOutOfLine(by: >).prefix(capacity).reduce(0, +)
   }
 
   @inline(__always)

@@ -19,7 +19,7 @@ package enum PolicyPlugins {
 
   package static func add(_ program: Program, as name: String) { programs.withLock { $0[name] = program } }
 
-  package static var names: [String] { programs.withLock { $0.keys.sorted() } }
+  package static var names: [String] { programs.withLock { $0.keys.sortedOutOfLine() } }
 
   /// Reads `plugin:NAME`; `nil` for any other policy.
   static func choice(_ text: String) throws(PolicyFailure) -> PolicyChoice? {

@@ -194,7 +194,7 @@ struct NginxPolicy: CopyablePolicy, ~Copyable {
   /// Directories are named by the digest of the key, so their order is as good as any.
   private mutating func load(at moment: Int64) {
     let stored = queue.members(in: objects).filter { objects[$0].bytes > 0 }
-    for id in stored.sorted(by: { (XXH3.hash($0.asUInt64), $0) < (XXH3.hash($1.asUInt64), $1) }) {
+    for id in stored.sortedOutOfLine(by: { (XXH3.hash($0.asUInt64), $0) < (XXH3.hash($1.asUInt64), $1) }) {
       queue.renew(id, in: objects)
       lastUse[id].second = Int32(truncatingIfNeeded: moment / Self.second)
     }

@@ -1,3 +1,5 @@
+import TextFormats
+
 /// The best fixed content: chosen before the first request from the whole trace, never changed.
 ///
 /// Objects are taken by requests per byte; with objects of one size this is the static ceiling of independent
@@ -19,7 +21,7 @@ struct StaticTopPolicy: EvictionPolicy, ~Copyable {
     capacity = setup.capacity
     held = ObjectTable(objects: max(setup.objects, census.requests.count))
     let densities = census.requests.indices.map { Double(census.requests[$0]) / Double(census.bytes[$0]) }
-    let order = densities.indices.sorted { left, right in
+    let order = densities.indices.sortedOutOfLine { left, right in
       densities[left] != densities[right] ? densities[left] > densities[right] : left < right
     }
     for id in order where census.bytes[id] <= capacity - residentBytes {

@@ -75,34 +75,59 @@ final class MissRecorder: @unchecked Sendable {
 func replay<Policy: EvictionPolicy & ~Copyable>(
   _ input: ReplayInput, through policy: inout Policy
 ) throws(PolicyFailure) -> ReplayCounts {
-  let trace = input.trace
-  let admission = try input.makeAdmission?()
-  try Policy.description.check(trace, seesFuture: Policy.seesFuture, readsTime: Policy.readsTime)
-  var counts = ReplayCounts()
-  var start = 0
-  while start < trace.count {
-    let step = input.validationInterval ?? 1_000_000
-    var end = min(trace.count, start + step)
-    if start < trace.warmUpCount { end = min(end, trace.warmUpCount) }
+  let run = try ReplayRun(input, of: Policy.description, seesFuture: Policy.seesFuture, readsTime: Policy.readsTime)
+  while let batch = try run.nextBatch() {
+    var counts = run.counts
+    replay(input.trace, batch, input.ignoresSizes, through: &policy, run.admission, input.missRecorder, &counts)
+    try run.finish(batch, with: counts, holding: policy.residentBytes, of: policy.capacity)
+    if input.validationInterval != nil {
+      do { try policy.validate() } catch { throw Policy.description.failure(error, after: batch.upperBound - 1) }
+    }
+  }
+  return run.counts
+}
+
+/// Divides a replay into batches, and does the work between them, which is the same for all policies.
+private final class ReplayRun {
+  let admission: (any AdmissionRule)?
+  private(set) var counts = ReplayCounts()
+  private let input: ReplayInput
+  private let policy: PolicyDescription
+  private var start = 0
+
+  private static let progressInterval = 1_000_000
+
+  @inline(never)
+  init(_ input: ReplayInput, of policy: PolicyDescription, seesFuture: Bool, readsTime: Bool) throws(PolicyFailure) {
+    (self.input, self.policy) = (input, policy)
+    admission = try input.makeAdmission?()
+    try policy.check(input.trace, seesFuture: seesFuture, readsTime: readsTime)
+  }
+
+  @inline(never)
+  func nextBatch() throws(PolicyFailure) -> Range<Int>? {
+    guard start < input.trace.count else { return nil }
+    var end = min(input.trace.count, start + (input.validationInterval ?? Self.progressInterval))
+    if start < input.trace.warmUpCount { end = min(end, input.trace.warmUpCount) }
     end = min(end, input.dayRecorder?.endOfDay ?? end)
     if let announce = input.announce {
-      end = min(end, start + PluginCache.batch, (start / 1_000_000 + 1) * 1_000_000)
+      end = min(end, start + PluginCache.batch, (start / Self.progressInterval + 1) * Self.progressInterval)
       try announce(start..<end)
     }
-    let before = counts
-    replay(trace, start..<end, input.ignoresSizes, through: &policy, admission, input.missRecorder, &counts)
-    input.dayRecorder?.add(from: before, to: counts, reaching: end)
-    guard policy.residentBytes >= 0 && policy.residentBytes <= policy.capacity else {
-      throw Policy.description.overflow(holding: policy.residentBytes, of: policy.capacity, after: end - 1)
-    }
-    if input.validationInterval != nil {
-      do { try policy.validate() } catch { throw Policy.description.failure(error, after: end - 1) }
-    }
-    if end == trace.warmUpCount { counts = ReplayCounts() }
-    if end % 1_000_000 == 0 { input.progress?(end) }
+    return start..<end
+  }
+
+  @inline(never)
+  func finish(
+    _ batch: Range<Int>, with totals: ReplayCounts, holding bytes: Int64, of capacity: Int64
+  ) throws(PolicyFailure) {
+    let end = batch.upperBound
+    input.dayRecorder?.add(from: counts, to: totals, reaching: end)
+    guard bytes >= 0 && bytes <= capacity else { throw policy.overflow(holding: bytes, of: capacity, after: end - 1) }
+    counts = end == input.trace.warmUpCount ? ReplayCounts() : totals
+    if end.isMultiple(of: Self.progressInterval) { input.progress?(end) }
     start = end
   }
-  return counts
 }
 
 // What builds a text stands apart from the generic code, which is compiled once for every policy.

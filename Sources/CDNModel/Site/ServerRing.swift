@@ -1,3 +1,5 @@
+import TextFormats
+
 /// Spreads the objects of a site over its servers: consistent hashing, optionally with bounded loads.
 ///
 /// Each server owns points on a circle of hashes; an object belongs to the first point at or after its own hash. With a
@@ -30,7 +32,7 @@ public struct ServerRing: Sendable {
         points.append(Point(hash: XXH64.hash(name, seed: seed), server: server))
       }
     }
-    points.sort { $0.hash != $1.hash ? $0.hash < $1.hash : $0.server < $1.server }
+    points = points.sortedOutOfLine { $0.hash != $1.hash ? $0.hash < $1.hash : $0.server < $1.server }
     self.points = points
     loads = Array(repeating: 0, count: weights.count)
     isUp = Array(repeating: true, count: weights.count)

@@ -1,4 +1,5 @@
 internal import SimEngine
+internal import TextFormats
 
 /// How popular the titles of a catalog are, from how often each was watched for a while, unseen ones included.
 ///
@@ -36,7 +37,7 @@ public struct PopularityEstimate: Sendable {
     let total = Double(views.reduce(0, +))
     var frequencies: [Int: Int] = [:]
     for count in views { frequencies[count, default: 0] += 1 }
-    let observed = frequencies.sorted { $0.key < $1.key }.map { (count: $0.key, titles: Double($0.value)) }
+    let observed = frequencies.sortedOutOfLine { $0.key < $1.key }.map { (count: $0.key, titles: Double($0.value)) }
     var best = (likelihood: -Double.infinity, titles: views.count, exponent: 0.0, shift: 0.0)
     var tried = [best]
     func consider(_ titles: Int, _ exponent: Double, _ shift: Double) {

@@ -1,6 +1,7 @@
 // Faults: processes that die, freeze and come back; networks that split, slow down and heal.
 
 public import SimEngine
+import TextFormats
 
 extension Cluster {
   /// The process dies: its connections are closed at once, what it had sent still arrives.
@@ -171,7 +172,7 @@ extension Cluster {
   }
 
   /// The longest one-way delay that `slowDown` adds between any two nodes at present.
-  var longestExtraDelay: SimDuration { .nanoseconds(network.extraDelays.sorted().suffix(2).reduce(0, +)) }
+  var longestExtraDelay: SimDuration { .nanoseconds(network.extraDelays.sortedOutOfLine().suffix(2).reduce(0, +)) }
 
   /// Whether a node's process runs.
   @inline(__always)

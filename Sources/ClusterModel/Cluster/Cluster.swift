@@ -27,9 +27,10 @@ import TextFormats
 /// Memory: 120 bytes a pair of nodes, 33 KB a node. Times given to the cluster must not go back.
 public struct Cluster: ~Copyable {
   /// What it was built from.
-  public let settings: ClusterSettings
-  let rules: ProtocolRules
-  let timing: ClusterTiming
+  public var settings: ClusterSettings { boxedSettings.value }
+  private let boxedSettings: Boxed<ClusterSettings>
+  var rules: ProtocolRules { boxedSettings.value.rules }
+  var timing: ClusterTiming { boxedSettings.value.timing }
   let timeoutMs: Int64
 
   /// Nodes, and the room for them.
@@ -87,9 +88,7 @@ public struct Cluster: ~Copyable {
     let ranges = try SlotAllocation.ranges(masters: settings.masters)
     queue = EventQueue()
     slab = MessageSlab()
-    self.settings = settings
-    rules = settings.rules
-    timing = settings.timing
+    boxedSettings = Boxed(settings)
     timeoutMs = settings.nodeTimeoutMs
     nodeCount = settings.nodes
     capacity = settings.nodes + settings.spareNodes

@@ -1,5 +1,7 @@
 // The keys of one node, with a journal of what its replicas do not have yet.
 
+import TextFormats
+
 /// Keys and values of a node.
 struct Keyspace {
   /// A value, and the time after which it is gone.
@@ -32,7 +34,7 @@ struct Keyspace {
   /// The keys of a slot in order, at most `limit`.
   func keys(in slot: Int, limit: Int = .max) -> [String] {
     guard hasKeys(in: slot) else { return [] }
-    return Array(values.keys.filter { HashSlot(key: $0).index == slot }.sorted().prefix(limit))
+    return Array(values.keys.filter { HashSlot(key: $0).index == slot }.sortedOutOfLine().prefix(limit))
   }
 
   /// Sets or deletes a key outside the stream.

@@ -1,6 +1,7 @@
 // What happens to a store: faults, partitions, restarts. Reshards are in +Reshard.
 
 import SimEngine
+import TextFormats
 
 extension SessionStore {
   mutating func perform(_ item: AgendaItem) {
@@ -59,7 +60,7 @@ extension SessionStore {
         cluster.isRunning($0) && cluster.isMaster($0) && cluster.servedSlots($0) > 0
       }
       operationStream.shuffle(&masters)
-      return Array(masters.prefix(count)).sorted()
+      return Array(masters.prefix(count)).sortedOutOfLine()
     }
   }
 

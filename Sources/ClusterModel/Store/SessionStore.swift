@@ -48,7 +48,8 @@ public struct StoreReply: BitwiseCopyable, Sendable {
 /// than it can. Operations are in +Operations, reshards in +Reshard, what is measured in +Measures.
 public struct SessionStore: ~Copyable {
   /// What it was built from.
-  public let settings: StoreSettings
+  public var settings: StoreSettings { _read { yield boxedSettings.value } }
+  private let boxedSettings: Boxed<StoreSettings>
   /// The cluster.
   public internal(set) var cluster: Cluster
   var clients: [SlotMapClient]
@@ -93,7 +94,7 @@ public struct SessionStore: ~Copyable {
     sized.seed = key.bits
     sized.replication = 0
     let cluster = try Cluster(sized)
-    self.settings = settings
+    boxedSettings = Boxed(settings)
     self.horizon = horizon
     var clients: [SlotMapClient] = []
     for instance in 0..<settings.instances {

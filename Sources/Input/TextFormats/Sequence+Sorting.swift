@@ -12,5 +12,23 @@ extension Sequence {
   }
 }
 
+extension Sequence where Element: Comparable {
+  /// The same result as `sorted()`, from one shared copy of the sort; as fast for the types that `sortAscending` lists.
+  @inlinable
+  package func sortedOutOfLine() -> [Element] {
+    var elements = Array(self)
+    sortAscending(&elements)
+    return elements
+  }
+}
+
+@usableFromInline @inline(never)
+@_specialize(where Element == Int)
+@_specialize(where Element == Int32)
+@_specialize(where Element == Int64)
+@_specialize(where Element == Double)
+@_specialize(where Element == String)
+func sortAscending<Element: Comparable>(_ elements: inout [Element]) { elements.sort() }
+
 @usableFromInline @inline(never)
 func sortedIndices(count: Int, by precedes: (Int, Int) -> Bool) -> [Int] { (0..<count).sorted(by: precedes) }

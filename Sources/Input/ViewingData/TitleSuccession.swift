@@ -1,4 +1,5 @@
 package import SimEngine
+import TextFormats
 
 /// Chooses the titles of a record's sessions each time that the record is repeated.
 ///
@@ -87,8 +88,8 @@ package struct TitleSuccession: Sendable {
     }
     // determinism: the groups are disjoint, so their order does not matter.
     for titles in groups.values {
-      let atStart = titles.filter { next[$0] != nil }.sorted { trends[$0].early > trends[$1].early }
-      for (title, successor) in zip(atStart, titles.sorted { atEnd[$0] > atEnd[$1] }) {
+      let atStart = titles.filter { next[$0] != nil }.sortedOutOfLine { trends[$0].early > trends[$1].early }
+      for (title, successor) in zip(atStart, titles.sortedOutOfLine { atEnd[$0] > atEnd[$1] }) {
         next[title] = successor
       }
     }

@@ -1,6 +1,7 @@
 // The fast path of the network: access links of a few speeds in front of one shared link.
 
 public import SimEngine
+import TextFormats
 
 /// One shared link whose flows are also capped by their access class; exact max-min fairness in virtual time.
 ///
@@ -61,7 +62,7 @@ public struct EdgeLink: ~Copyable {
     flows = GroupedFlows(groupCount: classCount)
     caps = .allocate(capacity: classCount)
     byCap = .allocate(capacity: classCount)
-    let ascending = classCaps.indices.sorted { (classCaps[$0], $0) < (classCaps[$1], $1) }
+    let ascending = classCaps.indices.sortedOutOfLine { (classCaps[$0], $0) < (classCaps[$1], $1) }
     for index in 0..<classCount {
       (caps + index).initialize(to: Quanta.perNanosecond(classCaps[index]))
       (byCap + index).initialize(to: ascending[index])

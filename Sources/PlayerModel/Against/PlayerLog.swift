@@ -1,5 +1,7 @@
 // What a real player did in one session, request by request, whatever the log that told it.
 
+import TextFormats
+
 /// A session of a real player: its requests for media segments in the order in which they were sent.
 public struct PlayerLog: Sendable, Equatable {
   /// What became of a request.
@@ -101,7 +103,7 @@ extension PlayerLog {
   /// The summary of the session.
   public var summary: Summary {
     let last = lastQualities
-    let qualities = last.keys.sorted().compactMap { last[$0] }
+    let qualities = last.keys.sortedOutOfLine().compactMap { last[$0] }
     return Summary(
       qualities: qualities, switches: zip(qualities, qualities.dropFirst()).count { $0 != $1 },
       receivedBytes: requests.reduce(0) { $0 + $1.bytes })

@@ -1,6 +1,7 @@
 // The qualities a title is offered in. One ladder is shared by all titles of a kind; each title scales its bitrates.
 
 public import SimEngine
+import TextFormats
 
 #if canImport(Glibc)
   internal import Glibc
@@ -54,7 +55,7 @@ public final class QualityLadder: Sendable {
     bitratesKbps: [Double], averagesKbps: [Double] = [], audioKbps: Double, scores: [Double] = [],
     segmentDuration: SimDuration, logarithm: Logarithm = .deterministic
   ) {
-    precondition(Self.isLadder(bitratesKbps.sorted()), "a ladder needs positive, distinct bitrates")
+    precondition(Self.isLadder(bitratesKbps.sortedOutOfLine()), "a ladder needs positive, distinct bitrates")
     precondition(
       averagesKbps.isEmpty || averagesKbps.count == bitratesKbps.count, "every quality has an average, or none")
     precondition(scores.isEmpty || scores.count == bitratesKbps.count, "every quality has a score, or none")

@@ -1,6 +1,7 @@
 // A live session over a recorded network: the same session as over a title on demand, with a clock that says what exists.
 
 internal import SimEngine
+internal import TextFormats
 
 /// A request of a live session, and where the viewer was when it left.
 struct LiveRequest {
@@ -254,7 +255,7 @@ struct LatencySamples {
   /// The median of the last so many seconds, or of all; `nil` without a picture.
   func median(last span: SimDuration? = nil) -> Double? {
     let count = span.map { Int($0 / Self.interval) } ?? seconds.count
-    let sorted = seconds.suffix(count).sorted()
+    let sorted = seconds.suffix(count).sortedOutOfLine()
     guard !sorted.isEmpty else { return nil }
     return (sorted[sorted.count / 2] + sorted[(sorted.count - 1) / 2]) / 2
   }

@@ -133,9 +133,10 @@ extension PlayedSession {
     let outcomes = outcomes
     let qualities = parts.flatMap { part in
       // Segment and quality in one number, which sorts fast.
-      part.filter { outcomes[$0] == .played }.map { requests[$0].segment << 8 | requests[$0].quality }.sorted().map {
-        $0 & 255
-      }
+      part.filter { outcomes[$0] == .played }.map { requests[$0].segment << 8 | requests[$0].quality }.sortedOutOfLine()
+        .map {
+          $0 & 255
+        }
     }
     let startup = qoe.startup?.seconds ?? 0
     let loss = EngagementLoss().totalLoss(startupSeconds: startup, rebufferRatio: qoe.rebufferRatio)

@@ -1,6 +1,7 @@
 // ITU-T P.1203.3: from scores a second and stalls to one score for the session.
 
 internal import SimEngine
+internal import TextFormats
 
 /// The outputs of P.1203 mode 0.
 ///
@@ -176,7 +177,7 @@ struct P1203Integration {
     let deviations = audiovisual.enumerated().map { second, score in
       (score - base) * Self.biasRecency(duration - Double(second) - 1)
     }
-    let sorted = deviations.sorted()
+    let sorted = deviations.sortedOutOfLine()
     let position = 0.1 * Double(sorted.count - 1)
     let below = Int(position)
     let above = min(below + 1, sorted.count - 1)

@@ -1,3 +1,5 @@
+import TextFormats
+
 /// The error of an output part by part, because large values hide the loss of small ones in the overall SQNR.
 ///
 /// A part is one index of a channel axis, over all rows. A detector's output has boxes in pixels beside scores below 1,
@@ -87,7 +89,7 @@ package struct OutputParts: Sendable {
     }
     // The dimensions of an embedding are only used together, so an unusually weak one does not matter. Elsewhere, only
     // what is as small as the rounding of 32-bit floats is left out.
-    let energies = slices.map(\.signal.referenceEnergy).sorted()
+    let energies = slices.map(\.signal.referenceEnergy).sortedOutOfLine()
     let isEmbedding = kind == .embeddings && inner == 1
     let leastEnergy = isEmbedding ? 0.1 * energies[extent / 2] : 1e-12 * energies.reduce(0, +) / Double(extent)
     // Where scores survive at all, a class that does not occur in these rows may well round to zero.

@@ -36,7 +36,7 @@ struct OnnxInputs {
     if let expected = settings.originalInputs {
       try ModelPair.checkNames("input", expected, open.map(\.name), source: source)
     }
-    for name in Array(settings.shapes.keys).sorted() + settings.values.keys.sorted()
+    for name in Array(settings.shapes.keys).sortedOutOfLine() + settings.values.keys.sortedOutOfLine()
     where !names.contains(name) && !(name.isEmpty && open.count == 1) {
       throw InputError(
         InputPlace(source: source),

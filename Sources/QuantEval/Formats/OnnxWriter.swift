@@ -1,6 +1,8 @@
 // Writing ONNX: the float network, or with QuantizeLinear / DequantizeLinear pairs where it is quantized, from which
 // runtimes take what runs in integers.
 
+import TextFormats
+
 /// Writes a network as an ONNX model, in the oldest opset from 13 on that has all its operators.
 public struct OnnxWriter {
   let network: Network
@@ -101,14 +103,14 @@ public struct OnnxWriter {
       message.text(1, "")
       message.integer(2, opset)
     }
-    for domain in Set(nodes.compactMap(\.domain)).sorted() {
+    for domain in Set(nodes.compactMap(\.domain)).sortedOutOfLine() {
       model.message(8) { message in
         message.text(1, domain)
         message.integer(2, 1)
       }
     }
     // determinism: the keys are put in order.
-    for key in network.metadata.keys.sorted() {
+    for key in network.metadata.keys.sortedOutOfLine() {
       model.message(14) { entry in
         entry.text(1, key)
         entry.text(2, network.metadata[key] ?? "")

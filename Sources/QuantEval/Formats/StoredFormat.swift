@@ -1,3 +1,5 @@
+import TextFormats
+
 /// How a model's file is quantized, and how large it is.
 package struct StoredFormat: Sendable {
   /// The size of the file and of its external data.
@@ -19,7 +21,7 @@ package struct StoredFormat: Sendable {
   /// For example `float`, `QDQ` or `MatMulNBits+float16`.
   package var name: String {
     // determinism: the names are sorted.
-    kinds.isEmpty ? (hasLinearQuantizer ? "QDQ" : "float") : kinds.sorted().joined(separator: "+")
+    kinds.isEmpty ? (hasLinearQuantizer ? "QDQ" : "float") : kinds.sortedOutOfLine().joined(separator: "+")
   }
 
   /// The bit width of most quantized weights; 32 if there are none.

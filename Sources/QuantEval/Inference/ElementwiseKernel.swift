@@ -30,9 +30,7 @@ enum ElementwiseKernel {
       }
       return Tensor(shape: a.shape, values: values)
     }
-    guard let shape = try? Shapes.broadcast(a.shape, b.shape) else { preconditionFailure("the network was checked") }
-    let loop = StridedLoop(
-      shape, StridedLoop.steps(a.shape, rank: shape.count), StridedLoop.steps(b.shape, rank: shape.count))
+    let (shape, loop) = broadcast(a.shape, b.shape)
     let (length, steps) = (loop.length, loop.steps)
     let count = shape.reduce(1, *)
     let values = [Float](unsafeUninitializedCapacity: count) { result, filled in
@@ -59,6 +57,12 @@ enum ElementwiseKernel {
       filled = count
     }
     return Tensor(shape: shape, values: values)
+  }
+
+  @inline(never)
+  private static func broadcast(_ a: [Int], _ b: [Int]) -> (shape: [Int], loop: StridedLoop) {
+    guard let shape = try? Shapes.broadcast(a, b) else { preconditionFailure("the network was checked") }
+    return (shape, StridedLoop(shape, StridedLoop.steps(a, rank: shape.count), StridedLoop.steps(b, rank: shape.count)))
   }
 
   /// Scale and shift of each channel (axis 1).

@@ -13,7 +13,7 @@ struct Transposition: Operator {
   func shape(of inputs: [[Int]]) throws(ShapeMismatch) -> [Int] {
     let x = inputs[0]
     let order = order.isEmpty ? Array(x.indices.reversed()) : order
-    guard order.sorted() == Array(x.indices) else {
+    guard order.sortedOutOfLine() == Array(x.indices) else {
       throw ShapeMismatch("\(order) is not an order of the axes of \(x)")
     }
     return order.map { x[$0] }

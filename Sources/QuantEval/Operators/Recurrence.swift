@@ -119,7 +119,7 @@ struct Recurrence: Operator {
     }
     var late: [Float] = []
     if !resetsAfter {
-      let gated = ElementwiseKernel.combine(reset, state) { $0 * $1 }
+      let gated = Pairwise.multiply.compute([reset, state])
       let rows = recurrent.rows(2 * hidden..<3 * hidden)
       late = DenseKernel.forward(gated, weight: rows, bias: Array(bias[(2 * hidden)...])).values
     }

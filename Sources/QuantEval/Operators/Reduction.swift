@@ -55,7 +55,7 @@ struct Reduction: Operator {
       let largest = Reduction(kind: .maximum, axes: axes, keepsAxes: true).compute(inputs)
       let powers = ElementwiseKernel.combine(x, largest) { expf($0 - $1) }
       let sum = Reduction(kind: .logarithm, axes: axes, keepsAxes: keepsAxes).compute([powers])
-      return ElementwiseKernel.combine(sum, Tensor(shape: sum.shape, values: largest.values)) { $0 + $1 }
+      return Pairwise.add.compute([sum, Tensor(shape: sum.shape, values: largest.values)])
     }
   }
 }

@@ -107,7 +107,7 @@ extension Reshaping: OnnxOperator {
     for axis in axes { places.append(try Shapes.axis(axis, of: x.count + axes.count)) }
     guard Set(places).count == places.count else { throw ShapeMismatch("axes \(axes) are not distinct") }
     var shape = x
-    for place in places.sorted() { shape.insert(1, at: place) }
+    for place in places.sortedOutOfLine() { shape.insert(1, at: place) }
     return shape
   }
 

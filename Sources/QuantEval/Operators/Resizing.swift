@@ -81,8 +81,8 @@ struct Resizing: Operator {
     for (places, weights) in terms {
       let picked = Rearrangement.pick(x, axis: axis, places.map { min(max($0, 0), x.shape[axis] - 1) })
       let shape = [weights.count] + [Int](repeating: 1, count: x.shape.count - axis - 1)
-      let term = ElementwiseKernel.combine(picked, Tensor(shape: shape, values: weights)) { $0 * $1 }
-      sum = sum.map { ElementwiseKernel.combine($0, term) { $0 + $1 } } ?? term
+      let term = Pairwise.multiply.compute([picked, Tensor(shape: shape, values: weights)])
+      sum = sum.map { Pairwise.add.compute([$0, term]) } ?? term
     }
     return sum ?? x
   }

@@ -1,5 +1,7 @@
 // Filters really removed: the network becomes smaller, not only emptier.
 
+import TextFormats
+
 /// A plan of structural pruning: what goes, told before it is done.
 public struct PruningPlan: Sendable {
   /// What happens to one layer.
@@ -84,7 +86,7 @@ public struct PruningPlan: Sendable {
       let own = groups.roots(network.nodes[index].output)
       if let first = own.first, own.allSatisfy({ removed.contains($0) }) { removed.remove(first) }
     }
-    try self.init(network, groups, removed: removed.sorted())
+    try self.init(network, groups, removed: removed.sortedOutOfLine())
   }
 
   /// - Parameter removed: Classes of channels in the order in which they go.

@@ -1,6 +1,8 @@
 // What a runtime runs in integers is more than layers: sums, pooled and joined tensors and outputs have levels too. A
 // tensor that stays in float between two integer kernels costs more time than the kernels save.
 
+import TextFormats
+
 /// A network with everything quantized that runtimes have integer kernels for, as its exported file has it.
 ///
 /// Weights are symmetric int8, tensors uint8 with a zero point: what the integer kernels for processors want. A rectifier
@@ -33,7 +35,7 @@ public struct DeployedNetwork: Sendable {
     var tensors: [String: AffineQuantizer] = [:]
     for tensor in calibration.tensors { tensors[tensor.name] = method.byteRange(for: tensor) }
     var layerInputs: QuantizationPlan = [:]
-    for index in layers.sorted() where branches.contains(network.nodes[index].inputs[0]) {
+    for index in layers.sortedOutOfLine() where branches.contains(network.nodes[index].inputs[0]) {
       layerInputs[index] = LayerQuantization(weight: nil, input: tensors[network.nodes[index].inputs[0]])
     }
     // determinism: filtering does not depend on the order.
@@ -52,7 +54,7 @@ public struct DeployedNetwork: Sendable {
     }
     var quantized = network
     var weights: [Int: [AffineQuantizer]] = [:]
-    for index in layers.sorted() {
+    for index in layers.sortedOutOfLine() {
       guard let quantizers = plan[index]?.weight, let name = network.nodes[index].weight,
         let input = layerInputs[index]?.input ?? tensors[network.nodes[index].inputs[0]]
       else { continue }

@@ -1,4 +1,5 @@
 internal import SimEngine
+internal import TextFormats
 
 /// How much the result hangs on the number and choice of calibration rows.
 public enum CalibrationSweep {
@@ -31,7 +32,7 @@ public enum CalibrationSweep {
           StreamKey(seed: seed, replication: UInt64(draw), entity: "calibration", purpose: "rows of \(size)"))
         var order = Array(0..<total)
         random.shuffle(&order)
-        let rows = study.calibrationRows.rows(order.prefix(size).sorted())
+        let rows = study.calibrationRows.rows(order.prefix(size).sortedOutOfLine())
         guard
           let calibration = try? Calibration(
             study.network, rows: rows, tensors: inputs, binnings: [], keepsMagnitudes: false)

@@ -263,7 +263,7 @@ public struct EvaluationStudy: Sendable {
     var outliers: [(layer: String, channel: Int, reach: Float)] = []
     for index in network.quantizableNodes {
       let ranges = QuantizedWeight.thresholds(network.weight(of: index), .perChannel)
-      let sorted = ranges.filter { $0 > 0 }.sorted()
+      let sorted = ranges.filter { $0 > 0 }.sortedOutOfLine()
       guard let largest = sorted.last else {
         add("every weight of \(network.nodes[index].name) is zero")
         continue

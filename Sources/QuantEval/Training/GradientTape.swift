@@ -89,7 +89,7 @@ struct GradientTape {
         flowing[name] = gradient
         return
       }
-      flowing[name] = ElementwiseKernel.combine(known, gradient) { $0 + $1 }
+      flowing[name] = Pairwise.add.compute([known, gradient])
     }
     for (index, node) in network.nodes.enumerated().reversed() {
       guard let gradient = flowing.removeValue(forKey: node.output), let y = tensors[node.output] else { continue }

@@ -13,33 +13,31 @@ extension Pairwise: DifferentiableOperator {
     func gathered(_ first: Tensor, _ second: Tensor) -> [Tensor] {
       [first.gathered(onto: inputs[0].shape), second.gathered(onto: inputs[1].shape)]
     }
-    func masked(_ isOn: (Float, Float) -> Bool) -> Tensor {
-      ElementwiseKernel.combine(gradient, ElementwiseKernel.combine(inputs[0], inputs[1]) { isOn($0, $1) ? 1 : 0 }) {
-        $0 * $1
-      }
+    func masked(_ comparison: Pairwise) -> Tensor {
+      Pairwise.multiply.compute([gradient, comparison.compute(inputs)])
     }
     switch self {
     case .add: return gathered(gradient, gradient)
     case .subtract: return gathered(gradient, ElementwiseKernel.map(gradient) { -$0 })
     case .multiply:
       return gathered(
-        ElementwiseKernel.combine(gradient, inputs[1]) { $0 * $1 },
-        ElementwiseKernel.combine(gradient, inputs[0]) { $0 * $1 })
+        Pairwise.multiply.compute([gradient, inputs[1]]),
+        Pairwise.multiply.compute([gradient, inputs[0]]))
     case .divide:
-      let quotient = ElementwiseKernel.combine(gradient, inputs[1]) { $0 / $1 }
+      let quotient = Pairwise.divide.compute([gradient, inputs[1]])
       return gathered(quotient, ElementwiseKernel.combine(quotient, output) { -$0 * $1 })
     case .power:
       let powers = ElementwiseKernel.combine(output, inputs[0]) { $1 == 0 ? 0 : $0 / $1 }
-      let slopes = ElementwiseKernel.combine(powers, inputs[1]) { $0 * $1 }
-      return [ElementwiseKernel.combine(gradient, slopes) { $0 * $1 }.gathered(onto: inputs[0].shape)]
-    case .maximum: return gathered(masked { $0 > $1 }, masked { $0 <= $1 })
-    case .minimum: return gathered(masked { $0 < $1 }, masked { $0 >= $1 })
+      let slopes = Pairwise.multiply.compute([powers, inputs[1]])
+      return [Pairwise.multiply.compute([gradient, slopes]).gathered(onto: inputs[0].shape)]
+    case .maximum: return gathered(masked(.greater), masked(.lessOrEqual))
+    case .minimum: return gathered(masked(.less), masked(.greaterOrEqual))
     case .prelu:
       let slopes = ElementwiseKernel.combine(inputs[0], inputs[1]) { $0 >= 0 ? 1 : $1 }
       let negative = ElementwiseKernel.map(inputs[0]) { min($0, 0) }
       return gathered(
-        ElementwiseKernel.combine(gradient, slopes) { $0 * $1 },
-        ElementwiseKernel.combine(gradient, negative) { $0 * $1 })
+        Pairwise.multiply.compute([gradient, slopes]),
+        Pairwise.multiply.compute([gradient, negative]))
     // What compares has no slope.
     default: return []
     }
@@ -50,7 +48,7 @@ extension Pointwise: DifferentiableOperator {
   func gradients(_ gradient: Tensor, _ inputs: [Tensor], output: Tensor) -> [Tensor] {
     let x = inputs[0]
     func times(_ other: Tensor, _ slope: (Float) -> Float) -> [Tensor] {
-      [ElementwiseKernel.combine(gradient, other) { $0 * slope($1) }]
+      [Pairwise.multiply.compute([gradient, ElementwiseKernel.map(other, slope)])]
     }
     switch self {
     case .identity, .narrow: return [gradient]
@@ -158,8 +156,8 @@ extension Reduction: DifferentiableOperator {
     case .squares: return [ElementwiseKernel.combine(spread, x) { 2 * $0 * $1 }]
     case .maximum, .minimum:
       let best = Rearrangement.expand(Tensor(shape: kept, values: output.values), x.shape)
-      let mask = ElementwiseKernel.combine(x, best) { $0 == $1 ? 1 : 0 }
-      return [ElementwiseKernel.combine(spread, mask) { $0 * $1 }]
+      let mask = Pairwise.equal.compute([x, best])
+      return [Pairwise.multiply.compute([spread, mask])]
     case .absolutes: return times { x, _ in x < 0 ? -1 : 1 }
     case .norm: return times { x, y in y == 0 ? 0 : x / y }
     case .product: return times { x, y in x == 0 ? 0 : y / x }

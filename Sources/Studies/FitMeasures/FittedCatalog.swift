@@ -109,7 +109,7 @@ package struct FittedCatalog: Sendable {
       reached[session.title].append(
         Double(furthest - firstSegment + 1) / Double(last[session.title] - firstSegment + 1))
     }
-    let known = reached.filter { $0.count >= manyViews }.flatMap { $0 }.sorted()
+    let known = reached.filter { $0.count >= manyViews }.flatMap { $0 }.sortedOutOfLine()
     // The mean of the furthest of so many views, by their number.
     var expected: [Int: Double] = [:]
     func furthest(of views: Int) -> Double {
@@ -182,7 +182,7 @@ package struct FittedCatalog: Sendable {
     var best: [Double] = []
     var row: [Double] = []
     var before: Int32 = -2
-    for segment in largest.keys.sorted() {
+    for segment in largest.keys.sortedOutOfLine() {
       if segment != before + 1 { row = [] }
       row.append(largest[segment] ?? 0)
       before = segment

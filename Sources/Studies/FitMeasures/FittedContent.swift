@@ -45,7 +45,7 @@ package struct FittedContent: Sendable {
             askedS: max(0, Double(request.begin - start) / 1e6), isHeld: request.answer == .hit, isAudio: isAudio)
         ))
     }
-    segments.sort { $0.key.lexicographicallyPrecedes($1.key) }
+    segments = segments.sortedOutOfLine { $0.key.lexicographicallyPrecedes($1.key) }
     for (_, row) in segments {
       if let last = rows.last, last.site == row.site, last.title == row.title, last.rung == row.rung,
         last.isAudio == row.isAudio,

@@ -31,7 +31,7 @@ package struct FittedSessions: Sendable {
   ///   - end: the end of the part of the log that was read.
   package init(_ found: ViewingSessions, _ catalog: FittedCatalog, from start: Int64, to end: Int64) {
     (bufferS, bufferRange) = Self.buffer(found)
-    let rates = found.sessions.compactMap(Self.accessMbps).sorted()
+    let rates = found.sessions.compactMap(Self.accessMbps).sortedOutOfLine()
     access = Self.classes(rates)
     var rungs: [Int: Int] = [:]
     for (position, rung) in catalog.ladder.enumerated() { rungs[rung.rendition] = position }
@@ -173,10 +173,10 @@ package struct FittedSessions: Sendable {
     // On a slow line, a buffer that seems to have settled may grow for minutes.
     let settled = leads.filter(\.hasSettled)
     let long = settled.filter(\.isLong)
-    let ahead = (long.count >= 10 ? long : settled).map(\.seconds).sorted()
+    let ahead = (long.count >= 10 ? long : settled).map(\.seconds).sortedOutOfLine()
     guard !ahead.isEmpty, !found.assumesSegmentSeconds else {
       // The buffer holds at least what players fetched at once.
-      let fetched = leads.map(\.seconds).sorted().dropLast(leads.count / 10).last ?? 0
+      let fetched = leads.map(\.seconds).sortedOutOfLine().dropLast(leads.count / 10).last ?? 0
       return (min(240, max(assumedBufferS, fetched.rounded())), nil)
     }
     // The median lies between two of the values by their order alone.

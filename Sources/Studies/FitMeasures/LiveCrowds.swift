@@ -69,11 +69,12 @@ package struct LiveCrowds {
   /// The peak of the median day; 0 for a stream that is mostly off air, and in a record of less than a day.
   private static func usualPeak(of viewers: ArraySlice<Double>) -> Double {
     guard viewers.count >= day - 60 else { return 0 }
-    let peaks = stride(from: 0, to: viewers.count, by: day).map { viewers[$0...].prefix(day).max() ?? 0 }.sorted()
+    let peaks = stride(from: 0, to: viewers.count, by: day).map { viewers[$0...].prefix(day).max() ?? 0 }
+      .sortedOutOfLine()
     let busy = viewers.indices.filter { viewers[$0] * factor > peaks[peaks.count - 1] }
     let isOnce = (busy.last ?? 0) - (busy.first ?? 0) < day / 2
     // Of so few days, the median one may be that of the crowd.
     guard peaks.count == 1 || peaks.count <= 4 && isOnce else { return peaks[peaks.count / 2] }
-    return min(peaks[peaks.count / 2], 10 * viewers.sorted()[viewers.count / 2])
+    return min(peaks[peaks.count / 2], 10 * viewers.sortedOutOfLine()[viewers.count / 2])
   }
 }

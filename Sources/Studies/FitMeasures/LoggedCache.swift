@@ -89,7 +89,7 @@ struct LoggedCache {
     }
     trace.sampleRate = rate
     startsWarm = firstHits * 100 > objects.count
-    longestKeptS = idleS.sorted().dropLast(idleS.count / 200).last ?? 0
+    longestKeptS = idleS.sortedOutOfLine().dropLast(idleS.count / 200).last ?? 0
   }
 
   /// The names in the whole log.

@@ -5,7 +5,7 @@ extension ViewingLog.Content {
   /// The time without requests that occurs on about one day in four; the very longest may be an outage.
   package func nightlyGapS(days: Int) -> Double {
     let gaps = zip(requests, requests.dropFirst()).lazy.map { Double($1.begin - $0.begin) / 1e6 }.filter { $0 > 60 }
-    return gaps.sorted().dropLast(days / 4).last ?? 0
+    return gaps.sortedOutOfLine().dropLast(days / 4).last ?? 0
   }
 
   /// The number of clients that are not programs.

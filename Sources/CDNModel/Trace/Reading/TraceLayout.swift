@@ -115,7 +115,8 @@ struct TraceLayout {
     let values = Set(cells(column))
     var (doubt, better) = ("", "N")
     if values.isSubset(of: ["0", "1", "2", "200", "206", "304", "404"]) {
-      doubt = "column \(column) has only \(values.sorted().joined(separator: ", ")), so it is probably not the size"
+      doubt =
+        "column \(column) has only \(values.sortedOutOfLine().joined(separator: ", ")), so it is probably not the size"
     } else {
       let ids = cells(id)
       let own = SizeColumn(cells(column), ids: ids)
@@ -150,7 +151,7 @@ struct TraceLayout {
         last.updateValue(number, forKey: id).map { $0 == number }
       }
       isConstant = Set(numbers).count == 1
-      isPerObject = !isConstant && repeats.count { !$0 } * 5 <= repeats.count && numbers != numbers.sorted()
+      isPerObject = !isConstant && repeats.count { !$0 } * 5 <= repeats.count && numbers != numbers.sortedOutOfLine()
       largest = numbers.max() ?? 0
     }
 

@@ -71,7 +71,7 @@ public struct AddressLearner: Sendable {
         votes[entries[pair.object.asInt].rendition, default: 0] += isAudio ? 1 : -1
       }
     }
-    let reported = votes.filter { $0.value > 0 }.keys.sorted()
+    let reported = votes.filter { $0.value > 0 }.keys.sortedOutOfLine()
     if !reported.isEmpty { return reported }
     var partners = TrackPartners(renditions: addresses.renditions.count)
     for pair in pairs {

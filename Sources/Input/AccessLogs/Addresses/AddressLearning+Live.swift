@@ -64,7 +64,7 @@ extension AddressLearning {
   /// Whether some tracks are the renditions of one stream: their sizes differ, and their segments appear together.
   static func areRenditions(_ tracks: [Segments]) -> Bool {
     guard 2...16 ~= tracks.count else { return false }
-    let sizes = tracks.map { $0.bytes / Double($0.objects.count) }.sorted()
+    let sizes = tracks.map { $0.bytes / Double($0.objects.count) }.sortedOutOfLine()
     // Several languages have one size.
     let distinct = sizes.dropFirst(max(0, min(sizes.count - 2, sizes.count { $0 < 1.1 * sizes[0] } - 1)))
     guard zip(distinct, distinct.dropFirst()).allSatisfy({ $1 > 1.1 * $0 }) else { return false }

@@ -219,7 +219,7 @@ public struct MediaAddresses: Sendable {
         continue
       }
       let tracks = SegmentTimeline.readingClocks(files.map { file in file.map { ($0, numbers[$0]) } })
-      let steps = tracks.flatMap(SegmentTimeline.steps).sorted()
+      let steps = tracks.flatMap(SegmentTimeline.steps).sortedOutOfLine()
       let hasTimes = !steps.isEmpty && steps[steps.count / 10] >= (steps.count < 20 ? 1_000 : 20)
       for (file, track) in zip(files, tracks) {
         let title = entries[file[0]].title.asInt
@@ -249,7 +249,7 @@ public struct MediaAddresses: Sendable {
   private mutating func numberByPlace(_ track: ArraySlice<Int>, _ objects: LoggedObjects) {
     let owners = track.filter { objects.starts[$0] > 0 }
     // The part at 0 is the initialisation segment, or the first segment where it is as large as others.
-    let sizes = owners.map { objects.bytes[$0] }.sorted()
+    let sizes = owners.map { objects.bytes[$0] }.sortedOutOfLine()
     let usual = sizes.isEmpty ? 0 : Double(sizes[sizes.count / 2])
     var next: Int64 = 0
     var segment: Int32 = 0

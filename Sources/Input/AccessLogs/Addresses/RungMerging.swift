@@ -13,9 +13,9 @@ enum RungMerging {
   static func representatives(of renditions: [Rendition]) -> [Int] {
     var byTitle: [Int32: [Int]] = [:]
     for (index, rendition) in renditions.enumerated() {
-      for title in rendition.titles.sorted() { byTitle[title, default: []].append(index) }
+      for title in rendition.titles.sortedOutOfLine() { byTitle[title, default: []].append(index) }
     }
-    let ladders = byTitle.keys.sorted().compactMap { byTitle[$0] }
+    let ladders = byTitle.keys.sortedOutOfLine().compactMap { byTitle[$0] }
     let rungs = ladders.map(\.count).max() ?? 0
     let used = renditions.indices.filter { !renditions[$0].titles.isEmpty }
     var result = Array(renditions.indices)
@@ -116,7 +116,7 @@ enum RungMerging {
   private static func byRank(_ ladders: [[Int]], rungs: Int, _ rates: [Double]) -> [[Int]] {
     let sorted = ladders.map { $0.sortedOutOfLine { (rates[$0], $0) < (rates[$1], $1) } }
     let whole = sorted.filter { $0.count == rungs }
-    let usual = (0..<rungs).map { rung in whole.map { rates[$0[rung]] }.sorted()[whole.count / 2] }
+    let usual = (0..<rungs).map { rung in whole.map { rates[$0[rung]] }.sortedOutOfLine()[whole.count / 2] }
     var groups = [[Int]](repeating: [], count: rungs)
     var isPlaced = [Bool](repeating: false, count: rates.count)
     for ladder in whole + sorted.filter({ $0.count < rungs }) {

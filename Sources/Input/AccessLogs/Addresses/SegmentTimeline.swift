@@ -1,3 +1,5 @@
+import TextFormats
+
 /// The start times of a title's segments in one timescale, as DASH `$Time$` writes them; a segment's position is its rank.
 ///
 /// Renditions with the same boundaries share a timeline. Audio and a restarted broadcast may have their own.
@@ -16,7 +18,7 @@ struct SegmentTimeline {
 
   /// The positive differences between successive times, the smallest first.
   static func steps(of segments: [Segment]) -> [Double] {
-    zip(segments, segments.dropFirst()).map { Double($1.time - $0.time) }.filter { $0 > 0 }.sorted()
+    zip(segments, segments.dropFirst()).map { Double($1.time - $0.time) }.filter { $0 > 0 }.sortedOutOfLine()
   }
 
   /// Adds a track to the timelines of its title.
@@ -29,12 +31,12 @@ struct SegmentTimeline {
     // Viewers on demand also go back, but much more often than an encoder restarts.
     let restarts = falls.count <= min(1_000, track.count / 10) ? falls : []
     for (start, end) in zip([0] + restarts, restarts + [track.count]) {
-      let segments = track[start..<end].sorted { $0.time < $1.time }
+      let segments = track[start..<end].sortedOutOfLine { $0.time < $1.time }
       let steps = steps(of: segments)
       let isUsual = steps.count < 3 || steps.contains { abs($0 - usualStep) <= 0.1 * usualStep }
       let own = SegmentTimeline(segments: segments, step: isUsual ? usualStep : steps[steps.count / 2])
       if let index = timelines.prefix(8).firstIndex(where: own.sharesBoundaries) {
-        timelines[index].segments = (timelines[index].segments + segments).sorted { $0.time < $1.time }
+        timelines[index].segments = (timelines[index].segments + segments).sortedOutOfLine { $0.time < $1.time }
       } else {
         timelines.append(own)
       }

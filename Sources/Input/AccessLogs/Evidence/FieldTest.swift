@@ -49,7 +49,7 @@ struct FieldTest {
       format.sources.indices.filter { roles.contains(format.sources[$0].role) } + found.addresses + found.labels
       + found.sizes + found.agents + found.cacheWords + found.flags
     candidates = found
-    sample = SampledSegments(format, lines: lines, fields: Set(fields).sorted(), key: key)
+    sample = SampledSegments(format, lines: lines, fields: Set(fields).sortedOutOfLine(), key: key)
     objects = sample.requests.map(\.key)
     viewers = [UInt64](repeating: 0, count: objects.count)
     sites = viewers

@@ -58,7 +58,7 @@ struct SampledSegments {
     }
     hasSessionNames = named * 10 > requests.count * 9
     if RequestOrder(count: requests.count, time: { requests[$0].begin }) == .descending { requests.reverse() }
-    let order = requests.indices.sorted { (requests[$0].begin, $0) < (requests[$1].begin, $1) }
+    let order = requests.indices.sortedOutOfLine { (requests[$0].begin, $0) < (requests[$1].begin, $1) }
     requests = order.map { requests[$0] }
     findTracks()
   }
@@ -104,7 +104,7 @@ struct SampledSegments {
       (requests[index].track, requests[index].number) = (track, requests[index].numbers[place])
     }
     let positions = requests.indices.map { (track: requests[$0].track, number: requests[$0].number, index: $0) }
-      .sorted { ($0.track, $0.number) < ($1.track, $1.number) }
+      .sortedOutOfLine { ($0.track, $0.number) < ($1.track, $1.number) }
     var rank: Int32 = 0
     for (place, position) in positions.enumerated() {
       if place > 0 && positions[place - 1].number != position.number { rank += 1 }

@@ -80,7 +80,8 @@ package enum FieldRole: UInt8, Sendable, CaseIterable, BitwiseCopyable {
   func fits(_ values: [String]) -> Bool {
     // Many requests may bypass the cache.
     self == .cache
-      ? values.isEmpty || Set(values).sorted().prefix(40).contains(where: CacheWords.isKnown) : values.mostly(accepts)
+      ? values.isEmpty || Set(values).sortedOutOfLine().prefix(40).contains(where: CacheWords.isKnown)
+      : values.mostly(accepts)
   }
 
   private func accepts(_ value: String) -> Bool {

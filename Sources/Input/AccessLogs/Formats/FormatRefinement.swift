@@ -68,7 +68,7 @@ extension LineFormat {
     let bytes = self.index(of: FieldRole.sizes)
     let rates = numbers.compactMap { value, row in
       bytes.flatMap { Double(row[$0]) }.flatMap { $0 > 100_000 ? $0 * 8 / value : nil }
-    }.sorted()
+    }.sortedOutOfLine()
     if rates.isEmpty {
       let isLong = numbers.count { $0.value >= 30 } * 2 > numbers.count
       if assumed == .seconds && isLong { sources[index].role = .milliseconds }

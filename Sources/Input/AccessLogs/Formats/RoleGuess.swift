@@ -92,7 +92,7 @@ struct RoleGuess {
     assign(
       .agent,
       to: free.first {
-        Set(values[$0].filter { $0.utf8.contains(0x2F) }).sorted().prefix(40).contains(
+        Set(values[$0].filter { $0.utf8.contains(0x2F) }).sortedOutOfLine().prefix(40).contains(
           where: ProgramNames.looksLikeAgent)
       })
     assign(.host, to: free.first { most($0, Self.isHostName) && !Self.isServerName(values[$0][0]) })
@@ -158,7 +158,7 @@ struct RoleGuess {
   private var integers: [Int] { free.filter { most($0) { UInt64($0) != nil && $0.utf8.count < 13 } } }
 
   private func percentile(_ numbers: [Double], _ share: Double) -> Double {
-    numbers.isEmpty ? 0 : numbers.sorted()[Int(Double(numbers.count - 1) * share)]
+    numbers.isEmpty ? 0 : numbers.sortedOutOfLine()[Int(Double(numbers.count - 1) * share)]
   }
 
   /// The first whole number after the status, unless it is too small for media and another one is an object's size.

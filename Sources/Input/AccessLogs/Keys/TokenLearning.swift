@@ -1,3 +1,5 @@
+import TextFormats
+
 /// Finds the tokens that no list knows, from a sample of a log's requests.
 ///
 /// A token belongs to one viewer, and does not change the response: two addresses that differ only in it have the same size.
@@ -28,7 +30,7 @@ struct TokenLearning {
   }
 
   private func undecidedParameters(_ keys: CacheKeys) -> [String] {
-    Array(Set(requests.flatMap { $0.parameters.map(\.name) }).sorted().filter(keys.isUndecided).prefix(32))
+    Array(Set(requests.flatMap { $0.parameters.map(\.name) }).sortedOutOfLine().filter(keys.isUndecided).prefix(32))
   }
 
   /// Directories, counted from 0, that look like a token in most requests, or that have a value for each client.

@@ -66,7 +66,7 @@ package struct ContentVersions {
     for object in 0..<objects { close(object) }
     Self.confirmByNeighbours(&closed)
     var certain = 0
-    for object in closed.keys.sorted() {
+    for object in closed.keys.sortedOutOfLine() {
       // An address that keeps returning to its largest size had aborted responses in between.
       let own = closed[object] ?? []
       let largest = own.map(\.bytes).max() ?? 0
@@ -81,7 +81,7 @@ package struct ContentVersions {
       starts += versions.map { ($0.first, $0.bytes) }
       changes += versions.count - 1
     }
-    starts.sort { $0.request < $1.request }
+    starts = starts.sortedOutOfLine { $0.request < $1.request }
     if certain < 10 || certain * 200 < objects { (starts, changes) = ([], 0) }
   }
 
@@ -93,7 +93,7 @@ package struct ContentVersions {
         changes.append((object, index, own[index].lastBegin, own[index].lastBegin - own[index - 1].lastBegin))
       }
     }
-    changes.sort { $0.time < $1.time }
+    changes = changes.sortedOutOfLine { $0.time < $1.time }
     for (place, change) in changes.enumerated() {
       let alike = changes[max(0, place - 24)...].prefix(49).count {
         abs($0.time - change.time) <= 2 * silence && abs($0.age - change.age) <= silence / 6

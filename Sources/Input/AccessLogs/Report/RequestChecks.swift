@@ -63,7 +63,7 @@ struct RequestChecks {
     let sizes = sample.requests.prefix(500).filter {
       $0.status != 304 && FileEnding.isMedia(objects.names.name($0.object.asInt))
     }
-    .map(\.bytes).sorted()
+    .map(\.bytes).sortedOutOfLine()
     guard sizes.count >= Self.leastRequests, sizes[sizes.count * 9 / 10] < 2000 else { return }
     warn(
       "media segments have about \(sizes[sizes.count / 2]) bytes, so \(bytes.place) is probably not their size",
@@ -78,7 +78,7 @@ struct RequestChecks {
       warn("\(duration.place) is not a duration in \(sample.unreadableDurations) of \(requests) lines", option)
     }
     let rates = sample.requests.filter { $0.bytes > 200_000 && $0.duration > 0 }
-      .map { Double($0.bytes) * 8e6 / Double($0.duration) }.sorted()
+      .map { Double($0.bytes) * 8e6 / Double($0.duration) }.sortedOutOfLine()
     guard rates.count >= Self.leastRequests, !Self.rates.contains(rates[rates.count / 2]) else { return }
     let rate = rates[rates.count / 2]
     let text = rate > 1e9 ? "\(NumberText.shortest((rate / 1e8).rounded() / 10)) Gbit/s" : "\(Int(rate / 1e3)) kbit/s"
@@ -125,7 +125,7 @@ struct RequestChecks {
     guard keys.choice == nil, !kept.isEmpty || keys.hosts.count > 1, requests.count >= 100 else { return }
     let distinct = Set(requests.map(\.object))
     let paths = Set(
-      distinct.sorted().map {
+      distinct.sortedOutOfLine().map {
         NameTable.hash(of: objects.names.name($0.asInt).withoutQuery, part: objects.starts[$0.asInt])
       })
     guard paths.count * 10 < distinct.count * 9 else { return }

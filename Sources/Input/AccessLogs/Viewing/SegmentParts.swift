@@ -13,7 +13,7 @@ extension ViewingLog.Content {
         $0[0] < $1[0]
       }
     let usual = Dictionary(grouping: segments) { entries[$0[0]].title }.mapValues {
-      $0.map(\.count).sorted()[$0.count / 2]
+      $0.map(\.count).sortedOutOfLine()[$0.count / 2]
     }
     var owners = [Int32](repeating: -1, count: entries.count)
     // determinism: the segments are sorted.

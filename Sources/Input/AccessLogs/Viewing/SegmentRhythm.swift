@@ -25,8 +25,8 @@ enum SegmentRhythm {
     let rates = (0..<count).compactMap { title -> Double? in
       guard let length = seconds[title], sound[title] > 0 else { return nil }
       return sound[title] / length
-    }.sorted()
-    let known = seconds.compactMap { $0 }.sorted()
+    }.sortedOutOfLine()
+    let known = seconds.compactMap { $0 }.sortedOutOfLine()
     // The most frequent length of all titles, to half a second.
     var frequent: [Int: Int] = [:]
     for length in known { frequent[Int((length * 2).rounded()), default: 0] += 1 }
@@ -98,7 +98,7 @@ enum SegmentRhythm {
       paces.compactMap { pace in length.map { ($0, pace.spanS) } }
     }
     guard let usual = SessionPace.median(timed) else { return lengths }
-    let leads = paces.joined().filter { $0.keeps(to: usual) }.map { $0.lead(segmentS: usual) }.sorted()
+    let leads = paces.joined().filter { $0.keeps(to: usual) }.map { $0.lead(segmentS: usual) }.sortedOutOfLine()
     let bufferS = leads.dropLast(leads.count / 10).last ?? 0
     // A quick rhythm is that of the line, if all that was fetched fits into the buffer that other titles show.
     return zip(lengths, paces).map { length, paces in
@@ -108,7 +108,7 @@ enum SegmentRhythm {
 
   /// The most frequent distance, taken over a window of 6 %; nil where fewer than 6 agree.
   private static func rhythm(_ intervals: [Int32]) -> Double? {
-    let sorted = intervals.filter { Double($0) / 1000 > fillingS }.sorted()
+    let sorted = intervals.filter { Double($0) / 1000 > fillingS }.sortedOutOfLine()
     var first = 0
     var best = (count: 5, middle: 0)
     for last in sorted.indices {
@@ -125,6 +125,6 @@ enum SegmentRhythm {
     where entry.kind == .audio && entry.title >= 0 && log.objects.bytes[object] > 0 {
       sizes[entry.title.asInt].append(log.objects.bytes[object])
     }
-    return sizes.map { sizes in sizes.isEmpty ? 0 : Double(sizes.sorted()[sizes.count / 2]) }
+    return sizes.map { sizes in sizes.isEmpty ? 0 : Double(sizes.sortedOutOfLine()[sizes.count / 2]) }
   }
 }

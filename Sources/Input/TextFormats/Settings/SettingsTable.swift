@@ -224,6 +224,6 @@ public enum SettingsDecoder {
     let keyed = diagnostics.enumerated().map { (index, diagnostic) in
       (diagnostic.place.line ?? .max, diagnostic.place.column ?? 0, index, diagnostic)
     }
-    return keyed.sorted { ($0.0, $0.1, $0.2) < ($1.0, $1.1, $1.2) }.map(\.3)
+    return keyed.sortedOutOfLine { ($0.0, $0.1, $0.2) < ($1.0, $1.1, $1.2) }.map(\.3)
   }
 }

@@ -53,7 +53,7 @@ package struct ExportPeriod {
     }
     // A change of the clocks, or a script that runs a little late, does not shorten the period of a count.
     if reader.hasCounts, slots.count >= 3 {
-      let usualGap = zip(slots, slots.dropFirst()).map { $1.time - $0.time }.sorted()[(slots.count - 1) / 2]
+      let usualGap = zip(slots, slots.dropFirst()).map { $1.time - $0.time }.sortedOutOfLine()[(slots.count - 1) / 2]
       stepS = max(stepS, [Self.dayS, 3_600].first { 0.9...1.1 ~= usualGap / $0 } ?? 0)
     }
     isMonthly = hasOnlyDates && slots.count >= 2 && slots.allSatisfy { Self.date($0.time).hasSuffix("-01") }

@@ -39,7 +39,7 @@ enum OverlappingFiles {
   /// The rows and plays that each file has in a group, in the order of the files.
   private static func totals(of group: [ExportRow]) -> [(file: Int, rows: Int, plays: Double)] {
     var totals: [(file: Int, rows: Int, plays: Double)] = []
-    for row in group.sorted(by: { $0.file < $1.file }) {
+    for row in group.sortedOutOfLine(by: { $0.file < $1.file }) {
       if totals.last?.file != row.file.asInt { totals.append((row.file.asInt, 0, 0)) }
       totals[totals.count - 1].rows += 1
       totals[totals.count - 1].plays += row.plays
@@ -55,8 +55,8 @@ enum OverlappingFiles {
       firsts[row.file.asInt] = min(firsts[row.file.asInt], row.time)
       lasts[row.file.asInt] = max(lasts[row.file.asInt], row.time)
     }
-    firsts = firsts.filter(\.isFinite).sorted()
-    lasts = lasts.filter(\.isFinite).sorted()
+    firsts = firsts.filter(\.isFinite).sortedOutOfLine()
+    lasts = lasts.filter(\.isFinite).sortedOutOfLine()
     var shared = [Int](repeating: 0, count: files)
     rows.forEach { row in
       guard counts(row) else { return }

@@ -100,10 +100,10 @@ package struct TitleLengths {
   }
 
   private mutating func complete(_ titles: [Title], hasSessions: Bool, given: Double?) {
-    let known = seconds.filter { $0 > 0 }.sorted()
+    let known = seconds.filter { $0 > 0 }.sortedOutOfLine()
     assumedS = given ?? (known.isEmpty ? assumedS : known[known.count / 2])
     func isSeenWhole(_ title: Title) -> Bool { hasSessions && title.watched.plays >= Self.manySessions }
-    let shares = titles.filter(isSeenWhole).map { $0.watched.seconds / $0.watched.plays / $0.reachS }.sorted()
+    let shares = titles.filter(isSeenWhole).map { $0.watched.seconds / $0.watched.plays / $0.reachS }.sortedOutOfLine()
     let share = shares.isEmpty ? Self.assumedShare : shares[shares.count / 2]
     for (number, title) in titles.enumerated() where title.plays > 0 {
       var length = seconds[number]

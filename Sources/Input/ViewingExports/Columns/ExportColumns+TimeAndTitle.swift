@@ -165,7 +165,7 @@ extension ExportColumns {
     let rises = zip(times, times.dropFirst()).count(where: <)
     // `12:30` may be minutes and seconds.
     let hasHours = sample.filled.allSatisfy { $0.count { $0 == ":" } == 2 || ExportCells.seconds(ofClock: $0) == nil }
-    let isLong = hasHours && times.sorted()[times.count / 2] >= 6 * 3_600_000_000
+    let isLong = hasHours && times.sortedOutOfLine()[times.count / 2] >= 6 * 3_600_000_000
     // Daily sums of watch time may be long or sorted too, but there a title has one row a day.
     let rows = zip(self.sample(.time)?.values ?? [], self.sample(.title)?.values ?? []).map { [$0, $1] }
     return Set(rows).count * 10 < rows.count * 9 && (isLong || min(falls, rises) * 10 <= max(falls, rises))

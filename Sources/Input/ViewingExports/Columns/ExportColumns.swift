@@ -207,7 +207,7 @@ struct ExportColumns {
     let rows = zip(plays.numbers, watch.numbers).filter { $0 > 0 && $1 > 0 }.sortedOutOfLine(by: <)
     guard rows.count >= 40 else { return }
     func medians(_ rows: ArraySlice<(Double, Double)>) -> (plays: Double, watch: Double) {
-      (rows.map(\.0).sorted()[rows.count / 2], rows.map(\.1).sorted()[rows.count / 2])
+      (rows.map(\.0).sortedOutOfLine()[rows.count / 2], rows.map(\.1).sortedOutOfLine()[rows.count / 2])
     }
     let few = medians(rows.prefix(rows.count / 4))
     let many = medians(rows.suffix(rows.count / 4))

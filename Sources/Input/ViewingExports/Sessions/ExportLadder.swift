@@ -32,7 +32,7 @@ package struct ExportLadder {
     var live = SIMD2<Double>()
     record.forEachLiveView { _, _, watchS, kbps in live += kbps.map { SIMD2($0, 1) * watchS.rounded() } ?? .zero }
     if case let mean = (live.x / live.y).rounded(), mean < 0.97 * kbps[0] || mean > 1.03 * kbps[kbps.count - 1] {
-      kbps = (kbps + [mean]).sorted()
+      kbps = (kbps + [mean]).sortedOutOfLine()
     }
     fitRates(record)
   }
@@ -61,7 +61,7 @@ package struct ExportLadder {
     }
     let chance = max(1e-9, Double(belowTop) / Double(frequent.reduce(0) { $0 + $1.rows }))
     let enoughRows = DeterministicMath.log(0.01) / DeterministicMath.log(chance)
-    let typical = frequent.map(\.highest).sorted()[frequent.count / 2]
+    let typical = frequent.map(\.highest).sortedOutOfLine()[frequent.count / 2]
     return titles.map { Double($0.rows) >= enoughRows ? min(10, max(0.1, $0.highest / typical)) : 1 }
   }
 
@@ -80,7 +80,7 @@ package struct ExportLadder {
         ladder.append((rung.reduce(0) { $0 + $1.kilobits } / seconds).rounded())
       }
     }
-    return ladder.sorted()
+    return ladder.sortedOutOfLine()
   }
 
   /// Scales each title so that its sessions, played at their rungs, have the recorded bytes.

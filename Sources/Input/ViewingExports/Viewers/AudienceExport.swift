@@ -252,7 +252,7 @@ package struct AudienceExport: Sendable {
     }
     for (treatment, all) in Dictionary(grouping: doubts, by: \.treatment).sortedOutOfLine(by: { $0.key < $1.key }) {
       InputWarnings.post(
-        source, "\(Self.list(Set(all.map(\.name)).sorted(), limit: 50)): \(treatment)",
+        source, "\(Self.list(Set(all.map(\.name)).sortedOutOfLine(), limit: 50)): \(treatment)",
         suggestion: "if that is wrong, edit the table, or choose one column with \(option)")
     }
     guard !series.isEmpty else {
@@ -265,7 +265,7 @@ package struct AudienceExport: Sendable {
 
   private func warn(aboutMissing cells: [(name: String, row: Int)]) {
     guard let firstRow = cells.map(\.row).min() else { return }
-    let names = Self.list(Set(cells.map(\.name)).sorted())
+    let names = Self.list(Set(cells.map(\.name)).sortedOutOfLine())
     let subject = cells.count == 1 ? "a cell without a number counts" : "\(cells.count) cells without a number count"
     InputWarnings.post(
       place(ofRow: firstRow), "\(names): \(subject) as no viewers, which lowers the viewing hours",
@@ -279,7 +279,7 @@ package struct AudienceExport: Sendable {
 
   private var withoutRunningTotals: [AudienceColumn] {
     var rows = groups.max { $0.rows.count < $1.rows.count }?.rows ?? []
-    if clock != .timesOfDay { rows.sort { times[$0] < times[$1] } }
+    if clock != .timesOfDay { rows = rows.sortedOutOfLine { times[$0] < times[$1] } }
     let growing = columns.filter { $0.rank > .active && $0.accumulates(in: rows) }.map(\.index)
     // An audience may also grow for a few hours.
     let isLong = rows.count >= 12 && times[rows[rows.count - 1]] - times[rows[0]] > 12 * 3_600

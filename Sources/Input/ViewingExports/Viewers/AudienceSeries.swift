@@ -32,7 +32,7 @@ package struct AudienceSeries: Sendable {
       }
       if column.values[row].isNaN { emptyCells.append((time, row)) } else { points.append((time, row)) }
     }
-    points.sort { $0.time < $1.time }
+    points = points.sortedOutOfLine { $0.time < $1.time }
     guard let first = points.first?.time, let last = points.last else { return nil }
     guard last.time - first <= 366 * Self.dayS else {
       throw InputError(table.place(ofRow: last.row), "the table covers more than 366 days, which is the limit")
@@ -97,7 +97,7 @@ package struct AudienceSeries: Sendable {
     var values = Dictionary(uniqueKeysWithValues: zip(times, viewers))
     let longestStep = longestStep
     var next = 0
-    for time in emptyCells.map(\.time).sorted() where span.contains(time) && values[time] == nil {
+    for time in emptyCells.map(\.time).sortedOutOfLine() where span.contains(time) && values[time] == nil {
       while times[next] < time { next += 1 }
       let step = times[next] - times[next - 1]
       guard step <= longestStep else { continue }
@@ -120,7 +120,7 @@ package struct AudienceSeries: Sendable {
 
   /// The longest time between two numbers that is interpolated.
   private var longestStep: Double {
-    let steps = zip(times, times.dropFirst()).map { $1 - $0 }.sorted()
+    let steps = zip(times, times.dropFirst()).map { $1 - $0 }.sortedOutOfLine()
     return isComplete || steps.count < 10 ? .infinity : max(7_200, 10 * steps[steps.count / 2])
   }
 

@@ -45,7 +45,7 @@ enum AudienceSums {
 
   /// The values of some series at the same times.
   private static func curves(of all: [AudienceSeries]) -> [[Double]] {
-    let times = all.count > 1 ? Set(all.flatMap(\.times)).sorted() : []
+    let times = all.count > 1 ? Set(all.flatMap(\.times)).sortedOutOfLine() : []
     let probed = stride(from: 0, to: times.count, by: times.count * all.count / 2_000_000 + 1).map { times[$0] }
     return all.map { probed.isEmpty ? [] : $0.values(at: probed) }
   }

@@ -14,7 +14,7 @@ struct TimeGrid {
     let order = times.indices.sortedOutOfLine { times[$0] < times[$1] }
     var latest: [[Int]: Double] = [:]
     let before = order.map { latest.updateValue(times[$0], forKey: sources[$0]) }
-    let steps = zip(order, before).compactMap { row, last in last.map { times[row] - $0 } }.sorted()
+    let steps = zip(order, before).compactMap { row, last in last.map { times[row] - $0 } }.sortedOutOfLine()
     guard steps.count >= max(3, times.count / 2), case let step = steps[steps.count / 2], step > 0,
       steps.count(where: { abs($0 - step) <= Self.jitter * step }) * 10 >= steps.count * 8
     else { return nil }

@@ -23,7 +23,7 @@ struct ReplicaRing: Sendable {
         owners.append((Self.hash(place ^ 0x5249_4e47_0000_0000), UInt16(node)))
       }
     }
-    owners.sort { ($0.token, $0.node) < ($1.token, $1.node) }
+    owners = owners.sortedOutOfLine { ($0.token, $0.node) < ($1.token, $1.node) }
     tokens = owners.map(\.token)
     var replicas: [UInt16] = []
     replicas.reserveCapacity(owners.count * replication)

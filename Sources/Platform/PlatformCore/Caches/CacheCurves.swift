@@ -63,15 +63,16 @@ struct CacheCurves {
     let (counts, predictions) = (Self.windows(observations.map(\.counted)), Self.windows(predicted))
     let cut = endOfWarmup.map { $0 + 1 } ?? 0
     var sum = CacheTally()
-    return [0..<cut, cut..<counts.count].flatMap { span in
-      reconcile(
-        Array(counts[span]), with: Array(predictions[span]), seesEveryRequest,
-        shape.map {
-          Shape(
-            requested: seesEveryRequest ? [] : Array($0.requested[span]), missed: Array($0.missed[span]),
-            fetched: Array($0.fetched[span]))
-        })
-    }.map { window in
+    let spans: [Range<Int>] = [0..<cut, cut..<counts.count]
+    let windows = spans.flatMap { (span: Range<Int>) -> [CacheTally] in
+      let part = shape.map { (whole: Shape) -> Shape in
+        let requested = Array(seesEveryRequest ? [] : whole.requested[span])
+        let missed = Array(whole.missed[span])
+        return Shape(requested: requested, missed: missed, fetched: Array(whole.fetched[span]))
+      }
+      return reconcile(Array(counts[span]), with: Array(predictions[span]), seesEveryRequest, part)
+    }
+    return windows.map { window in
       sum.add(window)
       return sum
     }

@@ -104,7 +104,7 @@ final class EdgeBounds {
   /// The bounds of some sites after their history.
   func begin(sites: [Int], jobs: Int) -> [Site] {
     if let history = world.history {
-      let (new, sample) = (Set(sites.map { twins[$0] }).sorted().filter { histories[$0] == nil }, sample)
+      let (new, sample) = (Set(sites.map { twins[$0] }).sortedOutOfLine().filter { histories[$0] == nil }, sample)
       let found = ReplicationPool.map(count: new.count, jobs: jobs) { index in
         let (visits, requested) = (history.visits(ofSite: new[index]), Requested())
         for end in history.steps(sample) {

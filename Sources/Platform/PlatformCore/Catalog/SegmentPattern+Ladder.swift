@@ -54,7 +54,7 @@ extension SegmentPattern {
     var order = Array(video.indices)
     if !keepsOrder {
       let totals = sizes.map { $0.reduce(0, +) }
-      order.sort { (totals[$0], $0) < (totals[$1], $1) }
+      order = order.sortedOutOfLine { (totals[$0], $0) < (totals[$1], $1) }
       for (lower, higher) in zip(order, order.dropFirst()) {
         sizes[higher][0] += max(0, sizes[lower].reduce(0, +) + 1 - totals[higher])
       }

@@ -1,4 +1,5 @@
 import SimEngine
+import TextFormats
 import ViewingData
 
 /// An arrival rate over simulated time: linear between knots, zero outside them.
@@ -34,7 +35,7 @@ package struct PiecewiseLinearRate: Sendable {
   /// Several rates together.
   static func sum(_ rates: [PiecewiseLinearRate]) -> PiecewiseLinearRate {
     if rates.count == 1 { return rates[0] }
-    var times = rates.flatMap { $0.knots.map(\.timeS) }.sorted()
+    var times = rates.flatMap { $0.knots.map(\.timeS) }.sortedOutOfLine()
     // Where rates begin and end at zero or together, nothing changes between knots.
     times = times.enumerated().filter { $0 == 0 || $1 - times[$0 - 1] > 1e-6 }.map(\.element)
     return PiecewiseLinearRate(

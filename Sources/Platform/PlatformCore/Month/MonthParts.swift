@@ -2,7 +2,7 @@ import Scenarios
 import SimEngine
 
 /// The traffic that has been simulated for a month, and the periods with events that are made from it.
-struct MonthParts {
+final class MonthParts {
   let record: RunRecord
   let plan: MonthPlan
   /// The accounts of the whole run.

@@ -1,5 +1,6 @@
 package import Scenarios
 package import SimEngine
+import TextFormats
 
 /// The periods that make up the 30 days of a bill, and the runs that measure them; it runs nothing.
 ///
@@ -152,13 +153,13 @@ struct MonthPlan {
             $0.occurrence.event.isSame(as: copy.event) && $0.occurrence.span.overlaps(copy.span)
           }
           .map(\.weeks)
-          let free = ([0] + taken.map(\.upperBound)).sorted().first { from in
+          let free = ([0] + taken.map(\.upperBound)).sortedOutOfLine().first { from in
             !taken.contains { $0.overlaps(from..<from + weight - 1e-9) }
           }
           parts.append((copy, (free ?? 0)..<(free ?? 0) + weight))
         }
       }
-      let bounds = Set(parts.flatMap { [$0.weeks.lowerBound, $0.weeks.upperBound] }).sorted()
+      let bounds = Set(parts.flatMap { [$0.weeks.lowerBound, $0.weeks.upperBound] }).sortedOutOfLine()
       return zip(bounds, bounds.dropFirst()).filter { $1 - $0 > 1e-9 }.map { from, to in
         Repeat(day: day, weight: to - from, occurrences: parts.filter { $0.weeks.contains(from) }.map(\.occurrence))
       }

@@ -2,6 +2,7 @@ import CDNModel
 import NetModel
 package import Scenarios
 import SimEngine
+import TextFormats
 
 /// Simulates the parts of a `MonthPlan` that a finished run does not contain.
 struct MonthRunner {
@@ -44,7 +45,7 @@ struct MonthRunner {
       if case .eventFree = plan.days, record.cacheRun == nil {
         eventFree = playWithoutEvents(record, keepsGoing: goesOn)
       }
-      var parts = MonthParts(record, plan: plan, eventFree: eventFree, days: ordinary, events: events[index])
+      let parts = MonthParts(record, plan: plan, eventFree: eventFree, days: ordinary, events: events[index])
       for first in plan.firstOccurrences where first.event.every != nil {
         parts.audiences += [runner.audience(of: first, in: record.scenario, keepsGoing: goesOn)].compactMap(\.self)
       }
@@ -97,7 +98,7 @@ struct MonthRunner {
     for case (let index, let run?) in runs.enumerated() {
       batches[run.cdn.chosenSampleRate, default: []].append((index, run))
     }
-    for batch in batches.keys.sorted().compactMap({ batches[$0] }) {
+    for batch in batches.keys.sortedOutOfLine().compactMap({ batches[$0] }) {
       do throws(PolicyFailure) {
         let run = try CacheRun(
           batch.map(\.run), pattern: world.pattern, edgeTrace: world.edgeTrace, identity: world.identity)

@@ -21,7 +21,7 @@ package final class PopularityRanks: Sendable {
     let period = measuredFrom..<SimTime.zero + scenario.duration
     var plays = [Double](repeating: 0, count: catalog.firstLiveTitle)
     let regions = Dictionary(grouping: world.topology.sites, by: scenario.regionNumber)
-    for (region, sites) in regions.sorted(by: { $0.key < $1.key }) {
+    for (region, sites) in regions.sortedOutOfLine(by: { $0.key < $1.key }) {
       let demand = ArrivalRates(
         scenario: scenario, ofSite: sites[0], share: sites.reduce(0) { $0 + world.topology.shares[$1] })
       for (title, count) in world.demand.plays(atSites: sites, in: period).enumerated() { plays[title] += count }
@@ -40,7 +40,7 @@ package final class PopularityRanks: Sendable {
     ends.removeAll { $0 >= ranked }
     ends.append(ranked)
     var bandOfTitle = [UInt8](repeating: UInt8(Counts(repeating: 0).count - 1), count: catalog.titleCount)
-    for (place, title) in plays.indices.sorted(by: { (plays[$1], $0) < (plays[$0], $1) }).enumerated() {
+    for (place, title) in plays.indices.sortedOutOfLine(by: { (plays[$1], $0) < (plays[$0], $1) }).enumerated() {
       bandOfTitle[title] = UInt8(ends.firstIndex { place < $0 } ?? ends.count - 1)
     }
     self.bandOfTitle = bandOfTitle

@@ -1,5 +1,6 @@
 import Scenarios
 package import SimEngine
+import TextFormats
 
 /// How one night changed a hot set.
 package struct HotSetChange: Sendable {
@@ -51,7 +52,9 @@ final class HotSets: Sendable {
       (sessions[title], previous[title] ? 1 : 0, StreamKey.mixed(UInt64(title)))
     }
     var isHot = previous.map { _ in false }
-    for title in previous.indices.filter({ sessions[$0] > 0 }).sorted(by: { order($0) > order($1) }).prefix(size) {
+    for title in previous.indices.filter({ sessions[$0] > 0 }).sortedOutOfLine(by: { order($0) > order($1) }).prefix(
+      size)
+    {
       isHot[title] = true
     }
     return isHot

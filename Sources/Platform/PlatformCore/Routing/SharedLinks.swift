@@ -1,6 +1,7 @@
 import NetModel
 import Scenarios
 import SimEngine
+import TextFormats
 
 /// Links that several sites share, and providers with several contracts, divided anew at every weighing.
 ///
@@ -57,7 +58,7 @@ struct SharedLinks: Sendable {
     var parts = [Double](repeating: 0, count: demands.count)
     var left = capacity
     var open = demands.count
-    for place in demands.indices.sorted(by: { (demands[$0], $0) < (demands[$1], $1) }) {
+    for place in demands.indices.sortedOutOfLine(by: { (demands[$0], $0) < (demands[$1], $1) }) {
       parts[place] = min(demands[place], left / Double(open))
       left -= parts[place]
       open -= 1

@@ -1,5 +1,6 @@
 import Scenarios
 import SimEngine
+import TextFormats
 
 /// The simulated sites in groups that share no cache and exchange no visits, so that each can be replayed alone.
 struct SiteGroups {
@@ -29,7 +30,7 @@ struct SiteGroups {
     // The expected traffic has no live viewers, who may fill any site.
     if scenario.runsCachesOnly, scenario.hasLiveViewers { join(Array(world.topology.sites)) }
     exchanging = Set(all.filter { $0.contains(where: exchanging.contains) }.joined())
-    for site in exchanging.sorted() { twins[site] = site }
+    for site in exchanging.sortedOutOfLine() { twins[site] = site }
   }
 
   /// Routes the expected demand of every five minutes.
@@ -68,7 +69,7 @@ struct SiteGroups {
     exchanging.formUnion(members)
     for index in joined.dropFirst().reversed() {
       let other = all.remove(at: index)
-      all[joined[0]] = (all[joined[0]] + other).sorted()
+      all[joined[0]] = (all[joined[0]] + other).sortedOutOfLine()
     }
   }
 

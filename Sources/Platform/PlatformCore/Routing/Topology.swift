@@ -1,5 +1,6 @@
 import NetModel
 package import Scenarios
+import TextFormats
 
 /// A link of the platform.
 package struct PlatformLink: Sendable {
@@ -141,7 +142,7 @@ package final class Topology: Sendable {
     for var link in lower {
       while let parent = links[link].parent, parent != origin, found.insert(parent).inserted { link = parent }
     }
-    return found.sorted()
+    return found.sortedOutOfLine()
   }
 
   /// The bytes that a link can carry for the simulated viewers, if nothing fails.

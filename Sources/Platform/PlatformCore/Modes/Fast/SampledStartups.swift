@@ -1,5 +1,6 @@
 import PlayerModel
 import SimEngine
+import TextFormats
 
 /// The start-ups at the sampled sites, which the viewers of all other sites repeat.
 ///
@@ -31,7 +32,7 @@ final class SampledStartups: @unchecked Sendable {
   func replace(with new: [Course]) {
     for kind in 0...1 {
       let found = new.filter { $0.resumes == (kind == 1) }
-      if !found.isEmpty { courses[kind] = found.sorted { $0.arrivedAt < $1.arrivedAt } }
+      if !found.isEmpty { courses[kind] = found.sortedOutOfLine { $0.arrivedAt < $1.arrivedAt } }
       arrivals[kind] = courses[kind].map(\.arrivedAt)
     }
   }

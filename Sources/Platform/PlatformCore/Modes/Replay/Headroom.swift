@@ -1,5 +1,6 @@
 import Scenarios
 package import SimEngine
+import TextFormats
 
 /// The load on every link if any one site, cache or provider fails at the worst time (N-1 analysis).
 ///
@@ -93,7 +94,7 @@ package struct Headroom: Sendable {
       if peaks[peers] == nil {
         let sent = accounts.series(.sent, of: peers)
         let windows = candidates.compactMap { sent.busiestWindow(of: RateSeries.instant, canStart: $0.contains) }
-        peaks[peers] = Set(windows.map(\.lowerBound)).sorted()
+        peaks[peers] = Set(windows.map(\.lowerBound)).sortedOutOfLine()
       }
       return peaks[peers, default: []].flatMap { number in
         let period = accounts.periods[number]

@@ -1,5 +1,6 @@
 import Scenarios
 package import SimEngine
+import TextFormats
 
 /// The load on the links to viewers, if the scenario's largest failure of several sites happened at the worst time.
 package struct IncidentLoad: Sendable {
@@ -13,7 +14,7 @@ package struct IncidentLoad: Sendable {
   init?(_ load: NormalLoad) {
     let topology = load.topology
     let downtimes = topology.sites.map(load.scenario.downtimes(ofSite:))
-    let outages = Set(downtimes.joined().map(\.lowerBound)).sorted().map { start in
+    let outages = Set(downtimes.joined().map(\.lowerBound)).sortedOutOfLine().map { start in
       (start: start, lost: topology.sites.filter { downtimes[$0].contains { $0.contains(start) } })
     }
     func share(_ sites: [Int]) -> Double { sites.reduce(0) { $0 + topology.shares[$1] } }

@@ -150,7 +150,7 @@ final class RoutedVisits: @unchecked Sendable {
         else { continue }
         served[sites.count + place - providers.lowerBound] += entries
       }
-      for place in parts.keys.sorted() {
+      for place in parts.keys.sortedOutOfLine() {
         if providers.contains(place) { served[sites.count + place - providers.lowerBound] += parts[place] ?? [] }
         guard let position = positions[place], let part = parts[place] else { continue }
         let isFirst = served[position].isEmpty

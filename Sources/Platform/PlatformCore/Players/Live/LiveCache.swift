@@ -188,7 +188,7 @@ struct LiveCache<Waiter> {
 
   /// Drops everything; returns who waited for a further chunk, in order.
   mutating func removeAll() -> [(key: SegmentKey, waiter: Waiter)] {
-    let open = entries.filter { !$0.value.waiting.isEmpty }.sorted { $0.key < $1.key }
+    let open = entries.filter { !$0.value.waiting.isEmpty }.sortedOutOfLine { $0.key < $1.key }
     entries = [:]
     return open.flatMap { entry in entry.value.waiting.map { (entry.key, $0) } }
   }

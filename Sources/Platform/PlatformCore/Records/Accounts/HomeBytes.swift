@@ -1,4 +1,5 @@
 import SimEngine
+import TextFormats
 
 /// The bytes that a site or a provider has delivered, by the home site of the viewers.
 struct HomeBytes: Sendable {
@@ -9,7 +10,7 @@ struct HomeBytes: Sendable {
   private(set) var guests: [Int: Double] = [:]
 
   /// The other sites in their order, so that sums do not depend on that of a dictionary.
-  var sortedGuests: [(home: Int, bytes: Double)] { guests.keys.sorted().map { ($0, guests[$0] ?? 0) } }
+  var sortedGuests: [(home: Int, bytes: Double)] { guests.keys.sortedOutOfLine().map { ($0, guests[$0] ?? 0) } }
   var total: Double { sortedGuests.reduce(own) { $0 + $1.bytes } }
 
   @inline(__always)
