@@ -38,6 +38,11 @@ import Testing
     #expect(Everything.counters.names == ["first", "wide", "seconds", "kinds", "inner", "parts", "last"])
   }
 
+  @Test("a multiple is the sum of so many copies", arguments: [1, 2, 7, 12])
+  func multiples(count: Int) {
+    #expect(sample(3).times(count) == repeatElement(sample(3), count: count).reduce(Everything(), +))
+  }
+
   @Test("a sum begins with totals that know no kinds yet, and keeps those that only one side has")
   func kindsMayBeMissing() {
     #expect(Everything() + sample(4) == sample(4))

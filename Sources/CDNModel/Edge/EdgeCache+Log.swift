@@ -91,12 +91,13 @@ extension EdgeCache {
         let request = log.requests[index]
         let result = log.results[index]
         written += result == .stored ? request.bytes : 0
-        guard tracksMissCauses, result != .missed else {
-          outcomes[index] = cause(ofMissing: request.denseKey, bytes: request.bytes)
-          continue
+        var cause = EdgeOutcome.capacityMiss
+        if tracksMissCauses {
+          let before =
+            result == .missed ? seen.state(of: request.denseKey) : seen.exchange(request, refused: result == .refused)
+          cause = before.cause
         }
-        let before = seen.exchange(request, refused: result == .refused)
-        outcomes[index] = request.bytes > capacity ? .oversizeMiss : before.cause
+        outcomes[index] = request.bytes > capacity ? .oversizeMiss : cause
       }
     }
   }

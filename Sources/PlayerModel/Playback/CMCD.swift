@@ -90,6 +90,7 @@ public struct CMCD: Sendable, Equatable {
   /// The keys and values, sorted by key, with the header field each belongs to.
   public var pairs: [(key: String, value: String?, field: Field)] {
     var pairs: [(key: String, value: String?, field: Field)] = []
+    pairs.reserveCapacity(16)
     forEachPair { pairs.append(($0, $1, $2)) }
     return pairs
   }
@@ -161,6 +162,9 @@ public struct CMCD: Sendable, Equatable {
   }
 
   private static func quoted(_ text: String) -> String {
+    guard text.utf8.contains(where: { $0 == UInt8(ascii: "\"") || $0 == UInt8(ascii: "\\") }) else {
+      return "\"" + text + "\""
+    }
     var quoted = "\""
     for character in text {
       if character == "\"" || character == "\\" { quoted.append("\\") }

@@ -47,6 +47,28 @@ extension RunningTotals {
     }
   }
 
+  /// The sum of so many copies, at least one.
+  package func times(_ count: Int) -> Self {
+    guard count > 1 else { return self }
+    var product = self
+    Self.counters.forEach(&product, self) { counter, mine, _ in
+      if counter == Int64.self { return mine.assumingMemoryBound(to: Int64.self).pointee *= Int64(count) }
+      if counter == Double.self { return Double.multiply(mine, by: count) }
+      if counter == [Int64].self {
+        let counts = mine.assumingMemoryBound(to: [Int64].self)
+        return counts.pointee = counts.pointee.map { $0 * Int64(count) }
+      }
+      if let nested = counter as? any RunningTotals.Type { return nested.multiplyCounters(mine, by: count) }
+      counter.multiply(mine, by: count)
+    }
+    return product
+  }
+
+  fileprivate static func multiplyCounters(_ total: UnsafeMutableRawPointer, by count: Int) {
+    let totals = total.assumingMemoryBound(to: Self.self)
+    totals.pointee = totals.pointee.times(count)
+  }
+
   /// Totals of two places together.
   public static func + (left: Self, right: Self) -> Self {
     var sum = left
@@ -115,6 +137,16 @@ extension Summable {
 
   fileprivate static func add(_ other: UnsafeRawPointer, to total: UnsafeMutableRawPointer) {
     total.assumingMemoryBound(to: Self.self).pointee.add(other.assumingMemoryBound(to: Self.self).pointee)
+  }
+
+  /// Multiplies by repeated doubling, because a `Summable` can only be added.
+  fileprivate static func multiply(_ total: UnsafeMutableRawPointer, by count: Int) {
+    guard count > 1 else { return }
+    let value = total.assumingMemoryBound(to: Self.self)
+    let once = value.pointee
+    value.pointee.add(once)
+    multiply(total, by: count / 2)
+    if !count.isMultiple(of: 2) { value.pointee.add(once) }
   }
 
   fileprivate static func subtract(_ earlier: UnsafeRawPointer, from total: UnsafeMutableRawPointer) {

@@ -110,7 +110,7 @@ public struct QueueingStation: Sendable {
   }
 
   /// Jobs that wait.
-  public var waitingCount: Int { queueLength }
+  @inlinable public var waitingCount: Int { queueLength }
 
   /// Jobs that are being served.
   @inlinable public var servingCount: Int { serving.count - idleServers.count }

@@ -51,6 +51,11 @@ struct RecordedDemandTests {
     #expect(found.map(\.title) == sorted.filter { $0.site == 1 && 100..<700 ~= $0.arrivedS }.map(\.title))
     #expect(found.allSatisfy { recording.actions($0.actions) == [.seek(at: 1, to: Double($0.title))] })
     #expect(recording.count(ofSite: 2, before: 500) == rows.count { $0.site == 2 && $0.arrivedS < 500 })
+    // The last page of each site is cached: read it again, go back, and alternate between sites.
+    for (site, start) in [(1, 690.0), (1, 695), (0, 690), (1, 10), (0, 695)] {
+      let expected = sorted.filter { $0.site == site && start..<start + 5 ~= $0.arrivedS }
+      #expect(recording.sessions(ofSite: site, in: start..<start + 5).map(\.title) == expected.map(\.title))
+    }
     #expect(recording.count(before: 500) == rows.count { $0.arrivedS < 500 })
   }
 

@@ -48,16 +48,13 @@ package struct TableText {
     var reader = rows.fields.makeReader()
     var head = Table(Array(columns.prefix(leading.count)))
     head.append(leading)
+    var headReader = head.fields.makeReader()
+    var start: [UInt8] = []
+    for index in leading.indices { append(headReader.nextField(), of: headReader.bytes, index, &start) }
     for _ in 0..<rows.count {
-      var headReader = head.fields.makeReader()
       if format == .json { text.append(contentsOf: (rowCount == 0 ? "[\n  {" : ",\n  {").utf8) }
-      for index in columns.indices {
-        if index < leading.count {
-          append(headReader.nextField(), of: headReader.bytes, index, &text)
-        } else {
-          append(reader.nextField(), of: reader.bytes, index, &text)
-        }
-      }
+      text += start
+      for index in leading.count..<columns.count { append(reader.nextField(), of: reader.bytes, index, &text) }
       endRow(&text)
     }
   }

@@ -129,8 +129,10 @@ package final class MetricList<Group: MetricGroup>: Sendable {
     of subject: Group.Subject, entity: String = "all", in tables: MetricTables, at time: SimTime? = nil,
     isCacheRun: Bool = false
   ) -> [MetricRow] {
+    let places = (isCacheRun ? index.byTableOfCacheRuns : index.byTable)[tables] ?? []
     var rows: [MetricRow] = []
-    for place in (isCacheRun ? index.byTableOfCacheRuns : index.byTable)[tables] ?? [] {
+    rows.reserveCapacity(places.count)
+    for place in places {
       let measure = measures[place]
       guard measure.isPresent(subject) else { continue }
       let (metric, value) = (all[place], measure.value(subject))

@@ -37,7 +37,18 @@ public struct MetricRow: Sendable, Equatable {
 extension [MetricRow] {
   /// The value of a platform-wide metric.
   package func value(of metric: Metric) -> Double? {
-    first { $0.metric == metric.name && $0.entity == "all" && $0.component == metric.component }?.value
+    // Rankings call this often, and without optimisation `first(where:)` would copy every row.
+    withUnsafeBufferPointer { rows in
+      guard var row = rows.baseAddress else { return nil }
+      let (name, end) = (metric.name, row + rows.count)
+      while row != end {
+        if row.pointee.metric == name, row.pointee.entity == "all", row.pointee.component == metric.component {
+          return row.pointee.value
+        }
+        row += 1
+      }
+      return nil
+    }
   }
 
   /// The rows of a metric that have a value, of any entity.

@@ -36,12 +36,3 @@ package struct SiteSampling: Sendable {
   /// Whether its link was nearly full with fewer than `ViewerSample.leastPlayers` on it.
   package var hasFewPlayers = false
 }
-
-extension RunningTotals {
-  /// The sum of so many copies, at least one.
-  func times(_ count: Int) -> Self {
-    guard count > 1 else { return self }
-    let doubled = (self + self).times(count / 2)
-    return count.isMultiple(of: 2) ? doubled : doubled + self
-  }
-}

@@ -156,9 +156,7 @@ final class PlaybackTemplates: @unchecked Sendable {
       if number == classes.count { (numbers[name], classes) = (number, classes + [[]]) }
       classes[number].append(title)
     }
-    return classes.map {
-      $0.sortedOutOfLine { (catalog.complexity(ofTitle: $0), $0) < (catalog.complexity(ofTitle: $1), $1) }
-    }
+    return classes.map { $0.map { (catalog.complexity(ofTitle: $0), $0) }.sorted { $0 < $1 }.map(\.1) }
   }
 
   /// The templates of one session, which takes the next variant for each further part.

@@ -116,7 +116,8 @@ extension CacheContent {
   private static let largestPiece = 64
 
   /// When a piece arrives or the planner has work to do.
-  var nextFillTime: SimTime { min(fills.freeAt, fills.nextPublication, planner?.nextStep ?? .distantFuture) }
+  var nextFillTime: SimTime { min(fills.freeAt, fills.nextPublication, nextPlanTime) }
+  private var nextPlanTime: SimTime { planner?.nextStep ?? .distantFuture }
 
   /// Replaces the fills that are under way by those of a new plan.
   private func startFills(_ planned: PlannedFills, bitsPerSecond: Int64, at now: SimTime) {
@@ -137,7 +138,9 @@ extension CacheContent {
 
   /// Makes the plans and the fills that are due before a time.
   func fill(before end: SimTime) {
-    while case let now = nextFillTime, now < end {
+    // Asking the planner copies it, and its answer changes only with a step.
+    var nextPlan = nextPlanTime
+    while case let now = min(fills.freeAt, fills.nextPublication, nextPlan), now < end {
       if now == fills.nextPublication {
         fills.queuePublished(at: now)
         continue
@@ -146,7 +149,9 @@ extension CacheContent {
         continueFills(at: now)
         continue
       }
-      guard let planned = planner?.step(for: servers, catalog) else { continue }
+      let planned = planner?.step(for: servers, catalog)
+      nextPlan = nextPlanTime
+      guard let planned else { continue }
       if let rate = planned.bitsPerSecond {
         startFills(planned, bitsPerSecond: rate, at: now)
       } else {

@@ -8,7 +8,7 @@ import TextFormats
 /// They are steered by the rules and with the random draws of players, so a viewer goes to the same place whether played
 /// or not. Only the timing is coarser: a visit changes its place at a window boundary.
 struct VisitSessions {
-  private struct Session: Steerable, BitwiseCopyable {
+  struct Session: Steerable, BitwiseCopyable {
     let name: RequestRecord.Session
     let arrivedAt: SimTime
     var leavesAt: SimTime
@@ -35,32 +35,32 @@ struct VisitSessions {
 
   private let home: Int
   private let replication: UInt16
-  private let stream: VisitStream
-  private let profile: PlayerProfile
+  let stream: VisitStream
+  let profile: PlayerProfile
   private let steering: Steering
   private let startups: SampledStartups?
   /// The sample of the caches; `nil` if they prefetch, and so see more than the requested samples.
   private let sample: SegmentSample?
   private let noPlays: RankedPlays
 
-  private var sessions: [Session] = []
-  private var wishes: [VisitWishes] = []
+  var sessions: [Session] = []
+  var wishes: [VisitWishes] = []
   /// The returns that the delivery has caused, until `ServiceCallers` get them.
   var unforeseenReturns: [(plan: SessionPlan, at: SimTime)] = []
   /// The sessions that stay at home for whole windows, which nearly all do.
   private var settled = VisitAudience()
   /// When `countSessions` has to look at each slot again.
-  private var checks = DueSlots()
+  var checks = DueSlots()
   private var freeSlots: [UInt32] = []
-  private var lastSerial: UInt32 = 0
+  var lastSerial: UInt32 = 0
   /// Whether every session so far is served at home to its end, so that requests need not look theirs up.
-  private var isUndisturbed = true
+  var isUndisturbed = true
   /// The places that served the sessions in the last window, and whether any session waits to return to a failed place.
   private var usedPlaces: [Int] = []
   private var hasDisplaced = false
   private var hasVacancies = false
 
-  private var window = SimTime.zero..<SimTime.zero
+  private(set) var window = SimTime.zero..<SimTime.zero
   private var places: [PlaceState] = []
   /// The batches of the present window, and the index of each place's; that of the site itself comes first.
   private var batches: [VisitBatch] = []
@@ -350,122 +350,6 @@ struct VisitSessions {
     }
     batches[0].audience.add(atHome.audience)
     batches[0].counters.sessionNs += atHome.sessionNs
-  }
-}
-
-// MARK: - Slowed visits
-
-extension VisitSessions {
-  /// A session as its template would have gone on.
-  struct Taken {
-    /// `nil` if it ends in the present window, and has been counted so.
-    let session: VisitRef?
-    let name: RequestRecord.Session
-    let plan: SessionPlan
-    let place: Int
-    let arrivedAt: SimTime
-    let leavesAt: SimTime
-    let givesUp: Bool
-    let lastSample: LastSample
-  }
-
-  /// The playing time after which a template has filled its buffer.
-  private static let settlingTime = SimDuration.seconds(120)
-
-  var slotCount: Int { sessions.count }
-
-  /// `nil` if the session has ended.
-  func place(of session: VisitRef) -> Int? { goesOn(session) ? sessions[session.slot.asInt].place.asInt : nil }
-
-  func lastSample(in slot: Int) -> LastSample { wishes[slot].lastSample }
-
-  /// The first segment of a run at which a dip of its line would make the player switch down, in that lower rendition.
-  ///
-  /// A visit keeps to one rendition, so this reads the switches from a template of its kind.
-  func dip(in run: VisitRun) -> SegmentKey? {
-    let slot = run.session.slot.asInt
-    let (plan, templates) = (plan(in: slot), stream.model.templates)
-    let draw = StreamKey.mixed(plan.visit.key(.slowedVisit).bits &+ run.next.rawValue)
-    let template = templates[templates.variants(for: plan, draw: Int(draw >> 40))]
-    let lowest = profile.catalog.representation(rendition: 0, codec: run.codec.asInt)
-    let first = PlaybackTemplate.rampLength + Int(draw & 0xFFFF) % PlaybackTemplate.longest
-    guard let dip = template.pointee.dip(from: run.next.representation - lowest, in: first..<first + run.count) else {
-      return nil
-    }
-    return run.next.advanced(by: dip.segment - first).inFile(UInt8(lowest + dip.quality))
-  }
-
-  /// Keeps what the runs of a batch find at the last samples of their files.
-  mutating func noteLastSamples(of batch: VisitBatch, on route: FetchRoute) {
-    for run in batch.runs where !run.isAbandoned && (run.entersFile || run.next.segment + run.count > run.nextSample) {
-      guard
-        let last = route.lastSample(from: run.next, count: run.count, entersFile: run.entersFile, at: window.lowerBound)
-      else { continue }
-      wishes[run.session.slot.asInt].lastSample = last
-    }
-  }
-
-  /// Cancels the later runs and the next episode of a session, which lasts until `end` or `handBack`.
-  mutating func takeOver(slot: Int) -> Taken {
-    let old = sessions[slot]
-    var session: VisitRef?
-    if old.leavesAt >= window.upperBound {
-      isUndisturbed = false
-      lastSerial = lastSerial == .max ? 1 : lastSerial + 1
-      sessions[slot].serial = lastSerial
-      setOutcome(VisitModel.Outcome(leavesAt: .distantFuture), in: slot)
-      session = VisitRef(slot: slot.asUInt32, serial: lastSerial)
-    }
-    return Taken(
-      session: session, name: old.name, plan: plan(in: slot), place: old.place.asInt, arrivedAt: old.arrivedAt,
-      leavesAt: old.leavesAt, givesUp: old.givesUp, lastSample: wishes[slot].lastSample)
-  }
-
-  /// Lets a session follow a template again, from the end of the present window on.
-  mutating func handBack(_ session: VisitRef, unwatched: Range<SimDuration>, lastSample: LastSample) {
-    let (slot, now, catalog) = (session.slot.asInt, window.upperBound, profile.catalog)
-    let plan = plan(in: slot).watching(unwatched.lowerBound - Self.settlingTime..<unwatched.upperBound, of: catalog)
-    let played = unwatched.lowerBound - catalog.mediaTime(segments: plan.firstSegment, ofTitle: plan.title)
-    setOutcome(stream.resume(arrival(of: plan, in: slot, at: now - played), as: session, at: now), in: slot)
-    wishes[slot].lastSample = lastSample
-  }
-
-  /// Ends a session within the present window; what follows it begins in the next.
-  ///
-  /// - Parameter unwatched: `nil` unless the viewer gives up.
-  mutating func end(_ session: VisitRef, at time: SimTime, unwatched: Range<SimDuration>?) {
-    let (slot, end) = (session.slot.asInt, window.upperBound)
-    let plan = plan(in: slot)
-    var outcome = VisitModel.Outcome(leavesAt: time, isWatched: unwatched == nil)
-    if let unwatched {
-      comeBack(profile.returns?.next(after: plan, unwatched: unwatched, at: time), to: slot, notBefore: end)
-    } else if let episodes = profile.episodes, let next = episodes.next(after: plan, at: time + episodes.pause) {
-      stream.schedule(
-        (next, max(end, time + episodes.pause)), after: arrival(of: plan, in: slot, at: time), session: session)
-      outcome.hasNextEpisode = true
-    }
-    setOutcome(outcome, in: slot)
-  }
-
-  private mutating func comeBack(_ next: (plan: SessionPlan, at: SimTime)?, to slot: Int, notBefore start: SimTime) {
-    guard let (plan, time) = next else { return }
-    stream.schedule((plan, max(start, time)), after: arrival(of: plan, in: slot, at: time), session: nil)
-    unforeseenReturns.append((plan, time))
-  }
-
-  private mutating func setOutcome(_ outcome: VisitModel.Outcome, in slot: Int) {
-    sessions[slot].leavesAt = outcome.leavesAt
-    sessions[slot].givesUp = !outcome.isWatched
-    sessions[slot].awaitsEpisode = outcome.hasNextEpisode
-    checks.set(slot, dueAt: .zero)
-  }
-
-  private func plan(in slot: Int) -> SessionPlan {
-    wishes[slot].plan(title: sessions[slot].title, stallMean: profile.stallMean)
-  }
-
-  private func arrival(of plan: SessionPlan, in slot: Int, at time: SimTime) -> VisitArrival {
-    VisitArrival(plan: plan, at: time, process: sessions[slot].name.process, number: sessions[slot].name.number)
   }
 }
 
