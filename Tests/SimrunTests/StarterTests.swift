@@ -77,7 +77,7 @@ struct StarterTests {
   }
 
   @Test("without any one key, the answer stays, or the command is refused, or Assumed names the key", .long)
-  func slowTierLeavingOutEachKey() throws {
+  func releaseTierLeavingOutEachKey() throws {
     let text = try scratch.shell("simrun init service > /dev/null; simrun validate --plain service.json").output
     let starter = try JSONSerialization.jsonObject(with: Data(text.utf8))
     let whole = try answers(starter)

@@ -26,7 +26,7 @@ struct SwarmTests {
   @Test(
     "relations hold with catch-up, resyncs, moved and earlier viewers, and a reshard that outlasts the run", .long,
     arguments: [1060, 1084, 1117, 1127, 1162, 2239, 2242, 3014])
-  func slowTierRelations(seed: Int) throws {
+  func releaseTierRelations(seed: Int) throws {
     let swarm = try swarmOnOneLadder("--seed", "\(seed)")
     #expect(swarm.status == 0, "\(swarm.output)")
   }
@@ -35,7 +35,7 @@ struct SwarmTests {
     "relations hold in fast mode with varying lines, replaced segments, tiny links, few sampled segments and endless seeks",
     .long,
     arguments: [5062, 5187, 5208, 6123, 6130, 6295, 6327, 7421, 7438, 8453, 9001, 9238, 9284, 11436])
-  func slowTierFastRelations(seed: Int) throws {
+  func releaseTierFastRelations(seed: Int) throws {
     let swarm = try swarmOnOneLadder("--fidelity", "fast", "--seed", "\(seed)")
     #expect(swarm.status == 0, "\(swarm.output)")
   }

@@ -80,7 +80,7 @@ struct ViewerTableTests {
   }
 
   @Test("nine in ten layouts of one audience give its hours and peak, and the rest name the doubt", .long)
-  func slowTierRandomLayouts() throws {
+  func releaseTierRandomLayouts() throws {
     let right = try (1...60).count { seed in
       let table = RandomAudience(seed: UInt64(seed))
       let found = try fit(table.text)

@@ -128,16 +128,6 @@ struct KeyEffectTests {
     #expect(try warnings("cdn.edge.disk=1GB") == [])
   }
 
-  @Test("random scenarios break no relation", .long, arguments: [Fidelity.exact, .fast])
-  func slowTierRelations(fidelity: Fidelity) throws {
-    let swarm = SwarmStudy(
-      around: try ScenarioFile(path: "\(Self.folder)/../../../scenarios/smoke.json"), fidelity: fidelity)
-    for seed in Self.lines(of: "swarm-seeds.txt").compactMap({ Int($0) }) {
-      let finding = swarm.finding(seed: seed)
-      #expect(finding.failure == nil, "\(finding.text)")
-    }
-  }
-
   @Test("the relations notice a result that changes, and one outside its range")
   func relationsFail() throws {
     let file = try ScenarioFile(path: "\(Self.folder)/base.json")

@@ -44,7 +44,7 @@ struct LiveAudienceTests {
   func followsCurve(fidelity: String, line: String) throws { try expectTwoWaves(fidelity: fidelity, line: line) }
 
   @Test("they do so in exact mode too", .long, arguments: ["fixed", "mobile"])
-  func slowTierFollowsCurveExactly(line: String) throws { try expectTwoWaves(fidelity: "exact", line: line) }
+  func releaseTierFollowsCurveExactly(line: String) throws { try expectTwoWaves(fidelity: "exact", line: line) }
 
   @Test("the curve of a channel repeats daily, is scaled to its viewers, and has the turnover of 'stay'")
   func dailyCurve() throws {
