@@ -41,7 +41,7 @@ package struct TodayMetrics: MetricGroup {
 
 extension PlatformResults {
   /// Rows of summary.csv.
-  var usageRows: [MetricRow] {
+  package var usageRows: [MetricRow] {
     Metrics.usage.rows(of: monthUsage, in: .summary) + monthCacheRows
       + Metrics.today.rows(of: scenario.today ?? TodaySettings(), in: .summary)
   }

@@ -1,3 +1,4 @@
+import Glibc
 import TextFormats
 
 /// The text of a valid scenario, in which values are replaced or added while comments and layout stay.
@@ -62,7 +63,9 @@ struct ScenarioText: Equatable {
 
   // MARK: - Finding values
 
-  private func isOne(of characters: String, at index: Int) -> Bool { characters.utf8.contains(bytes[index]) }
+  private func isOne(of characters: StaticString, at index: Int) -> Bool {
+    memchr(characters.utf8Start, Int32(bytes[index]), characters.utf8CodeUnitCount) != nil
+  }
 
   /// The entries of the object or list that opens at an index, and its end.
   private func entries(from opening: Int) -> (all: [Entry], end: Int) {

@@ -69,9 +69,7 @@ package struct TodayFit {
       if count == 0 { try scheduler.announce(cacheRun, runs: Self.typicalRuns) }
       let coarse = isCoarse ? Self.coarse(cacheRun) : nil
       let results = try scheduler.results(of: coarse ?? cacheRun, title: "matching today, run \(count + 1)")
-      return TodayRun(
-        file: file, usage: results.monthUsage, replication: Replication(results, hasSeries: false),
-        isCoarse: coarse != nil)
+      return TodayRun(file, results: results, isCoarse: coarse != nil)
     }
     (self.targets, self.output, before) = (targets, output, try run(file))
     earlyWarnings = before.replication.warnings.filter { Self.codesOfOtherEvictions.contains($0.code) }

@@ -1,4 +1,5 @@
 import Advice
+import Findings
 import Platform
 import Reporting
 import Runs
@@ -8,14 +9,24 @@ import SimEngine
 import TextFormats
 
 /// A cache run of one candidate for the matched scenario.
-struct TodayRun {
+final class TodayRun {
   let file: ScenarioFile
   let usage: Usage
-  let replication: Replication
   /// Whether its caches had a coarser sample than usual, so that it guides the search but cannot end it.
   let isCoarse: Bool
+  private let results: PlatformResults
+  /// The figures that the search reads; only the first and the matched run need a bill and warnings.
+  private let figures: [MetricRow]
+  private(set) lazy var replication = Replication(results, hasSeries: false)
 
-  subscript(kind: StatedFigure.Kind) -> Double { replication.value(kind.metric) ?? .nan }
+  init(_ file: ScenarioFile, results: PlatformResults, isCoarse: Bool) {
+    (self.file, self.results, self.isCoarse) = (file, results, isCoarse)
+    (usage, figures) = (results.monthUsage, results.usageRows)
+  }
+
+  subscript(kind: StatedFigure.Kind) -> Double {
+    (kind == .bill ? replication.summary : figures).value(of: kind.metric) ?? .nan
+  }
 }
 
 /// Solves the four settings that make a scenario meet its `today`; all of them can move after each run.
