@@ -118,6 +118,12 @@ struct AssessmentTests {
     #expect(!choices.rows[2].isContender)
   }
 
+  @Test("designs that save too little follow the winner, the cheapest first")
+  func negligibleOrder() {
+    let choices = compare(sides(run(10_000), run(9_999), run(10_001), run(9_992), run(9_995)))
+    #expect(choices.order == [0, 3, 4, 1, 2])
+  }
+
   @Test("a warning about negligible money is stored, but not shown", arguments: [(9.0, 0), (11.0, 1)])
   func negligibleWarning(overflow: Double, lines: Int) {
     let rows = [row(Metrics.visitLimits.overflowSwing, 0.08), row(Metrics.providerBills.monthlyBill, overflow)]

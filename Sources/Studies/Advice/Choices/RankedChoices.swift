@@ -132,7 +132,10 @@ package struct RankedChoices {
       guard let objection = decision.objections[candidate], demotes(objection) else { return 0 }
       return objection.isOnly(.limit) ? 1 : 2
     }
-    let order = order(decision.runs.indices, by: columns[0], group: group, winner: decision.winner) {
+    // Designs that save too little share the winner's place, and among themselves the cheapest still comes first.
+    var candidates = Array(decision.runs.indices)
+    if decision.marginal != nil { candidates = order(candidates, by: columns[0]) { scores[$0] } }
+    let order = order(candidates, by: columns[0], group: group, winner: decision.winner) {
       let isPassedOver =
         decision.marginal != nil && scores[$0] < scores[decision.winner ?? $0] && decision.objections[$0] == nil
       return scores[isPassedOver || decision.twins.contains($0) ? decision.winner ?? $0 : $0]
@@ -155,7 +158,7 @@ package struct RankedChoices {
     let own = Dictionary(uniqueKeysWithValues: decisions.map { ($0.members[0], $0) })
     let (all, reference) = (results.configurations.indices, results.own ?? results.baseline)
     let scores = all.map { own[$0]?.scores[0] ?? .nan }
-    let order = rankings.first.map { first in Self.order(all, by: first.metric) { scores[$0] } } ?? Array(all)
+    let order = rankings.first.map { first in Self.order(Array(all), by: first.metric) { scores[$0] } } ?? Array(all)
     let contenders = (rankings.first?.subset?.contenders ?? []).prefix(rankings.first?.hasIntervals == true ? .max : 1)
     return order.map { index in
       Row(
@@ -165,16 +168,17 @@ package struct RankedChoices {
     }
   }
 
+  /// Sorts by group and figure; ties keep their order, apart from the winner.
   private static func order(
-    _ indices: Range<Int>, by metric: Metric, group: (Int) -> Int = { _ in 0 }, winner: Int? = nil,
+    _ indices: [Int], by metric: Metric, group: (Int) -> Int = { _ in 0 }, winner: Int? = nil,
     figure: (Int) -> Double
   ) -> [Int] {
     let sign = metric.better.map { $0 == .less ? 1.0 : -1 } ?? 0
-    let keys = indices.map { index -> (Int, Double, Int, Int) in
+    let keys = indices.enumerated().map { place, index -> (Int, Double, Int, Int) in
       let value = figure(index)
-      return value.isFinite ? (group(index), sign * value, index == winner ? 0 : 1, index) : (.max, 0, 1, index)
+      return value.isFinite ? (group(index), sign * value, index == winner ? 0 : 1, place) : (.max, 0, 1, place)
     }
-    return keys.sorted(by: <).map(\.3)
+    return keys.sorted(by: <).map { indices[$0.3] }
   }
 
   /// The compared configurations in the order of the table.
