@@ -16,13 +16,17 @@ extension Law {
     let failing: (name: String, metric: String)
     let minutes: Int
 
+    /// With the usual audience, a site has about 100 viewers, and the half hours of a flat peak differ by 10 % by chance.
+    private static let audienceWithoutMatch = 5.0
+
     /// - Parameter isSmall: few viewers and titles, and prices by the GB, so that the bill depends on the drawn catalog.
     init(_ trial: LawTrial, isSmall: Bool = false) {
       let platform = trial.platform.ample.with {
         $0.event = $0.hasWeekend && $0.event == nil ? nil : .match
         ($0.matchEveryDays, $0.eventDay, $0.weekday) = (7, $0.eventDay ?? $0.weekday, "monday")
         // Live viewers on varying lines would take most of the time.
-        ($0.line, $0.matchSegment, $0.audience) = (nil, "6s", isSmall ? 0.1 : 1)
+        ($0.line, $0.matchSegment) = (nil, "6s")
+        $0.audience = isSmall ? 0.1 : $0.event == nil ? Self.audienceWithoutMatch : 1
         if $0.vendors.isEmpty { $0.vendors = [.init(name: "acme", contract: .flat, price: 0.012)] }
         if !$0.sites.isEmpty { $0.vendors[0].share = 0.3 }
         for number in $0.vendors.indices { $0.vendors[number].capacity = 10 }
