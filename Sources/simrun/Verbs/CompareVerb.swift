@@ -16,8 +16,8 @@ enum CompareVerb {
       S3-FIFO, video-aware and nightly placement by cache runs. \
       Every configuration gets the same viewers (common random numbers). Differences from the baseline are paired by \
       replication, with 95 % Student intervals and Holm-corrected p-values. Where viewers.sample_rate is above 1, a \
-      single replication is enough: the intervals then come from its subsamples. The saving is against the unchanged \
-      scenario. Writes recommendation.csv, break_even.csv, ranking.csv, compare.csv, the \
+      single replication is enough: the intervals then come from its subsamples. The saving is against today's \
+      design. Writes recommendation.csv, break_even.csv, ranking.csv, compare.csv, the \
       tables of all runs, run.json and report.html, and for cache policies the server directives and placement.csv. \
       Finished replications of the same build in the output folder are reused.
       """,

@@ -55,7 +55,7 @@ extension RankedChoices {
   package func assumed(isBrief: Bool = false) -> [Fact] {
     guard showsBill else { return [] }
     let today = self.today
-    let check = designs.contains(where: \.isChanged) ? nil : today?.facts(subject: "the unchanged scenario")
+    let check = designs.contains(where: \.isChanged) ? nil : today?.facts(subject: "today's design")
     var assumptions = Assumptions.ofChoice(among: rows.map { designs[$0.design] }, subject: subject)
     assumptions.today = today
     return (check ?? []) + assumptions.facts(isBrief: isBrief)

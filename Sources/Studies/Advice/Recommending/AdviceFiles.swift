@@ -39,7 +39,7 @@ package enum AdviceFiles {
         $0.winner.flatMap($0.saving)?.halfWidth
       },
       .count("replications", "The number of the winner's runs.") { $0.runs[$0.winner ?? $0.reference].count },
-      .count("reference_is_scenario", "1 if the reference is the unchanged scenario.") { $0.isAgainstScenario ? 1 : 0 },
+      .count("reference_is_scenario", "1 if the reference is today's design.") { $0.isAgainstScenario ? 1 : 0 },
       ofBills("cost_per_month", "The winner's bill.") { new, _ in new.billed },
       ofBills("reference_cost_per_month", "The reference's bill.") { $1.billed },
       ofBills("cost_per_gb", "The winner's bill over its delivered traffic.", unit: perGB) { new, _ in
