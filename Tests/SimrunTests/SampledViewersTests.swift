@@ -117,6 +117,17 @@ struct SampledViewersTests {
     #expect((3...4).contains(times[1] / times[0]))
   }
 
+  @Test("the expected time has the players of an event that overflows only on top of the evening's other viewers")
+  func crowdCost() throws {
+    let scratch = try Scratch()
+    let times = try ["05:00", "20:00"].map { start in
+      let event = #"live=[{"name":"cup","start":"\#(start)","length":"2h","audience":{"viewers":3000}}]"#
+      let result = try scratch.shell("simrun init service && simrun explain service.json --set '\(event)'")
+      return try #require(result.output.firstMatch(of: /run_time,([\d.]+)/).flatMap { Double($0.1) })
+    }
+    #expect(times[0] < 3 && times[1] > 10, "\(times)")
+  }
+
   @Test("a retry storm develops as with everyone played", .long)
   func slowTierRetryStorm() throws {
     let scratch = try Scratch()

@@ -14,6 +14,12 @@ struct RunSchedulerTests {
     #expect(expected.indices.map { scheduler.threads(ofTask: $0, among: expected.count) } == expected)
   }
 
+  @Test("short steps of a command add up to an announcement")
+  func announcements() {
+    let time = RunScheduler(jobs: 1).unannounced
+    #expect([3, 3, 5, 2, 30, 9].map(time.add) == [false, false, true, false, true, false])
+  }
+
   @Test(
     "cache runs share their visits unless a varied key changes the requests",
     arguments: [

@@ -53,6 +53,7 @@ package struct RunTime {
         + ViewerSample.expectedLive(run, asVisits: true).sessions
     }
     var events = month.played.segments * Cost.liveSegment + month.played.pieces * Cost.livePiece
+    events += month.playedOnDemand * Cost.exactSegment
     if sample.sampledSites > 0, let longer = scenario.continued, scenario.live.allSatisfy({ $0.every == nil }) {
       // The run's own players go on to the end of the event.
       let share = sample.playedShare(of: scenario)

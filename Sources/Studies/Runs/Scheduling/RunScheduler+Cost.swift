@@ -3,6 +3,7 @@ import Platform
 import Reporting
 package import ScenarioFiles
 import Scenarios
+import Synchronization
 import TextFormats
 
 // The time and the memory that runs are expected to take.
@@ -10,7 +11,22 @@ extension RunScheduler {
   /// Runs that are expected to take less CPU time need no announcement.
   private static let shortestAnnouncedS = 10.0
 
-  /// Prints the expected cost of the runs that are not stored, if they are long.
+  /// The expected time of a command's steps since its last announcement, so that several short ones add up.
+  final class UnannouncedTime: Sendable {
+    private let seconds = Mutex(0.0)
+
+    /// Adds a step, and returns whether it is to be announced.
+    func add(_ step: Double) -> Bool {
+      seconds.withLock { sum in
+        sum += step
+        guard sum >= RunScheduler.shortestAnnouncedS else { return false }
+        sum = 0
+        return true
+      }
+    }
+  }
+
+  /// Prints the expected cost of the runs that are not stored, if they make the command long.
   ///
   /// - Parameter requests: each with the number of times that it, or one like it, will be made.
   package func announce(_ title: String, _ requests: [(request: RunRequest, times: Int)]) throws {
@@ -36,6 +52,7 @@ extension RunScheduler {
         }
       }
     }
+    guard unannounced.add(seconds) else { return }
     Self.announce(title, runs: total, seconds: seconds, gigabytes: gigabytes)
   }
 
@@ -49,13 +66,13 @@ extension RunScheduler {
     of file: ScenarioFile, as scenario: Scenario, playing sample: ViewerSample, gigabytes: Double
   ) {
     let time = RunTime(scenario: scenario, pattern: file.pattern, sample: sample, purpose: file.purpose)
+    guard time.seconds >= shortestAnnouncedS else { return }
     let reason =
       scenario.runsFast ? "an upstream link is full, so every player is simulated" : "the run needs exact mode"
     announce("\(scenario.name) restarts: \(reason)", runs: 1, seconds: time.seconds, gigabytes: gigabytes)
   }
 
   private static func announce(_ title: String, runs: Int, seconds: Double, gigabytes: Double) {
-    guard seconds >= shortestAnnouncedS else { return }
     let unit: (seconds: Double, name: String) = seconds < 100 ? (1, "s") : seconds < 6_000 ? (60, "min") : (3_600, "h")
     let time = "\(rounded(seconds / unit.seconds)) \(unit.name) of CPU time" + (runs > 1 ? " for \(runs) runs," : "")
     let memory = "\(rounded(gigabytes)) GB of memory" + (runs > 1 ? " for each" : "")

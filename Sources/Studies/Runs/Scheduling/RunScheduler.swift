@@ -16,6 +16,7 @@ package struct RunScheduler: Sendable {
   package let store: RunStore?
   let isQuiet: Bool
   var memory = MemoryBudget.machine
+  let unannounced = UnannouncedTime()
 
   /// Larger batches of cache runs would save little time, and an interruption would lose more.
   private static let mostSharedCacheRuns = 16
