@@ -1,6 +1,7 @@
 import Glibc
 import Reporting
 import SelfChecks
+import Synchronization
 import TextFormats
 
 /// This executable run again as a fresh process.
@@ -9,6 +10,9 @@ enum ChildProcess {
   struct Failure: Error, CustomStringConvertible {
     let description: String
   }
+
+  /// A child that started while another's pipe was being set up would inherit it, and delay the end of that output.
+  private static let starting = Mutex(())
 
   /// Runs `simrun fingerprint ...` and reads what it prints.
   static func fingerprint(arguments: [String], environment: [String]) throws -> Fingerprint {
@@ -26,6 +30,34 @@ enum ChildProcess {
   static func run(arguments: [String], environment: [String], capturesErrors: Bool = false) throws -> (
     output: String, status: Int32
   ) {
+    let (child, source) = try starting.withLock { _ in
+      try start(arguments: arguments, environment: environment, capturesErrors: capturesErrors)
+    }
+    defer { close(source) }
+    var output: [UInt8] = []
+    var buffer = [UInt8](repeating: 0, count: 65_536)
+    var isStopped = false
+    while true {
+      // A signal may have been sent to this process alone.
+      if Interruption.requested, !isStopped { isStopped = kill(child, SIGTERM) == 0 }
+      var pending = pollfd(fd: source, events: Int16(POLLIN), revents: 0)
+      guard poll(&pending, 1, 100) > 0 else { continue }
+      let count = read(source, &buffer, buffer.count)
+      if count > 0 {
+        output += buffer[..<count]
+      } else if count == 0 || errno != EINTR {
+        break
+      }
+    }
+    var wait: Int32 = 0
+    while waitpid(child, &wait, 0) < 0 && errno == EINTR {}
+    // The exit status lies in the second byte; a signal's number in the low seven bits.
+    let exitStatus = wait & 0x7f == 0 ? (wait >> 8) & 0xff : 128 + (wait & 0x7f)
+    return (String(decoding: output, as: UTF8.self), exitStatus)
+  }
+
+  /// Returns the child, and the descriptor from which its output is read.
+  private static func start(arguments: [String], environment: [String], capturesErrors: Bool) throws -> (pid_t, Int32) {
     var pipeEnds: [Int32] = [0, 0]
     guard pipe(&pipeEnds) == 0 else { throw Failure(description: "no pipe: \(String(cString: strerror(errno)))") }
     var actions = posix_spawn_file_actions_t()
@@ -49,28 +81,11 @@ enum ChildProcess {
       withCStrings(variables) { envp in posix_spawn(&child, "/proc/self/exe", &actions, nil, argv, envp) }
     }
     close(pipeEnds[1])
-    defer { close(pipeEnds[0]) }
-    guard status == 0 else { throw Failure(description: "no process: \(String(cString: strerror(status)))") }
-    var output: [UInt8] = []
-    var buffer = [UInt8](repeating: 0, count: 65_536)
-    var isStopped = false
-    while true {
-      // A signal may have been sent to this process alone.
-      if Interruption.requested, !isStopped { isStopped = kill(child, SIGTERM) == 0 }
-      var pending = pollfd(fd: pipeEnds[0], events: Int16(POLLIN), revents: 0)
-      guard poll(&pending, 1, 100) > 0 else { continue }
-      let count = read(pipeEnds[0], &buffer, buffer.count)
-      if count > 0 {
-        output += buffer[..<count]
-      } else if count == 0 || errno != EINTR {
-        break
-      }
+    guard status == 0 else {
+      close(pipeEnds[0])
+      throw Failure(description: "no process: \(String(cString: strerror(status)))")
     }
-    var wait: Int32 = 0
-    while waitpid(child, &wait, 0) < 0 && errno == EINTR {}
-    // The exit status lies in the second byte; a signal's number in the low seven bits.
-    let exitStatus = wait & 0x7f == 0 ? (wait >> 8) & 0xff : 128 + (wait & 0x7f)
-    return (String(decoding: output, as: UTF8.self), exitStatus)
+    return (child, pipeEnds[0])
   }
 
   private static func withCStrings<Result>(

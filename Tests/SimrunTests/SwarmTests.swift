@@ -88,4 +88,37 @@ struct SwarmTests {
     let command = "simrun swarm \(Self.scenario) --kind cluster --seed 1"
     #expect(result.output == "seed 1: FAILED: a crash, signal 9\n  \(command)\n2 scenarios, 1 failed\n")
   }
+
+  @Test("no seed's process keeps the output of another open, which would make that one wait")
+  func separateOutputs() throws {
+    let files = FileManager.default
+    func entries(_ folder: String) -> [String] {
+      ((try? files.contentsOfDirectory(atPath: folder)) ?? []).map { "\(folder)/\($0)" }
+    }
+    func isWritable(_ descriptor: String) -> Bool {
+      var status = stat()
+      return lstat(descriptor, &status) == 0 && status.st_mode & S_IWUSR != 0
+    }
+    var writers: [String: Set<Substring>] = [:]
+    var outputs: [String] = []
+    _ = try Tool.call(
+      ["swarm", Self.scenario, "--seeds", "4", "--jobs", "4", "--quiet"],
+      meanwhile: { process in
+        var children: [Substring] = []
+        while process.isRunning, children.count < 4 {
+          children = entries("/proc/\(process.processIdentifier)/task").flatMap {
+            ((try? String(contentsOfFile: "\($0)/children", encoding: .utf8)) ?? "").split(separator: " ")
+          }
+        }
+        for child in children {
+          for descriptor in entries("/proc/\(child)/fd") where isWritable(descriptor) {
+            guard let target = try? files.destinationOfSymbolicLink(atPath: descriptor) else { continue }
+            writers[target, default: []].insert(child)
+            if descriptor.hasSuffix("/1"), target.hasPrefix("pipe:") { outputs.append(target) }
+          }
+        }
+        for child in children.compactMap({ Int32($0) }) { kill(child, SIGKILL) }
+      })
+    #expect(!outputs.isEmpty && outputs.allSatisfy { writers[$0]?.count == 1 }, "\(writers)")
+  }
 }
