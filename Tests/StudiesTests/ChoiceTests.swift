@@ -62,6 +62,30 @@ struct ChoiceTests {
         """)
   }
 
+  @Test(
+    "the optimum may lie beyond the tested values only if the key accepts such values",
+    arguments: [
+      ("cdn.edge.session_keys.cmcd", "0.5", "1", false), ("cdn.edge.session_keys.cmcd", "0.5", "0.9", true),
+      ("cdn.edge.servers", "2", "1", false), ("cdn.edge.servers", "4", "2", true),
+      ("catalog.codecs.1.titles", "0.5", "1", false), ("cdn.providers.0.share", "0.5", "1", false),
+      ("cdn.edge.disk_factor", "2", "1", true),
+    ])
+  func endOfRange(path: String, loser: String, winner: String, canGoFurther: Bool) {
+    let results = results(
+      ["\(path)=\(loser)", "\(path)=\(winner)"], cost: [[20, 21], [10, 11]], quality: [[4, 4], [4, 4]])
+    let text = RankedChoices(results).screen(name: "x", width: 200).text
+    #expect(text.contains("the optimum may lie beyond it") == canGoFurther, "\(text)")
+  }
+
+  @Test("a tiny difference is shown as a bound", arguments: [(3e-6, "<0.001 %"), (3e-3, "-0.003 %")])
+  func tinyDifference(saving: Double, expected: String) {
+    let results = results(
+      ["cdn.edge.disk=20GB", "cdn.edge.disk=40GB", "cdn.edge.disk=80GB"],
+      cost: [[100, 100], [100 - saving, 100 - saving], [50, 50]], quality: [[4, 4], [4, 4], [4, 4]])
+    let text = RankedChoices(results).screen(name: "x", width: 100).text
+    #expect(text.contains(" \(expected)\n"), "\(text)")
+  }
+
   @Test("no difference is called significant whose interval holds zero")
   func undecided() {
     func told(_ dearer: [Double]) -> (text: String, row: ComparisonResults.Row?) {

@@ -31,6 +31,11 @@ package struct ScenarioKey: Sendable {
   var names: [String] { steps.map(\.key) }
   package var generalPath: String { names.joined(separator: ".") }
 
+  /// Whether the key accepts no value beyond this one, which is in base units.
+  package func isLimit(_ value: Double) -> Bool {
+    steps.last?.limits.map { value == $0.lowerBound || value == $0.upperBound } ?? false
+  }
+
   /// What an item of this list is called: `vendor`.
   package var itemNoun: String { steps.last?["prefix"].flatMap { $0.isEmpty ? nil : $0 } ?? "item" }
 

@@ -21,6 +21,8 @@ package struct SettingsStep: Sendable {
   package var traits: [SettingsTrait] = []
   /// The name or number of the list item that follows the key.
   package var item: String?
+  /// The lowest and highest value that the key accepts, in base units; `nil` if it is not a number or a quantity.
+  package var limits: ClosedRange<Double>?
 
   /// The value of the trait with this name.
   package subscript(name: String) -> String? { traits.last { $0.name == name }?.value }
@@ -43,7 +45,7 @@ extension SettingsTable {
     var steps: [SettingsStep] = []
     while let word = words.popFirst() {
       let key = keys.first { $0.name == word }
-      var step = SettingsStep(key: word, traits: key?.traits ?? [])
+      var step = SettingsStep(key: word, traits: key?.traits ?? [], limits: key?.shape.limits)
       let content = key?.shape.content
       keys = content?.keys ?? []
       if content?.isList == true, var item = words.popFirst() {
@@ -68,6 +70,17 @@ extension SettingsTable where Group: SettingsGroup {
 }
 
 extension SettingsShape {
+  /// The range of a value, or of each item of a list.
+  fileprivate var limits: ClosedRange<Double>? {
+    switch self {
+    case .integer(let range), .countOrTable(let range, _), .quantity(_, let range):
+      Double(range.lowerBound)...Double(range.upperBound)
+    case .number(let range), .fraction(let range), .rate(let range): range
+    case .optional(let shape, _), .groupOrValue(let shape, _), .list(let shape, _, _): shape.limits
+    default: nil
+    }
+  }
+
   /// The keys inside a value, or inside each item of a list.
   fileprivate var content: (keys: [SettingsDescription.Key], isList: Bool) {
     switch self {

@@ -130,6 +130,9 @@ extension RankedChoices {
     return "\(metric.columnName) of \(measured)"
   }
 
+  /// A smaller difference is shown as a bound, which avoids exponents such as `-3e-06 %`.
+  private static let smallestShownPercent = 0.001
+
   private func change(_ row: Row, _ text: (Double) -> String) -> String {
     guard !row.isReference else { return referenceName }
     let difference = row.score - row.reference
@@ -137,10 +140,12 @@ extension RankedChoices {
     guard abs(difference) > 1e-9 * abs(row.reference) else { return "same" }
     let sign = difference > 0 ? "+" : "-"
     if MetricText(columns[0].name, unit: columns[0].unit).unit == "%" {
+      guard 100 * abs(difference) >= Self.smallestShownPercent else { return "<\(Self.smallestShownPercent) points" }
       return "\(sign)\(DisplayNumber.significant(100 * abs(difference), digits: 2)) points"
     }
     guard text(row.reference) != text(0) else { return sign + text(abs(difference)) }
     let share = abs(difference / row.reference)
+    guard 100 * share >= Self.smallestShownPercent else { return "<\(Self.smallestShownPercent) %" }
     guard 100 * share >= 0.1 else { return sign + DisplayNumber.percent(share, digits: 1) }
     return sign + DisplayNumber.percent(share, decimals: share < 1 ? 1 : 0)
   }

@@ -225,23 +225,22 @@ package struct Recommendation {
       + (decision.twins.isEmpty ? "" : ", or gives the same result")
   }
 
-  /// Numbers and quantities of which the winner has the lowest or the highest value that was tried.
+  /// Numbers and quantities of which the winner has the lowest or the highest value that was tried, unless
+  /// the key accepts none beyond it.
   private func endOfRange(_ best: Int) -> String? {
     let settings = decision.settings
     let ends = settings.paths.indices.compactMap { key -> String? in
       let texts = settings.values.map { $0[key] }.enumerated()
         .filter { $0 < decision.members.count || $1.first?.isNumber == true }.map(\.element)
-      let isWholeShare =
-        settings.values[best][key] == "1" && ["share", "titles"].contains(where: settings.paths[key].hasSuffix)
       let readers: [(String) -> Double?] =
         [{ Double($0) }]
         + [QuantityKind.byteSize, .bitRate, .duration].map { kind in
           { (try? Quantity.baseUnits($0, kind)).map(Double.init) }
         }
-      guard best < texts.count, !isWholeShare,
+      guard best < texts.count,
         let numbers = readers.lazy.map({ texts.compactMap($0) }).first(where: { $0.count == texts.count }),
         numbers.min() != numbers.max(), numbers[best] == numbers.max() || numbers[best] == numbers.min(),
-        numbers[best] != 0
+        numbers[best] != 0, !ScenarioKey(settings.paths[key]).isLimit(numbers[best])
       else { return nil }
       return "\(SettingWords.value(texts[best])) is the \(numbers[best] == numbers.max() ? "largest" : "smallest") "
         + ScenarioKey(decision.namedPath(key)).words
