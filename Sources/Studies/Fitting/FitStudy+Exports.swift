@@ -36,12 +36,10 @@ extension FitStudy {
     options.part.hours = hours
     options.keptSites = disks.map(\.site) + logs.compactMap(\.site)
     var reader = ExportReader(options)
+    let sizes = InputSizes(paths: logs.map(\.path))
     for (index, log) in logs.enumerated() {
       let input = index == 0 ? first : try TextInput(path: log.path)
-      try reader.read(input, site: log.site) { bytes in
-        let share = input.stream.fileBytes > 0 ? Double(bytes) / Double(input.stream.fileBytes) : 0
-        try report(0.45 * (Double(index) + share) / Double(logs.count))
-      }
+      try reader.read(input, site: log.site) { try report(0.45 * sizes.share(inFile: index, read: $0)) }
     }
     let record = try ExportRecord(&reader, zone: timeZone.offsets()) {
       try report(0.45 + 0.15 * $0)
@@ -82,7 +80,7 @@ extension FitStudy {
 
   /// Reports the share of the work that is done.
   func report(_ share: Double) throws {
-    progress?(Int64(share * 1e6), 1_000_000)
+    progress?(share)
     try Interruption.check()
   }
 }

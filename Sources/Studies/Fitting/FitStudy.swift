@@ -40,12 +40,14 @@ package struct FitStudy: Sendable {
   package var foretellUntil: Double?
   package var timeZone = LocalTime.utc
   package var writesPage = true
-  /// Told the work that is done, and all of it.
-  package var progress: (@Sendable (Int64, Int64) -> Void)?
+  /// Receives the share of the work that is done.
+  package var progress: (@Sendable (Double) -> Void)?
 
   /// A fit of some logs.
   package init(logs: [(site: String?, path: String)]) { self.logs = logs }
 
+  /// Reading takes about this share of the time of a fit to access logs.
+  private static let logReadingShare = 0.2
   /// Windows of the measured figures begin with whole ones of the clock, in microseconds.
   private static let window: Int64 = 300_000_000
 
@@ -145,9 +147,10 @@ package struct FitStudy: Sendable {
         suggestion: "for viewing data, name the columns: --columns time=COLUMN,title=COLUMN")
     }
     var reading = ViewingLog(logOptions)
+    let sizes = InputSizes(paths: logs.map(\.path))
     for (index, log) in logs.enumerated() {
-      reading.progress = { [progress, count = logs.count] read, all in
-        progress?(Int64(index) * all + min(read, all), Int64(count) * all)
+      reading.progress = { [progress] read, _ in
+        progress?(Self.logReadingShare * sizes.share(inFile: index, read: read))
       }
       try reading.read((index == 0 ? opened : nil) ?? TextInput(path: log.path), site: log.site)
     }

@@ -4,16 +4,23 @@ import TextFormats
 
 /// Reads logs as a fit does, and describes how they were understood.
 package enum LogInspection {
+  /// Reading takes about this share of the time; finding the sessions takes the rest.
+  private static let readingShare = 0.45
+
   /// The description, line by line; warnings go to `InputWarnings`.
   ///
+  /// - Parameter progress: receives the share of the work that is done.
   /// - Throws: `FileError`; `InputError` for logs that cannot be read.
   package static func lines(
     of paths: [String], options: LogOptions, patterns: [AddressPattern],
-    progress: (@Sendable (Int64, Int64) -> Void)? = nil
+    progress: (@Sendable (Double) -> Void)? = nil
   ) throws -> [String] {
     var reading = ViewingLog(options)
-    reading.progress = progress
-    for path in paths { try reading.read(path, site: nil) }
+    let sizes = InputSizes(paths: paths)
+    for (index, path) in paths.enumerated() {
+      reading.progress = { read, _ in progress?(readingShare * sizes.share(inFile: index, read: read)) }
+      try reading.read(path, site: nil)
+    }
     let log = reading.finish(patterns: patterns)
     let source = InputPlace(source: paths.first ?? "")
     log.skipped.warnOfLargeShares(source: source.source)

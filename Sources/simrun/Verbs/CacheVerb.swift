@@ -120,8 +120,12 @@ enum CacheVerb {
     options.sampleRate = try invocation.measure("sample", .fraction, in: 1e-6...1)
     options.comparesWithBelady = invocation.flag("regret")
     let runs = options.policies.count * capacities.count + (options.comparesWithBelady ? capacities.count : 0)
-    let progress = ProgressLine(title: "\(trace.name), \(runs) runs", tasks: runs)
-    options.progress = { _, _, requests in progress.update(Double(requests) / Double(trace.count)) }
+    let title = runs > 1 ? "\(trace.name), \(runs) runs" : trace.name
+    let progress = ProgressLine(title: title, tasks: runs, announcesTime: true)
+    let requestsPerRun = Double(trace.count) * (options.sampleRate ?? 1)
+    options.progress = { finished, _, requests in
+      progress.update(max(Double(finished), Double(requests) / requestsPerRun))
+    }
     let rows = CacheStudy.rows(trace: trace, options: options)
     progress.finish()
     let footprint = ignoresSizes ? Int64(trace.objectCount) : trace.footprintBytes
@@ -278,7 +282,8 @@ enum CacheVerb {
       }
     }
     reader.limit = try invocation.integer("limit", in: 1...Int64.max).map(Int.init)
-    let reading = ProgressLine(title: "reading")
+    // With a limit, the size of the file does not tell how much is left to read.
+    let reading = ProgressLine(title: "reading", announcesTime: reader.limit == nil)
     reader.progress = { read, all in reading.update(Double(read) / Double(max(all, 1))) }
     var trace = try paths.count > 1 ? reader.readLogs(paths) : reader.read(path: paths[0])
     reading.finish()

@@ -131,8 +131,8 @@ enum FitVerb {
       }
       study.foretellUntil = hour
     }
-    let reading = ProgressLine(title: "fitting")
-    study.progress = { read, all in reading.update(Double(read) / Double(max(all, 1))) }
+    let reading = ProgressLine(title: "fitting", announcesTime: true)
+    study.progress = { reading.update($0) }
     let findings = try study.run(
       writing: output, version: Simrun.version, arguments: Array(CommandLine.arguments.dropFirst()))
     reading.finish()

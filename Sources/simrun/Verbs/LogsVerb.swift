@@ -62,11 +62,11 @@ enum LogsVerb {
   }
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
-    let reading = ProgressLine(title: "reading")
+    let reading = ProgressLine(title: "reading", announcesTime: true)
     let lines = try LogInspection.lines(
       of: invocation.operands("FILE"), options: try logOptions(invocation),
       patterns: try invocation.texts("url").map { try AddressPattern($0) }
-    ) { read, all in reading.update(Double(read) / Double(max(all, 1))) }
+    ) { reading.update($0) }
     reading.finish()
     for line in lines { printText(line) }
     return .success

@@ -115,11 +115,12 @@ public struct TraceReader: Sendable {
     -> RequestTrace
   {
     var reader = given ?? AccessLogReader(logOptions)
-    reader.progress = progress
+    let sizes = InputSizes(paths: paths)
     let source = paths.first ?? ""
     var requests = LoggedTrace(name: Self.name(of: source), limit: limit ?? .max, keepsTimes: keepsTimes)
     var (beginnings, learner) = (LogBeginnings(), AddressLearner())
     for (index, path) in paths.enumerated() {
+      reader.progress = { [progress] read, _ in progress?(sizes.position(inFile: index, read: read), sizes.total) }
       try reader.read((index == 0 ? opened : nil) ?? TextInput(path: path)) { request in
         if paths.count > 1 { beginnings.note(request) }
         if keepsFiles { learner.note(request) }

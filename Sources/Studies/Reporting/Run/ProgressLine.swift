@@ -1,4 +1,4 @@
-// The progress line: one line on the terminal that is rewritten in place, and nothing anywhere else.
+// The progress line: one line on the terminal that is rewritten in place.
 
 import Glibc
 import Synchronization
@@ -6,13 +6,14 @@ import TextFormats
 
 /// Progress on the standard error: share done, events per second, time left.
 ///
-/// It is silent when the standard error is no terminal, when the user asked for quiet, and when the environment has
-/// `NO_COLOR` or `CI`.
+/// The line is hidden when the standard error is no terminal, when the user asked for quiet, and when the environment
+/// has `NO_COLOR` or `CI`.
 package final class ProgressLine: Sendable {
   private let isShown: Bool
   private let title: String
   private let tasks: Int
   private let startSeconds: Double
+  private let announcesTime: Bool
   private let state = Mutex(State())
 
   private struct State {
@@ -22,37 +23,51 @@ package final class ProgressLine: Sendable {
     var events: UInt64 = 0
     var lastSeconds = -Double.infinity
     var width = 0
+    var expectedTime = ExpectedTime()
   }
 
   /// Shortest time between two updates, in seconds.
   static let interval = 0.2
 
   /// A line with a title in front, for some equal tasks that may run on several threads.
-  package init(title: String, tasks: Int = 1, isQuiet: Bool = false) {
+  ///
+  /// - Parameter announcesTime: whether long work announces its time once, also without a terminal. Simulations do not
+  ///   need this, because they announce their time before they start.
+  package init(title: String, tasks: Int = 1, isQuiet: Bool = false, announcesTime: Bool = false) {
     let silencers = ["NO_COLOR", "CI"]
     let silenced = silencers.contains { name in getenv(name).map { $0.pointee != 0 } ?? false }
     isShown = !isQuiet && !silenced && isatty(STDERR_FILENO) == 1
     self.title = title.shortened(to: 200)
     self.tasks = tasks
-    startSeconds = Self.nowSeconds
+    startSeconds = Self.seconds(on: CLOCK_MONOTONIC)
+    self.announcesTime = announcesTime && !isQuiet
   }
 
   /// Takes the share of a task that is done and its events so far; the line changes at most five times a second.
   package func update(_ share: Double, task: Int = 0, events: UInt64? = nil) {
-    guard isShown else { return }
+    guard isShown || announcesTime else { return }
     state.withLock { state in
       let before = state.tasks[task] ?? (0, 0)
       let events = events ?? before.events
       state.tasks[task] = (share, events)
       state.done += share - before.share
       state.events = state.events - before.events + events
-      let now = Self.nowSeconds
+      let now = Self.seconds(on: CLOCK_MONOTONIC)
       guard now - state.lastSeconds >= Self.interval else { return }
       state.lastSeconds = now
       let fraction = state.done / Double(max(1, tasks))
+      if announcesTime { announceTime(fraction: fraction, &state) }
+      guard isShown else { return }
       let text = Self.text(title: title, fraction: fraction, events: state.events, elapsedSeconds: now - startSeconds)
       show(text, width: &state.width)
     }
+  }
+
+  private func announceTime(fraction: Double, _ state: inout State) {
+    let used = Self.seconds(on: CLOCK_PROCESS_CPUTIME_ID)
+    guard let remaining = state.expectedTime.announcement(fraction: fraction, usedSeconds: used) else { return }
+    if state.width > 0 { show("", width: &state.width) }
+    Self.announce("\(title): expect about \(ExpectedTime.text(seconds: remaining))")
   }
 
   /// Writes a line to standard error that stays, on a terminal and in a log.
@@ -95,9 +110,9 @@ package final class ProgressLine: Sendable {
     width = text.count
   }
 
-  private static var nowSeconds: Double {
+  private static func seconds(on clock: clockid_t) -> Double {
     var time = timespec()
-    clock_gettime(CLOCK_MONOTONIC, &time)
+    clock_gettime(clock, &time)
     return Double(time.tv_sec) + Double(time.tv_nsec) * 1e-9
   }
 }

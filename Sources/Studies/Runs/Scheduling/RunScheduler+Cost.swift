@@ -8,9 +8,6 @@ import TextFormats
 
 // The time and the memory that runs are expected to take.
 extension RunScheduler {
-  /// Runs that are expected to take less CPU time need no announcement.
-  private static let shortestAnnouncedS = 10.0
-
   /// The expected time of a command's steps since its last announcement, so that several short ones add up.
   final class UnannouncedTime: Sendable {
     private let seconds = Mutex(0.0)
@@ -19,7 +16,7 @@ extension RunScheduler {
     func add(_ step: Double) -> Bool {
       seconds.withLock { sum in
         sum += step
-        guard sum >= RunScheduler.shortestAnnouncedS else { return false }
+        guard sum >= ExpectedTime.shortestAnnouncedS else { return false }
         sum = 0
         return true
       }
@@ -66,15 +63,14 @@ extension RunScheduler {
     of file: ScenarioFile, as scenario: Scenario, playing sample: ViewerSample, gigabytes: Double
   ) {
     let time = RunTime(scenario: scenario, pattern: file.pattern, sample: sample, purpose: file.purpose)
-    guard time.seconds >= shortestAnnouncedS else { return }
+    guard time.seconds >= ExpectedTime.shortestAnnouncedS else { return }
     let reason =
       scenario.runsFast ? "an upstream link is full, so every player is simulated" : "the run needs exact mode"
     announce("\(scenario.name) restarts: \(reason)", runs: 1, seconds: time.seconds, gigabytes: gigabytes)
   }
 
   private static func announce(_ title: String, runs: Int, seconds: Double, gigabytes: Double) {
-    let unit: (seconds: Double, name: String) = seconds < 100 ? (1, "s") : seconds < 6_000 ? (60, "min") : (3_600, "h")
-    let time = "\(rounded(seconds / unit.seconds)) \(unit.name) of CPU time" + (runs > 1 ? " for \(runs) runs," : "")
+    let time = ExpectedTime.text(seconds: seconds) + (runs > 1 ? " for \(runs) runs," : "")
     let memory = "\(rounded(gigabytes)) GB of memory" + (runs > 1 ? " for each" : "")
     ProgressLine.announce("\(title): expect about \(time) and \(memory)")
   }
