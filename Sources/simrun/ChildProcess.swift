@@ -69,7 +69,7 @@ enum ChildProcess {
     posix_spawn_file_actions_addclose(&actions, pipeEnds[1])
 
     let names = environment.compactMap { $0.split(separator: "=").first.map { $0 + "=" } }
-    var variables = environment
+    var variables = environment + ["\(ExpectedTime.childVariable)=1"]
     var entry = environ
     while let variable = entry.pointee {
       let text = String(cString: variable)

@@ -26,6 +26,13 @@ struct ExpectedTimeTests {
     #expect(announcements([(0, 0), (0, 30), (0.99, 60), (1, 61)]) == [nil, nil, nil, nil])
   }
 
+  @Test("a simulation's slow start is not announced, but a simulation that outlasts its estimate is")
+  func unsteadyWork() {
+    var time = ExpectedTime(isSteady: false)
+    let updates: [(Double, Double)] = [(0, 0), (0.01, 2), (0.25, 5)]
+    #expect(updates.map { time.announcement(fraction: $0, usedSeconds: $1) } == [nil, nil, 15])
+  }
+
   @Test("the time has two digits and a suitable unit", arguments: [(36.6, "37 s"), (150, "2.5 min"), (7_200, "2 h")])
   func text(seconds: Double, expected: String) {
     #expect(ExpectedTime.text(seconds: seconds) == "\(expected) of CPU time")

@@ -86,6 +86,18 @@ struct ChoiceTests {
     #expect(text.contains(" \(expected)\n"), "\(text)")
   }
 
+  @Test(
+    "a tiny difference of ratios is shown as a bound", arguments: [(3e-8, "<0.001 points"), (3e-5, "+0.003 points")])
+  func tinyDifferenceInPoints(gain: Double, expected: String) {
+    let ratio = Metrics.edge.byteHitRatio
+    let results = results(
+      ["cdn.edge.disk=20GB", "cdn.edge.disk=40GB", "cdn.edge.disk=80GB"], cost: [[9, 9], [9, 9], [9, 9]],
+      quality: [[4, 4], [4, 4], [4, 4]]
+    ) { design, _ in [(ratio, [0.5, 0.5 + gain, 0.9][design])] }
+    let text = RankedChoices(results, rankedBy: ratio).screen(name: "x", width: 100).text
+    #expect(text.contains(" \(expected)\n"), "\(text)")
+  }
+
   @Test("no difference is called significant whose interval holds zero")
   func undecided() {
     func told(_ dearer: [Double]) -> (text: String, row: ComparisonResults.Row?) {

@@ -53,12 +53,29 @@ public enum MissRatioCurve {
   public static func lru(
     trace: RequestTrace, capacities: [Int64], ignoringSizes: Bool = false, jobs: Int = 1
   ) -> [MissRatioPoint] {
+    lru(trace: trace, capacities: capacities, ignoringSizes: ignoringSizes, jobs: jobs) { _ in }
+  }
+
+  /// The pass for stack distances takes about as long as this many replays.
+  private static let replaysPerPass = 5.0
+
+  /// - Parameter progress: receives the share of the work that is done.
+  package static func lru(
+    trace: RequestTrace, capacities: [Int64], ignoringSizes: Bool, jobs: Int,
+    progress: @escaping @Sendable (Double) -> Void
+  ) -> [MissRatioPoint] {
     let whole = capacities
     let scaled = whole.map { trace.sampleRate < 1 ? Int64(Double($0) * trace.sampleRate) : $0 }
     let order = scaled.indices.sorted { scaled[$0] != scaled[$1] ? scaled[$0] < scaled[$1] : $0 < $1 }
     let sorted = order.map { scaled[$0] }
-    var hits = hitsBySize(trace, sorted, ignoringSizes)
-    if !ignoringSizes { simulateOutsideStackProperty(trace, sorted, jobs, &hits) }
+    let outside = ignoringSizes ? [] : outsideStackProperty(trace, sorted)
+    let requests = Double(max(1, trace.count))
+    let work = requests * (replaysPerPass + Double(outside.count))
+    var hits = hitsBySize(trace, sorted, ignoringSizes) { progress(replaysPerPass * Double($0) / work) }
+    let ledger = ProgressLedger(runs: outside.count) { progress((replaysPerPass * requests + Double($2)) / work) }
+    for (rank, exact) in zip(outside, simulate(trace, outside.map { sorted[$0] }, jobs, ledger)) {
+      if let exact { hits[rank] = exact }
+    }
     var points = [MissRatioPoint](
       repeating: MissRatioPoint(capacity: 0, objectMissRatio: 0, byteMissRatio: 0), count: whole.count)
     for (rank, index) in order.enumerated() {
@@ -71,13 +88,14 @@ public enum MissRatioCurve {
 
   /// Counts of an LRU at each of the rising sizes.
   private static func hitsBySize(
-    _ trace: RequestTrace, _ sizes: [Int64], _ ignoresSizes: Bool
+    _ trace: RequestTrace, _ sizes: [Int64], _ ignoresSizes: Bool, progress: (_ requests: Int) -> Void
   ) -> [ReplayCounts] {
     var distances = StackDistances(objects: trace.objectCount, ignoringSizes: ignoresSizes)
     var hitRequests = [Int64](repeating: 0, count: sizes.count + 1)
     var hitBytes = [Int64](repeating: 0, count: sizes.count + 1)
     var requestBytes: Int64 = 0
     for (index, id) in trace.ids.enumerated() {
+      if index.isMultiple(of: ProgressLedger.requestsPerReport) { progress(index) }
       let bytes = ignoresSizes ? 1 : trace.bytes[index]
       let distance = distances.note(id, bytes: bytes)
       if index < trace.warmUpCount { continue }
@@ -107,22 +125,26 @@ public enum MissRatioCurve {
     }
   }
 
-  /// Replaces the counts of sizes where objects are too large, or of all if objects change their size.
-  private static func simulateOutsideStackProperty(
-    _ trace: RequestTrace, _ sizes: [Int64], _ jobs: Int, _ counts: inout [ReplayCounts]
-  ) {
+  /// The indices of sizes where objects are too large, or of all if objects change their size.
+  private static func outsideStackProperty(_ trace: RequestTrace, _ sizes: [Int64]) -> [Int] {
     let largest = trace.largestBytes
     let changes = trace.changesSizes
-    let outside = sizes.indices.filter { changes || sizes[$0] < largest }
-    guard !outside.isEmpty, let lru = PolicyRegistry.standard.entry(named: "lru") else { return }
-    let simulated = ReplicationPool.map(count: outside.count, jobs: jobs) { index in
+    return sizes.indices.filter { changes || sizes[$0] < largest }
+  }
+
+  /// Replays the trace through an LRU of each size.
+  private static func simulate(
+    _ trace: RequestTrace, _ sizes: [Int64], _ jobs: Int, _ ledger: ProgressLedger
+  ) -> [ReplayCounts?] {
+    guard let lru = PolicyRegistry.standard.entry(named: "lru") else { return [] }
+    return ReplicationPool.map(count: sizes.count, jobs: jobs) { index in
       let setup = PolicySetup(
-        capacity: sizes[outside[index]], objects: trace.objectCount,
-        arguments: PolicyArguments(defaultsOf: lru.description))
-      return try? lru.replay(ReplayInput(trace: trace, setup: setup))
-    }
-    for (index, rank) in outside.enumerated() {
-      if let exact = simulated[index] { counts[rank] = exact }
+        capacity: sizes[index], objects: trace.objectCount, arguments: PolicyArguments(defaultsOf: lru.description))
+      let run = ledger.startRun()
+      defer { ledger.finish(run, requests: trace.count) }
+      var input = ReplayInput(trace: trace, setup: setup)
+      input.progress = { ledger.advance(run, to: $0) }
+      return try? lru.replay(input)
     }
   }
 }

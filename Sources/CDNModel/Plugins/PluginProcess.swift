@@ -1,4 +1,5 @@
 internal import Glibc
+internal import SimEngine
 internal import Synchronization
 internal import TextFormats
 
@@ -20,6 +21,7 @@ final class PluginProcess {
     let started = try PluginSpawn.start(program.arguments)
     self.name = name
     child = started.child
+    ProcessTime.childStarted(started.child)
     input = started.input
     output = started.output
     timeout = program.timeout
@@ -101,6 +103,7 @@ final class PluginProcess {
   /// Waits for the process to end and returns its wait status; after so many seconds, kills it and returns `nil`.
   func end(within seconds: Double) -> Int32? {
     guard let child = child.take() else { return nil }
+    ProcessTime.childEnds(child)
     var status: Int32 = 0
     var discarded = [UInt8](repeating: 0, count: 65_536)
     for _ in 0..<Int(seconds * 1_000) {

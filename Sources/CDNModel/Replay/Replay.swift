@@ -40,7 +40,7 @@ public struct ReplayInput: Sendable {
   public var makeAdmission: (@Sendable () throws(PolicyFailure) -> any AdmissionRule)?
   /// Checks all invariants after every so many requests, nil never.
   public var validationInterval: Int?
-  /// Told the number of requests done, every million.
+  /// Told the number of requests done, every million; with a plug-in, after every batch.
   public var progress: (@Sendable (Int) -> Void)?
   /// Told which requests missed.
   var missRecorder: MissRecorder?
@@ -125,7 +125,8 @@ private final class ReplayRun {
     input.dayRecorder?.add(from: counts, to: totals, reaching: end)
     guard bytes >= 0 && bytes <= capacity else { throw policy.overflow(holding: bytes, of: capacity, after: end - 1) }
     counts = end == input.trace.warmUpCount ? ReplayCounts() : totals
-    if end.isMultiple(of: Self.progressInterval) { input.progress?(end) }
+    // A plug-in can take minutes for a million requests.
+    if end.isMultiple(of: Self.progressInterval) || input.announce != nil { input.progress?(end) }
     start = end
   }
 }

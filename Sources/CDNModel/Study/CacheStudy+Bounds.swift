@@ -4,13 +4,22 @@ package struct TraceBounds: Sendable {
   package let offline: CacheStudyRow
   package let infinite: CacheStudyRow
 
+  /// The offline bound takes about this share of the time, and LRU the rest.
+  private static let offlineShare = 0.8
+
   /// The bounds for each size of a study.
-  package static func all(trace whole: RequestTrace, options: CacheStudyOptions) -> [TraceBounds] {
+  ///
+  /// - Parameter progress: receives the share of the work that is done.
+  package static func all(
+    trace whole: RequestTrace, options: CacheStudyOptions, progress: @escaping @Sendable (Double) -> Void = { _ in }
+  ) -> [TraceBounds] {
     var plain = options
-    (plain.admission, plain.comparesWithBelady, plain.progress) = (.none, false, nil)
+    (plain.admission, plain.comparesWithBelady) = (.none, false)
     plain.policies = (try? PolicyRegistry.standard.choices("lru")) ?? []
     let trace = options.sampleRate.map { whole.sampled(rate: $0) } ?? whole
-    return CacheStudy.rows(trace: whole, options: plain).map { lru in
+    let requests = Double(max(1, trace.count * options.capacities.count))
+    plain.progress = { _, _, done in progress((1 - offlineShare) * Double(done) / requests) }
+    return CacheStudy.rows(trace: whole, options: plain).enumerated().map { index, lru in
       let capacity = trace.sampleRate < 1 ? Int64(Double(lru.capacity) * trace.sampleRate) : lru.capacity
       func row(_ name: String, _ counts: ReplayCounts) -> CacheStudyRow {
         var row = lru
@@ -18,7 +27,9 @@ package struct TraceBounds: Sendable {
         row.counts = trace.reported(counts, ignoringSizes: lru.ignoresSizes)
         return row
       }
-      let counts = trace.boundCounts(capacity: capacity, ignoringSizes: lru.ignoresSizes)
+      let counts = trace.boundCounts(capacity: capacity, ignoringSizes: lru.ignoresSizes) { done in
+        progress(1 - offlineShare + offlineShare * Double(index * trace.count + done) / requests)
+      }
       var offline = row("offline-bound", counts.offline)
       offline.countsObjects = lru.ignoresSizes
       return TraceBounds(lru: lru, offline: offline, infinite: row("infinite-cache", counts.infinite))
@@ -35,12 +46,15 @@ package struct TraceBounds: Sendable {
 
 extension RequestTrace {
   /// The counts of the offline bound and of an infinite cache; the former's object misses hold only if sizes are ignored.
-  func boundCounts(capacity: Int64, ignoringSizes: Bool) -> (offline: ReplayCounts, infinite: ReplayCounts) {
+  func boundCounts(capacity: Int64, ignoringSizes: Bool, progress: (_ requests: Int) -> Void = { _ in }) -> (
+    offline: ReplayCounts, infinite: ReplayCounts
+  ) {
     var (bound, infinite, missed) = (OfflineBound(capacity: capacity), ReplayCounts(), Int64(0))
     var last = [Int32](repeating: -1, count: objectCount)
     // An object keeps the size with which it was stored, so its smallest size may serve a larger request.
     var smallest = [Int64](repeating: .max, count: objectCount)
     for index in 0..<count {
+      if index.isMultiple(of: ProgressLedger.requestsPerReport) { progress(index) }
       let (id, size) = (Int(ids[index]), ignoringSizes ? 1 : bytes[index])
       let previous = last[id] < 0 ? nil : last[id]
       (last[id], smallest[id]) = (Int32(max(0, index - warmUpCount + 1)), min(smallest[id], size))

@@ -174,7 +174,8 @@ public enum CacheStudy {
       trace: trace.name, policy: choice.entry.description.name, parameters: choice.arguments.label,
       admission: options.admission.label, capacity: capacity, ignoresSizes: options.ignoresSizes,
       counts: ReplayCounts(), status: "ok")
-    defer { ledger.finishRun() }
+    let run = ledger.startRun()
+    defer { ledger.finish(run, requests: trace.count) }
     if let objection {
       row.status = "failed: \(objection)"
       return row
@@ -188,7 +189,7 @@ public enum CacheStudy {
     input.validationInterval = options.validationInterval
     input.missRecorder = options.missRecorder
     input.dayRecorder = DayRecorder(ends: prepared.endsOfDays)
-    input.progress = { _ in ledger.advance(1_000_000) }
+    input.progress = { ledger.advance(run, to: $0) }
     if let entry = options.admission.entry {
       var admission = AdmissionSetup(
         capacity: scaled, arguments: options.admission.arguments, seed: options.seed)

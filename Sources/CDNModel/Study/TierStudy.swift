@@ -74,6 +74,14 @@ public enum TierStudy {
   ///
   /// - Complexity: one pass over what reaches a tier, for each tier.
   public static func rows(trace: RequestTrace, tiers: [CacheTier], options: CacheStudyOptions) -> [CacheTierRow] {
+    rows(trace: trace, tiers: tiers, options: options) { _ in }
+  }
+
+  /// - Parameter progress: receives the share of the work that is done.
+  package static func rows(
+    trace: RequestTrace, tiers: [CacheTier], options: CacheStudyOptions, progress: @escaping @Sendable (Double) -> Void
+  ) -> [CacheTierRow] {
+    var replayed = 0
     let footprint = options.ignoresSizes ? trace.objectCount.asInt64 : trace.footprintBytes
     var rows: [CacheTierRow] = []
     var arriving = Array(0..<Int32(truncatingIfNeeded: trace.count))
@@ -87,6 +95,8 @@ public enum TierStudy {
         counts: ReplayCounts(), status: "ok")
       var missed: [Int32] = []
       var nanoseconds = 0.0
+      // The misses are not known yet, so the later tiers count as if every request reached them.
+      let expected = Double(replayed + arriving.count * (tiers.count - number))
       for part in parts(arriving, tier.caches, seed: options.seed &+ number.asUInt64) {
         var recorded = options
         recorded.policies = [tier.policy]
@@ -94,7 +104,12 @@ public enum TierStudy {
         recorded.missRecorder = MissRecorder()
         recorded.sampleRate = nil
         recorded.comparesWithBelady = false
+        recorded.progress = { [replayed] finished, runs, requests in
+          options.progress?(finished, runs, requests)
+          progress((Double(replayed) + Double(requests)) / max(1, expected))
+        }
         let row = CacheStudy.rows(trace: trace.selecting(part), options: recorded)[0]
+        replayed += part.count
         if row.status != "ok" { whole.status = row.status }
         whole.counts.add(row.counts)
         nanoseconds += (row.cpuNanosecondsPerRequest ?? 0) * Double(part.count)

@@ -36,11 +36,16 @@ public struct TraceWriter: Sendable {
   /// first time for its object numbers only: 8 bytes a request.
   ///
   /// - Throws: `PolicyFailure` if the parameters are wrong or a value does not fit the format; what `take` throws.
-  public func write(_ take: ([UInt8]) throws -> Void) throws {
+  public func write(_ take: ([UInt8]) throws -> Void) throws { try write(take) { _ in } }
+
+  /// - Parameter progress: receives the share of the work that is done.
+  package func write(_ take: ([UInt8]) throws -> Void, progress: (Double) -> Void) throws {
     var upcoming: [Int32] = []
+    let firstPass = format == .oracleGeneral ? parameters.requests : 0
+    func report(_ requests: Int) { progress(Double(requests) / Double(max(1, firstPass + parameters.requests))) }
     if format == .oracleGeneral {
       var first = try WorkloadGenerator(parameters)
-      var trace = first.trace(name: "")
+      var trace = first.trace(name: "", progress: report)
       trace.linkRequests()
       upcoming = trace.nextRequests
     }
@@ -60,6 +65,7 @@ public struct TraceWriter: Sendable {
       if bytes.count >= TraceWriter.chunkBytes {
         try take(compressor.add(bytes))
         bytes.removeAll(keepingCapacity: true)
+        report(firstPass + index)
       }
     }
     try take(compressor.add(bytes))

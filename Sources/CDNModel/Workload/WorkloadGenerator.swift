@@ -171,11 +171,14 @@ public struct WorkloadGenerator: Sendable {
   }
 
   /// The whole workload as a trace in memory.
-  public mutating func trace(name: String) -> RequestTrace {
+  public mutating func trace(name: String) -> RequestTrace { trace(name: name) { _ in } }
+
+  mutating func trace(name: String, progress: (_ requests: Int) -> Void) -> RequestTrace {
     var builder = TraceBuilder(name: name, limit: nil, expectedRequests: parameters.requests)
     while let request = next() {
       let problem = builder.append(time: Double(request.second), key: request.key.rawValue, bytes: request.bytes)
       precondition(problem == nil, "generated requests are in order and in range")
+      if builder.taken.isMultiple(of: ProgressLedger.requestsPerReport) { progress(builder.taken) }
     }
     return builder.finish()
   }

@@ -144,6 +144,16 @@ public struct Cluster: ~Copyable {
     if time > now { now = time }
   }
 
+  /// Advances one second at a time, and reports the share of the way after each.
+  mutating func advance(through time: SimTime, progress: (Double) -> Void) {
+    let start = now
+    while now + .seconds(1) < time {
+      advance(through: now + .seconds(1))
+      progress((now - start).seconds / (time - start).seconds)
+    }
+    advance(through: time)
+  }
+
   /// Handles the next event if there is one up to `time`; tells whether there was.
   public mutating func step(through time: SimTime) -> Bool {
     guard let event = queue.popNext(through: time) else {

@@ -59,7 +59,13 @@ public struct FailoverExperiment: Sendable {
 
   /// Runs once; `run` chooses the random streams.
   /// - Throws: `PlanRefusal` if the settings make no cluster, or it has not so many masters.
-  public func timeline(run: Int) throws(PlanRefusal) -> FailoverTimeline {
+  public func timeline(run: Int) throws(PlanRefusal) -> FailoverTimeline { try timeline(run: run) { _ in } }
+
+  /// The share of a large cluster's run that passes before the fault.
+  private static let settlingShare = 0.33
+
+  /// - Parameter progress: receives the share of the run that is done.
+  package func timeline(run: Int, progress: (Double) -> Void) throws(PlanRefusal) -> FailoverTimeline {
     var settings = settings
     settings.replication = UInt64(run)
     guard victims >= 1, victims <= settings.masters else {
@@ -71,7 +77,7 @@ public struct FailoverExperiment: Sendable {
       StreamKey(seed: settings.seed, replication: settings.replication, entity: "failover", purpose: "moment"))
     let settling = Double(max(10_000, 4 * settings.nodeTimeoutMs)) / 1000
     let moment = SimTime.seconds(settling + moments.uniform(from: 0, to: 2))
-    cluster.advance(through: moment)
+    cluster.advance(through: moment) { progress(Self.settlingShare * $0) }
     cluster.recordsEvents = true
     let stopped = Array((settings.masters - victims)..<settings.masters)
     for node in stopped { if fault == .kill { cluster.kill(node) } else { cluster.freeze(node) } }

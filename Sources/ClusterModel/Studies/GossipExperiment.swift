@@ -28,14 +28,18 @@ public struct GossipExperiment: Sendable {
 
   /// The rates of all kinds of messages.
   /// - Throws: `PlanRefusal` if the settings make no cluster.
-  public func rates() throws(PlanRefusal) -> [GossipRate] {
+  public func rates() throws(PlanRefusal) -> [GossipRate] { try rates { _ in } }
+
+  /// - Parameter progress: receives the share of the work that is done.
+  package func rates(progress: (Double) -> Void) throws(PlanRefusal) -> [GossipRate] {
     var cluster = try Cluster(settings)
     cluster.recordsEvents = false
     let start = SimTime.zero + .milliseconds(max(10_000, 4 * settings.nodeTimeoutMs))
-    cluster.advance(through: start)
+    let settlingShare = start.seconds / (start + duration).seconds
+    cluster.advance(through: start) { progress(settlingShare * $0) }
     let sent = cluster.sent
     let received = cluster.received
-    cluster.advance(through: start + duration)
+    cluster.advance(through: start + duration) { progress(settlingShare + (1 - settlingShare) * $0) }
     let nodeSeconds = duration.seconds * Double(cluster.nodeCount)
     return BusMessageKind.allCases.map { kind in
       let count = Double(cluster.sent.messages(kind) - sent.messages(kind))

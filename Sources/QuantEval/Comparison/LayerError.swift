@@ -14,10 +14,12 @@ package struct LayerError: Sendable {
   package fileprivate(set) var layerwise = SignalComparison()
 }
 
-extension ModelPair {
-  /// How many rows ``layerErrors(_:)`` can compare in roughly half a minute, estimated from the model's size.
-  package var affordableRows: Int { max(2, Int(1e11 / original.network.workPerRow)) }
+extension Network {
+  /// How many rows ``ModelPair/layerErrors(_:)`` can compare in roughly half a minute, estimated from the model's size.
+  package var comparableRows: Int { max(2, Int(1e11 / workPerRow)) }
+}
 
+extension ModelPair {
   /// The error at each computing node of the original, in execution order.
   package func layerErrors(_ rows: Tensor) -> [LayerError] {
     let network = original.network

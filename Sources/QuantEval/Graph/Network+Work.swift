@@ -10,4 +10,10 @@ extension Network {
     }
     return max(1, work / Double(batch))
   }
+
+  /// Multiplications that one core does in a second.
+  private static let workPerSecond = 2.5e10
+
+  /// Returns an estimate of the CPU time that the float inference of so many rows takes.
+  package func inferenceSeconds(rows: Double) -> Double { rows * workPerRow / Self.workPerSecond }
 }

@@ -7,6 +7,8 @@ public struct StudyDepth: Sendable {
   /// Whether the search takes noise of layers to add up instead of trying every step: it then runs the network as often as
   /// there are steps, not the square of the layers.
   public let addsNoise: Bool
+  /// About how many rows run through the network for all tables.
+  package let inferences: Double
 
   /// Work that is worth doing, in multiplications: about a minute on one core.
   private static let budget = 2e12
@@ -16,12 +18,17 @@ public struct StudyDepth: Sendable {
   /// It depends on sizes alone, never on a clock, so that the same call gives the same tables.
   /// - Parameter wanted: Rows that the user wants; `nil` chooses.
   public init(_ study: EvaluationStudy, wanted: Int? = nil) {
-    let layers = study.network.quantizableNodes.count
+    self.init(study.network, rows: study.rows.count, wanted: wanted)
+  }
+
+  package init(_ network: Network, rows available: Int, wanted: Int?) {
+    let layers = network.quantizableNodes.count
     addsNoise = layers > 12
     // Sensitivity, mixed precision, remedies, calibration sizes.
     let runs = 4 * layers * (addsNoise ? 3 : layers) + 100
-    let affordable = Int(Self.budget / Double(runs) / study.network.workPerRow)
-    rows = min(study.rows.count, max(2, wanted ?? affordable))
+    let affordable = Int(Self.budget / Double(runs) / network.workPerRow)
+    rows = min(available, max(2, wanted ?? affordable))
+    inferences = Double(runs) * Double(rows)
   }
 }
 

@@ -154,6 +154,8 @@ package struct FitStudy: Sendable {
       }
       try reading.read((index == 0 ? opened : nil) ?? TextInput(path: log.path), site: log.site)
     }
+    // The size of a pipe is known only now.
+    progress?(Self.logReadingShare)
     let whole = reading.finish(patterns: patterns)
     let source = InputPlace(source: logs.first?.path ?? "")
     let learned =

@@ -21,6 +21,8 @@ package enum LogInspection {
       reading.progress = { read, _ in progress?(readingShare * sizes.share(inFile: index, read: read)) }
       try reading.read(path, site: nil)
     }
+    // The size of a pipe is known only now.
+    progress?(readingShare)
     let log = reading.finish(patterns: patterns)
     let source = InputPlace(source: paths.first ?? "")
     log.skipped.warnOfLargeShares(source: source.source)

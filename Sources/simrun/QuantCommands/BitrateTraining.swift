@@ -28,7 +28,7 @@ struct BitrateTraining {
   private static let smoothing: Float = 0.1
 
   /// Sessions that the networks of all rounds are judged on.
-  private static let judging = 2_000
+  static let judging = 2_000
 
   /// Decisions of sessions.
   private struct Experience: Sendable {

@@ -9,12 +9,16 @@ import TextFormats
 
 /// What forecasters of popularity are worth for placement: byte hit ratios on draws of the demand that no training met.
 struct ForecastTable {
+  static let standardDraws = 10
+  /// The length of a draw.
+  static let hours = 60
+
   /// Demand by hour and title, one a draw.
   let tables: [DemandTable]
   private let loops: [PlacementLoop]
 
-  init(_ file: ScenarioFile, draws: Int = 10) {
-    tables = QuantTasks.tables(file, replications: 1_000..<1_000 + draws, hours: 60)
+  init(_ file: ScenarioFile, draws: Int = standardDraws) {
+    tables = QuantTasks.tables(file, replications: 1_000..<1_000 + draws, hours: Self.hours)
     loops = tables.map { PlacementLoop($0, capacityBytes: file.scenario.cdn.edge.typicalDiskBytes) }
   }
 

@@ -32,8 +32,17 @@ enum QuantEffect {
     let network = try QuantData.network(invocation)
     let count = Int(try invocation.integer("sessions", in: 2...100_000) ?? 60)
     let choices = Choices(configurations: configurations, sparsities: try sparsities(invocation))
+    let draws = max(2, count / 10)
+    if !invocation.flag("quiet") {
+      let variants = (1 + choices.sparsities.count) * (1 + configurations.count)
+      if task == "abr" {
+        QuantTime.announceBitrateEvaluation(sessions: count, variants: variants)
+      } else {
+        QuantTime.announcePopularityEvaluation(file.scenario, draws: draws, variants: variants)
+      }
+    }
     let table =
-      task == "abr" ? try bitrates(network, file, count, choices) : try placement(network, file, count, choices)
+      task == "abr" ? try bitrates(network, file, count, choices) : try placement(network, file, draws, choices)
     try OutputFormat.show(table, invocation)
     return .success
   }
@@ -137,10 +146,10 @@ enum QuantEffect {
   }
 
   private static func placement(
-    _ network: Network, _ file: ScenarioFile, _ count: Int, _ choices: Choices
+    _ network: Network, _ file: ScenarioFile, _ draws: Int, _ choices: Choices
   ) throws -> Table {
     let float = try ScoringNetwork(network, plan: [:], source: network.name)
-    let forecasts = ForecastTable(file, draws: max(2, count / 10))
+    let forecasts = ForecastTable(file, draws: draws)
     let rows = QuantTasks.rows(Array(forecasts.tables.prefix(1))).inputs
     let reference = try forecasts.outcomes(float, source: network.name)
     var table = Table(

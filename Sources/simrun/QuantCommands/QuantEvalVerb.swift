@@ -83,10 +83,20 @@ enum QuantEvalVerb {
     let network = try QuantData.network(invocation, isWritten: true)
     let configurations = try QuantGrid.completed(asked, for: network, invocation)
     let rows = try QuantData.rows(invocation, for: network)
+    let calibrationRows = try QuantData.calibrationRows(invocation, for: network, standard: rows)
+    let deepRows = try invocation.integer("deep-rows", in: 2...Int64(Int32.max)).map { Int($0) }
+    if !invocation.flag("quiet") {
+      let grid = QuantTime.inferences(
+        evaluating: configurations, of: network, rows: rows.count, calibrationRows: calibrationRows.shape[0],
+        correctsBias: invocation.flag("bias-correction"))
+      let page = invocation.isGiven("out") ? StudyDepth(network, rows: rows.count, wanted: deepRows).inferences : 0
+      QuantTime.announce(
+        "eval", network, inferences: grid + page * QuantTime.Cost.quantizedInference,
+        perWeight: Double(configurations.count) * QuantTime.Fixed.quantizingOneWeight)
+    }
     var study = try EvaluationStudy(
-      network, rows: rows,
-      calibrationRows: QuantData.calibrationRows(invocation, for: network, standard: rows),
-      equalizes: invocation.flag("equalize"), methods: configurations.map(\.method))
+      network, rows: rows, calibrationRows: calibrationRows, equalizes: invocation.flag("equalize"),
+      methods: configurations.map(\.method))
     study.correctsBias = invocation.flag("bias-correction")
     study.floatLayers = try floatLayers(invocation, study.network)
     try checkLayerBits(configurations, study.network, invocation)
@@ -132,7 +142,6 @@ enum QuantEvalVerb {
     if let folder = invocation.text("outputs") { try writeOutputs(study, outcomes, OutputDirectory(folder)) }
     if let folder = invocation.text("out") {
       let model = invocation.required("MODEL").split(separator: "/").last.map(String.init) ?? study.original.name
-      let deepRows = try invocation.integer("deep-rows", in: 2...Int64(Int32.max)).map { Int($0) }
       let stored = QuantData.quantizedWarning(network, path: model).map { [$0] } ?? []
       try QuantPage.write(
         study, choice, model: model, warnings: losses + failures + stored + warnings, deepRows: deepRows,

@@ -64,6 +64,7 @@ enum QuantPruneVerb {
     guard rates.count == 1 || !invocation.isGiven("apply") else {
       throw invocation.error("apply", "writes one network, \(rates.count) rates are given")
     }
+    try announceTime(network, rows, rates: rates.count, invocation)
     let judge = try PruningJudge(network, rows.scored, invocation)
     if invocation.text("method") == "l0" { return try gates(network, rows, judge, invocation) }
     guard let criterion = invocation.text("method").flatMap(FilterCriterion.init(rawValue:)) else {
@@ -105,6 +106,27 @@ enum QuantPruneVerb {
     }
     try judge.show(table, invocation)
     return .success
+  }
+
+  /// The search of `--max-drop` tries 6 to 37 rates.
+  private static let typicalSearchedRates = 20
+
+  private static func announceTime(_ network: Network, _ rows: PruningRows, rates: Int, _ invocation: Invocation) throws
+  {
+    let scored = rows.scored?.count ?? 0
+    let each = QuantTime.inferences(
+      epochs: try epochs(invocation), trainingRows: rows.train?.count ?? 0, scoredRows: scored)
+    let models = invocation.isGiven("max-drop") ? typicalSearchedRates : rates
+    let ranking = invocation.text("method") == "magnitude" ? QuantTime.Fixed.rankingOneWeight : 0
+    QuantTime.announce(
+      "prune", network, inferences: Double(scored) + Double(models) * each, perWeight: Double(models) * ranking)
+  }
+
+  /// The epochs of gate training or of fine-tuning.
+  private static func epochs(_ invocation: Invocation) throws -> Int {
+    invocation.text("method") == "l0"
+      ? Int(try invocation.integer("epochs", in: 1...100_000) ?? 60)
+      : Int(try invocation.integer("fine-tune", in: 0...100_000) ?? 0)
   }
 
   private static func refuseIgnored(_ invocation: Invocation) throws {
@@ -179,7 +201,7 @@ enum QuantPruneVerb {
   private static func tuning(
     _ original: Network, _ rows: PruningRows, _ judge: PruningJudge, _ invocation: Invocation
   ) throws -> (Network) throws -> Network {
-    let epochs = Int(try invocation.integer("fine-tune", in: 0...100_000) ?? 0)
+    let epochs = try epochs(invocation)
     let seed = UInt64(try invocation.integer("seed", in: 0...Int64.max) ?? 1)
     try QuantData.refuse(invocation, ["learning-rate"], unless: epochs > 0, "with --fine-tune 0")
     guard epochs > 0 else { return { $0 } }
@@ -212,7 +234,7 @@ enum QuantPruneVerb {
   {
     var settings = GateTraining.Settings()
     settings.lambda = try invocation.number("lambda", in: 0...1_000) ?? 0.5
-    settings.epochs = Int(try invocation.integer("epochs", in: 1...100_000) ?? 60)
+    settings.epochs = try epochs(invocation)
     settings.seed = UInt64(try invocation.integer("seed", in: 0...Int64.max) ?? 1)
     settings.choosesRate = !invocation.isGiven("learning-rate")
     if let rate = try invocation.number("learning-rate", in: 0...10) { settings.rate = Float(rate) }

@@ -60,6 +60,11 @@ enum QuantQatVerb {
     if let checkpoint, access(checkpoint, F_OK) == 0 {
       try training.restore(OpenedFiles.ignoring { try JSONText(readingFile: checkpoint) })
     }
+    let epochs = max(0, settings.epochs - training.passes) + (training.passes > 0 ? 0 : settings.floatEpochs)
+    QuantTime.announce(
+      "qat", network,
+      inferences: QuantTime.inferences(epochs: epochs, trainingRows: train.count, scoredRows: test.count)
+        + Double(calibration.shape[0]) * QuantTime.Cost.minMaxCalibration)
     let hasVerdict = TerminalSummary.isWanted(invocation)
     let start = ContinuousClock.now
     // A verdict comes first, unless training takes long enough to need progress.

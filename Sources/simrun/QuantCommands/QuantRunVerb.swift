@@ -23,6 +23,7 @@ enum QuantRunVerb {
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     let network = try QuantData.network(invocation, runsAsStored: true)
     let rows = try QuantData.rows(invocation, for: network)
+    QuantTime.announce("run", network, inferences: Double(rows.count))
     let results = Forward(network).results(rows.inputs)
     var table = Table(["output", "shape", "minimum", "maximum", "mean"], text: ["output", "shape"])
     for (name, tensor) in results {

@@ -80,14 +80,18 @@ enum QuantTrainVerb {
     network.metadata[ScoringNetwork.rangesKey] = try ScoringNetwork.ranges(of: network, rows: trained.rows)
     try QuantData.write(OnnxWriter.bytes(network), to: path)
     if isBitrate {
-      let trials = RuleTable(
+      let rules = RuleTable(
         sessions: BitrateSessions(file, seed: training.seed &+ QuantTasks.otherSeed),
-        count: Int(try invocation.integer("trials", in: 2...100_000) ?? 400), recorded: recorded)
-      try OutputFormat.show(trials.table(AbrSpecification(parsing: "neural:model=\(path)")), invocation)
+        count: try trials(invocation), recorded: recorded)
+      try OutputFormat.show(rules.table(AbrSpecification(parsing: "neural:model=\(path)")), invocation)
     } else {
       try OutputFormat.show(ForecastTable(file).table(ScoringNetwork(network, plan: [:], source: path)), invocation)
     }
     return .success
+  }
+
+  private static func trials(_ invocation: Invocation) throws -> Int {
+    Int(try invocation.integer("trials", in: 2...100_000) ?? 400)
   }
 
   private static func popularity(_ file: ScenarioFile, _ training: NetworkTraining, _ invocation: Invocation) throws
@@ -97,6 +101,7 @@ enum QuantTrainVerb {
   {
     let hours = Int(try invocation.integer("hours", in: 10...10_000) ?? 72)
     let replications = Int(try invocation.integer("replications", in: 1...1_000) ?? 4)
+    QuantTime.announcePopularityTraining(file.scenario, hours: replications * hours, epochs: training.epochs)
     let rows = QuantTasks.rows(QuantTasks.tables(file, replications: 0..<replications, hours: hours))
     guard rows.inputs.shape[0] > 0 else {
       throw InputError(InputPlace(source: file.path), "there are no requests in \(hours) hours")
@@ -126,6 +131,7 @@ enum QuantTrainVerb {
     learning.rounds = max(1, Int(try invocation.integer("rounds", in: 0...1_000) ?? Int64(learning.rounds)))
     let start = try Network.multilayer(
       "AbrNet", widths: [LearnedRule.featureCount, 32, 32, LearnedRule.qualityLimit], seed: training.seed)
+    QuantTime.announce(learning, trials: try trials(invocation))
     let learned = try learning.trained(start)
     return (learned.network, learned.inputs)
   }

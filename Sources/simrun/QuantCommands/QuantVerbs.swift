@@ -39,6 +39,9 @@ enum QuantCalibrateVerb {
     let network = try QuantData.network(invocation)
     if let warning = network.floatLayerWarning { complain("warning: \(warning)") }
     let rows = try QuantData.rows(invocation, for: network)
+    QuantTime.announce(
+      "calibrate", network, inferences: Double(rows.count) * QuantTime.Cost.calibrationReport,
+      perLayer: QuantTime.Fixed.thresholdsOfOneLayer)
     printData(try CalibrationReport.json(network, rows: rows.inputs).text(indented: true))
     return .success
   }

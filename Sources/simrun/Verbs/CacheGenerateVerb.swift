@@ -56,9 +56,10 @@ enum CacheGenerateVerb {
     let parameters = try parameters(invocation)
     if let problem = parameters.problem { throw invocation.error(problem) }
     let file = try OutputFile(path)
+    let writer = TraceWriter(parameters, format: format, compression: TraceCompression(fileName: path))
     do {
-      try TraceWriter(parameters, format: format, compression: TraceCompression(fileName: path)).write { bytes in
-        try file.write(bytes)
+      try ProgressLine.showing("generating") { progress in
+        try writer.write({ try file.write($0) }, progress: progress)
       }
     } catch let failure as PolicyFailure {
       throw invocation.error(failure.description, suggestion: "write CSV, which has no such limits")

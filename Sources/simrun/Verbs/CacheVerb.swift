@@ -101,12 +101,12 @@ enum CacheVerb {
     }
     if invocation.flag("mrc") {
       let footprint = ignoresSizes ? Int64(trace.objectCount) : trace.footprintBytes
-      let points = MissRatioCurve.lru(
-        trace: trace,
-        capacities: capacities.isEmpty
-          ? MissRatioCurve.defaultCapacities(footprint: footprint)
-          : capacities.map { $0.resolved(footprint: footprint) },
-        ignoringSizes: ignoresSizes, jobs: jobs)
+      let sizes =
+        capacities.isEmpty
+        ? MissRatioCurve.defaultCapacities(footprint: footprint) : capacities.map { $0.resolved(footprint: footprint) }
+      let points = ProgressLine.showing(trace.name) {
+        MissRatioCurve.lru(trace: trace, capacities: sizes, ignoringSizes: ignoresSizes, jobs: jobs, progress: $0)
+      }
       try draw(invocation) { CachePlot.chart(trace: $0, curve: points, ignoresSizes: ignoresSizes) }
       try OutputFormat.show(Table(MissRatioPoint.header, texts: points.map(\.fields)), invocation, option: "print")
       return .success
@@ -121,13 +121,11 @@ enum CacheVerb {
     options.comparesWithBelady = invocation.flag("regret")
     let runs = options.policies.count * capacities.count + (options.comparesWithBelady ? capacities.count : 0)
     let title = runs > 1 ? "\(trace.name), \(runs) runs" : trace.name
-    let progress = ProgressLine(title: title, tasks: runs, announcesTime: true)
-    let requestsPerRun = Double(trace.count) * (options.sampleRate ?? 1)
-    options.progress = { finished, _, requests in
-      progress.update(max(Double(finished), Double(requests) / requestsPerRun))
+    let requests = Double(runs * trace.count) * (options.sampleRate ?? 1)
+    let rows = ProgressLine.showing(title) { progress in
+      options.progress = { _, _, done in progress(Double(done) / requests) }
+      return CacheStudy.rows(trace: trace, options: options)
     }
-    let rows = CacheStudy.rows(trace: trace, options: options)
-    progress.finish()
     let footprint = ignoresSizes ? Int64(trace.objectCount) : trace.footprintBytes
     let firstRequests = trace.firstRequestCount
     if !rows.isEmpty, options.sampleRate ?? 1 == 1,
@@ -142,7 +140,9 @@ enum CacheVerb {
     warnOfOtherLimits(rows)
     try draw(invocation) { CachePlot.chart(trace: $0, rows: rows, ignoresSizes: ignoresSizes) }
     let measured = CacheStudy.measured(trace: trace, ignoringSizes: ignoresSizes)
-    let bounds = invocation.flag("bounds") ? TraceBounds.all(trace: trace, options: options) : []
+    let bounds =
+      invocation.flag("bounds")
+      ? ProgressLine.showing("bounds") { TraceBounds.all(trace: trace, options: options, progress: $0) } : []
     let table = table(
       [measured].compactMap(\.self) + rows, bounds: bounds, withRegret: options.comparesWithBelady,
       withFills: policies.contains(where: \.entry.placesFiles))
@@ -243,7 +243,9 @@ enum CacheVerb {
   private static func runTiers(_ tiers: [CacheTier], _ trace: RequestTrace, _ invocation: Invocation) throws
     -> ExitStatus
   {
-    let rows = TierStudy.rows(trace: trace, tiers: tiers, options: try options(invocation))
+    let rows = try ProgressLine.showing(trace.name) {
+      TierStudy.rows(trace: trace, tiers: tiers, options: try options(invocation), progress: $0)
+    }
     warnOfOtherLimits(rows.map(\.run))
     let texts = rows.map { $0.fields + [writtenBytes($0.run)] }
     try OutputFormat.show(Table(CacheTierRow.header + ["written_bytes"], texts: texts), invocation, option: "print")
@@ -282,11 +284,10 @@ enum CacheVerb {
       }
     }
     reader.limit = try invocation.integer("limit", in: 1...Int64.max).map(Int.init)
-    // With a limit, the size of the file does not tell how much is left to read.
-    let reading = ProgressLine(title: "reading", announcesTime: reader.limit == nil)
-    reader.progress = { read, all in reading.update(Double(read) / Double(max(all, 1))) }
-    var trace = try paths.count > 1 ? reader.readLogs(paths) : reader.read(path: paths[0])
-    reading.finish()
+    var trace = try ProgressLine.showing("reading") { progress in
+      reader.progress = { read, all in progress(all > 0 ? Double(read) / Double(all) : 0) }
+      return try paths.count > 1 ? reader.readLogs(paths) : reader.read(path: paths[0])
+    }
     if let rate { trace.setRate(perSecond: rate) }
     if let warmUp {
       trace.warmUp(nanoseconds: warmUp)

@@ -68,8 +68,13 @@ enum ClusterRunVerbs {
         "election_scheduled_ms", "election_started_ms", "rank", "elections", "votes_granted", "won_ms", "served_ms",
         "all_nodes_agree_ms",
       ], text: ["fail_declared_by"])
-    let timelines = try (0..<Int(try invocation.integer("runs", in: 1...1_000_000) ?? 1)).map { run in
-      try ClusterVerbs.refusing(invocation) { () throws(PlanRefusal) in try experiment.timeline(run: run) }
+    let runs = Int(try invocation.integer("runs", in: 1...1_000_000) ?? 1)
+    let timelines = try ProgressLine.showing("failover") { progress in
+      try (0..<runs).map { run in
+        try ClusterVerbs.refusing(invocation) { () throws(PlanRefusal) in
+          try experiment.timeline(run: run) { progress((Double(run) + $0) / Double(runs)) }
+        }
+      }
     }
     if invocation.text("format") == nil, let width = Screen.terminalWidth() {
       printText(FailoverSummary(timelines: timelines).screen(width: width).text, terminator: "")
@@ -95,7 +100,9 @@ enum ClusterRunVerbs {
     experiment.duration = SimDuration(nanoseconds: nanoseconds ?? 60_000_000_000)
     var table = Table(
       ["type", "sent_per_s_per_node", "received_per_s_per_node", "mean_bytes", "bytes_per_s_per_node"], text: ["type"])
-    let rates = try ClusterVerbs.refusing(invocation) { () throws(PlanRefusal) in try experiment.rates() }
+    let rates = try ProgressLine.showing("gossip") { progress in
+      try ClusterVerbs.refusing(invocation) { () throws(PlanRefusal) in try experiment.rates(progress: progress) }
+    }
     for rate in rates {
       table.append([
         .text(rate.kind.label), .number(rate.sentPerSecond), .number(rate.receivedPerSecond), .number(rate.meanBytes),

@@ -131,11 +131,11 @@ enum FitVerb {
       }
       study.foretellUntil = hour
     }
-    let reading = ProgressLine(title: "fitting", announcesTime: true)
-    study.progress = { reading.update($0) }
-    let findings = try study.run(
-      writing: output, version: Simrun.version, arguments: Array(CommandLine.arguments.dropFirst()))
-    reading.finish()
+    let findings = try ProgressLine.showing("fitting") { progress in
+      study.progress = progress
+      return try study.run(
+        writing: output, version: Simrun.version, arguments: Array(CommandLine.arguments.dropFirst()))
+    }
     let fitted = Screen.terminalWidth().map { FitStudy.text(of: findings, width: $0) }
     printText(fitted ?? findings.map { $0 + "\n" }.joined(), terminator: "")
     return .success

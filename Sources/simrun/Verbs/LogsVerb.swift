@@ -62,12 +62,11 @@ enum LogsVerb {
   }
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
-    let reading = ProgressLine(title: "reading", announcesTime: true)
-    let lines = try LogInspection.lines(
-      of: invocation.operands("FILE"), options: try logOptions(invocation),
-      patterns: try invocation.texts("url").map { try AddressPattern($0) }
-    ) { reading.update($0) }
-    reading.finish()
+    let lines = try ProgressLine.showing("reading") { progress in
+      try LogInspection.lines(
+        of: invocation.operands("FILE"), options: try logOptions(invocation),
+        patterns: try invocation.texts("url").map { try AddressPattern($0) }, progress: progress)
+    }
     for line in lines { printText(line) }
     return .success
   }

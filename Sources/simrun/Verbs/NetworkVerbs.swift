@@ -78,6 +78,8 @@ enum NetworkVerbs {
     return .success
   }
 
+  private static let secondsPerDownload = 2e-6
+
   @Sendable static func download(_ invocation: Invocation) throws -> ExitStatus {
     func needed<Value>(_ value: Value?, _ name: String) throws -> Value {
       guard let value else { throw invocation.error("--\(name) is missing") }
@@ -113,6 +115,7 @@ enum NetworkVerbs {
       experiment.bottleneckQueue = DropTailQueue(segments: segments)
     }
     try experiment.check()
+    ExpectedTime.announce("download", seconds: Double(count) * Double(experiment.objects) * secondsPerDownload)
     var table = Table(["flow", "object", "start_s", "completion_s"])
     for row in experiment.run() {
       table.append([

@@ -29,6 +29,8 @@ enum QueueingVerb {
         "simrun queueing --model M/G/c/c --arrival-rate 8 --service-rate 1 --servers 10 --scv 4", "Erlang's loss."),
     ], action: run)
 
+  private static let secondsPerCustomer = 0.4e-6
+
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     func needed<Value>(_ value: Value?, _ name: String) throws -> Value {
       guard let value else { throw invocation.error("--\(name) is missing") }
@@ -50,7 +52,10 @@ enum QueueingVerb {
       throw InputError(InputPlace(source: "simrun queueing"), error.description)
     }
     if study.replications == 1 { complain("simrun: one replication gives no intervals") }
-    try OutputFormat.show(row(study, study.run(jobs: try ScenarioOptions.jobs(invocation))), invocation)
+    let jobs = try ScenarioOptions.jobs(invocation)
+    ExpectedTime.announce(
+      "queueing", seconds: Double(study.customers) * Double(study.replications) * secondsPerCustomer)
+    try OutputFormat.show(row(study, study.run(jobs: jobs)), invocation)
     return .success
   }
 

@@ -49,6 +49,8 @@ enum SwarmVerb {
   private struct Swarm {
     /// Those that select it in another process.
     var arguments: [String]
+    /// The CPU time of a typical seed; single seeds take from a fraction to several times as long.
+    var secondsPerSeed: Double
     var commands: (_ seed: Int) throws -> String
     var finding: (_ seed: Int) throws -> (text: String, hasFailed: Bool)
     var summary: (_ findings: [String]) -> String = { _ in "" }
@@ -72,7 +74,8 @@ enum SwarmVerb {
         try ChildProcess.run(arguments: $0, environment: ["SWIFT_BACKTRACE=enable=no"], capturesErrors: true)
       }
       return Swarm(
-        arguments: ["--laws"] + names.flatMap { ["--law", $0] }, commands: laws.command, finding: laws.finding)
+        arguments: ["--laws"] + names.flatMap { ["--law", $0] }, secondsPerSeed: names.isEmpty ? 90 : 30,
+        commands: laws.command, finding: laws.finding)
     }
     if invocation.isGiven("law") { throw invocation.error("law", "needs --laws") }
     let path = invocation.operand("SCENARIO") ?? "scenarios/smoke.json"
@@ -80,7 +83,8 @@ enum SwarmVerb {
     if invocation.flag("agree") {
       let agreement = AgreementStudy(around: file)
       return Swarm(
-        arguments: [path, "--agree"], commands: { try agreement.commands(seed: $0).joined(separator: "\n") },
+        arguments: [path, "--agree"], secondsPerSeed: 10,
+        commands: { try agreement.commands(seed: $0).joined(separator: "\n") },
         finding: agreement.finding, summary: { ", " + AgreementStudy.summary(of: $0) })
     }
     let kind = invocation.text("kind").flatMap { Scenario.Kind(rawValue: $0) }
@@ -89,7 +93,7 @@ enum SwarmVerb {
     return Swarm(
       arguments: [path] + (fidelity == .fast ? ["--fidelity", "fast"] : [])
         + (kind.map { ["--kind", $0.rawValue] } ?? []),
-      commands: { invariants.command(seed: $0) },
+      secondsPerSeed: kind == .cluster ? 0.4 : 10, commands: { invariants.command(seed: $0) },
       finding: { seed in
         let finding = invariants.finding(seed: seed)
         return (finding.text, finding.failure != nil)
@@ -108,6 +112,7 @@ enum SwarmVerb {
         throw invocation.error(option, "cannot be combined with --seed")
       }
       if invocation.flag("list") { return try list(Int(seed)..<Int(seed) + 1) }
+      ExpectedTime.announce("swarm", seconds: swarm.secondsPerSeed)
       let finding = try swarm.finding(Int(seed))
       try Interruption.check()
       printText(finding.text)
@@ -118,9 +123,11 @@ enum SwarmVerb {
     if invocation.flag("list") { return try list(first..<first + count) }
     let arguments = ["swarm"] + swarm.arguments
     let isQuiet = invocation.flag("quiet")
+    let jobs = try ScenarioOptions.jobs(invocation)
+    if !isQuiet { ExpectedTime.announce("swarm", seconds: Double(count) * swarm.secondsPerSeed) }
     let printer = InOrder()
     Interruption.startPolling()
-    let outcomes = ReplicationPool.map(count: count, jobs: try ScenarioOptions.jobs(invocation)) { index in
+    let outcomes = ReplicationPool.map(count: count, jobs: jobs) { index in
       let outcome = trial(arguments + ["--seed", "\(first + index)"], seed: first + index)
       printer.add(index, isQuiet && !outcome.hasFailed ? "" : outcome.text)
       return outcome

@@ -1,5 +1,6 @@
 import Platform
 import Reporting
+import Runs
 import SelfChecks
 import SimEngine
 import TextFormats
@@ -20,7 +21,8 @@ enum VerifyVerb {
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     // Mistakes in the scenario are told once, before any process is started.
-    _ = try ScenarioOptions.file(invocation)
+    let file = try ScenarioOptions.file(invocation)
+    try RunScheduler(jobs: 1, isQuiet: false).announce(file, runs: VerifyStudy.Way.all.count)
     let repeated = ScenarioOptions.arguments(invocation)
     Interruption.startPolling()
     let folder = try TemporaryFolder()
@@ -69,8 +71,10 @@ enum FingerprintVerb {
       else { throw invocation.error("trace", "'\(text)' is not a selection", suggestion: "for example 0:100:200") }
       tracing = TracedEvents(partition: partition, events: from..<to)
     }
+    let jobs = try ScenarioOptions.jobs(invocation)
+    try RunScheduler(jobs: jobs, isQuiet: false).announce(file, runs: 1)
     let fingerprint = try Fingerprint(
-      running: file, jobs: try ScenarioOptions.jobs(invocation),
+      running: file, jobs: jobs,
       queue: invocation.text("queue").flatMap(QueueBacking.init(rawValue:)) ?? .radix, tracing: tracing,
       checksRollback: invocation.flag("check-rollback"),
       tables: try OutputDirectory(invocation.text("out") ?? "reports/fingerprint"))

@@ -17,7 +17,9 @@ struct TextTraceParser {
   /// Reads rows until the trace ends or the builder is full.
   ///
   /// - Parameter videos: gets the title, rendition and position of each object, if the layout has such columns.
-  func read(into builder: inout TraceBuilder, videos: inout [UInt64: VideoSegment], progress: () -> Void) throws {
+  func read(into builder: inout TraceBuilder, videos: inout [UInt64: VideoSegment], progress: (_ taken: Int) -> Void)
+    throws
+  {
     let (timeColumn, idColumn, sizeColumn) = (layout.columns.time ?? 0, layout.columns.id, layout.columns.size ?? 0)
     let videoColumns = layout.videoColumns
     var (titles, renditions) = (NameNumbers(), NameNumbers())
@@ -77,7 +79,7 @@ struct TextTraceParser {
       }
       if rows == 0 { firstTime = time }
       rows += 1
-      if rows & 0xFFFF == 0 { progress() }
+      if rows & 0xFFFF == 0 { progress(builder.taken) }
     }
     let years = (builder.lastTime - firstTime) / 31_557_600
     if years > 2 {

@@ -73,7 +73,7 @@ public struct TraceReader: Sendable {
     } else {
       let needs = TraceLayout.Needs(times: keepsTimes, sizes: needsSizes, files: keepsFiles)
       let parser = try TextTraceParser(input, columns: givenColumns, format: format, needs: needs)
-      try parser.read(into: &builder, videos: &videos) { progress?(stream.readBytes, stream.fileBytes) }
+      try parser.read(into: &builder, videos: &videos) { reportProgress(in: stream, taken: $0) }
       summary?([parser.layout.summary])
     }
     var trace = builder.finish()
@@ -140,6 +140,12 @@ public struct TraceReader: Sendable {
     return trace
   }
 
+  /// Reports the bytes that were read, and those that will be: with a limit, the file may not be read to its end.
+  private func reportProgress(in stream: ByteStream, taken: Int) {
+    let limited = limit.map { Double(stream.readBytes) * Double($0) / Double(max(taken, 1)) } ?? .infinity
+    progress?(stream.readBytes, Int64(min(Double(stream.fileBytes), limited)))
+  }
+
   private func readBinary(_ stream: ByteStream, _ builder: inout TraceBuilder) throws {
     let buffer = UnsafeMutableRawBufferPointer.allocate(byteCount: TraceReader.bufferBytes, alignment: 16)
     defer { buffer.deallocate() }
@@ -157,7 +163,7 @@ public struct TraceReader: Sendable {
         position += 24
       }
       offset += position.asUInt64
-      progress?(stream.readBytes, stream.fileBytes)
+      reportProgress(in: stream, taken: builder.taken)
       let rest = filled - position
       if builder.isFull { return }
       if rest > 0 { buffer.copyMemory(from: UnsafeRawBufferPointer(rebasing: buffer[position..<filled])) }

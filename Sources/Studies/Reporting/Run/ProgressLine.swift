@@ -1,6 +1,7 @@
 // The progress line: one line on the terminal that is rewritten in place.
 
 import Glibc
+import SimEngine
 import Synchronization
 import TextFormats
 
@@ -13,8 +14,9 @@ package final class ProgressLine: Sendable {
   private let title: String
   private let tasks: Int
   private let startSeconds: Double
-  private let announcesTime: Bool
-  private let state = Mutex(State())
+  private let isQuiet: Bool
+  private let isSteady: Bool
+  private let state: Mutex<State>
 
   private struct State {
     /// The progress of each task that has begun, and the sums.
@@ -23,40 +25,57 @@ package final class ProgressLine: Sendable {
     var events: UInt64 = 0
     var lastSeconds = -Double.infinity
     var width = 0
-    var expectedTime = ExpectedTime()
+    var expectedTime: ExpectedTime
   }
 
   /// Shortest time between two updates, in seconds.
   static let interval = 0.2
+  /// An update that adds this share of the work is never dropped: at the end of a pipe, it is the only one.
+  private static let jump = 0.1
 
   /// A line with a title in front, for some equal tasks that may run on several threads.
   ///
-  /// - Parameter announcesTime: whether long work announces its time once, also without a terminal. Simulations do not
-  ///   need this, because they announce their time before they start.
-  package init(title: String, tasks: Int = 1, isQuiet: Bool = false, announcesTime: Bool = false) {
+  /// Long work announces its remaining time once, also without a terminal.
+  ///
+  /// - Parameter isSteady: whether the work advances at an even rate, and so can announce its time early. Other work
+  ///   has an estimate of its own, and announces a time only if that estimate was too short to be printed.
+  package init(title: String, tasks: Int = 1, isQuiet: Bool = false, isSteady: Bool = false) {
     let silencers = ["NO_COLOR", "CI"]
     let silenced = silencers.contains { name in getenv(name).map { $0.pointee != 0 } ?? false }
     isShown = !isQuiet && !silenced && isatty(STDERR_FILENO) == 1
     self.title = title.shortened(to: 200)
     self.tasks = tasks
-    startSeconds = Self.seconds(on: CLOCK_MONOTONIC)
-    self.announcesTime = announcesTime && !isQuiet
+    startSeconds = ProcessTime.seconds(on: CLOCK_MONOTONIC)
+    self.isQuiet = isQuiet
+    self.isSteady = isSteady
+    state = Mutex(State(expectedTime: ExpectedTime(isSteady: isSteady)))
   }
 
-  /// Takes the share of a task that is done and its events so far; the line changes at most five times a second.
+  /// Shows the progress of steady work, which reports the share that is done to the function that it is given.
+  package static func showing<Result>(
+    _ title: String, during work: (_ progress: @escaping @Sendable (Double) -> Void) throws -> Result
+  ) rethrows -> Result {
+    let line = ProgressLine(title: title, isSteady: true)
+    defer { line.finish() }
+    return try work { line.update($0) }
+  }
+
+  /// Takes the share of a task that is done and its events so far.
   package func update(_ share: Double, task: Int = 0, events: UInt64? = nil) {
-    guard isShown || announcesTime else { return }
+    guard !isQuiet else { return }
     state.withLock { state in
       let before = state.tasks[task] ?? (0, 0)
       let events = events ?? before.events
       state.tasks[task] = (share, events)
       state.done += share - before.share
       state.events = state.events - before.events + events
-      let now = Self.seconds(on: CLOCK_MONOTONIC)
-      guard now - state.lastSeconds >= Self.interval else { return }
+      let now = ProcessTime.seconds(on: CLOCK_MONOTONIC)
+      guard now - state.lastSeconds >= Self.interval || share - before.share >= Self.jump * Double(tasks) else {
+        return
+      }
       state.lastSeconds = now
       let fraction = state.done / Double(max(1, tasks))
-      if announcesTime { announceTime(fraction: fraction, &state) }
+      if isSteady || !ExpectedTime.isPrinted { announceTime(fraction: fraction, &state) }
       guard isShown else { return }
       let text = Self.text(title: title, fraction: fraction, events: state.events, elapsedSeconds: now - startSeconds)
       show(text, width: &state.width)
@@ -64,18 +83,10 @@ package final class ProgressLine: Sendable {
   }
 
   private func announceTime(fraction: Double, _ state: inout State) {
-    let used = Self.seconds(on: CLOCK_PROCESS_CPUTIME_ID)
+    let used = ProcessTime.seconds
     guard let remaining = state.expectedTime.announcement(fraction: fraction, usedSeconds: used) else { return }
     if state.width > 0 { show("", width: &state.width) }
-    Self.announce("\(title): expect about \(ExpectedTime.text(seconds: remaining))")
-  }
-
-  /// Writes a line to standard error that stays, on a terminal and in a log.
-  package static func announce(_ text: String) {
-    var screen = Screen(width: Screen.width(of: STDERR_FILENO))
-    screen.paragraph(text, hanging: 2)
-    var line = screen.text
-    line.withUTF8 { _ = write(STDERR_FILENO, $0.baseAddress, $0.count) }
+    ExpectedTime.print(title, seconds: remaining)
   }
 
   /// Removes the line.
@@ -108,11 +119,5 @@ package final class ProgressLine: Sendable {
     let bytes = Array("\r\(text)\(padding)\(text.isEmpty ? "\r" : "")".utf8)
     _ = write(STDERR_FILENO, bytes, bytes.count)
     width = text.count
-  }
-
-  private static func seconds(on clock: clockid_t) -> Double {
-    var time = timespec()
-    clock_gettime(clock, &time)
-    return Double(time.tv_sec) + Double(time.tv_nsec) * 1e-9
   }
 }

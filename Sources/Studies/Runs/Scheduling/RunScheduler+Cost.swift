@@ -70,9 +70,8 @@ extension RunScheduler {
   }
 
   private static func announce(_ title: String, runs: Int, seconds: Double, gigabytes: Double) {
-    let time = ExpectedTime.text(seconds: seconds) + (runs > 1 ? " for \(runs) runs," : "")
     let memory = "\(rounded(gigabytes)) GB of memory" + (runs > 1 ? " for each" : "")
-    ProgressLine.announce("\(title): expect about \(time) and \(memory)")
+    ExpectedTime.print(title, seconds: seconds, details: (runs > 1 ? " for \(runs) runs," : "") + " and \(memory)")
   }
 
   /// Refuses a request whose largest run does not fit beside the results of all.

@@ -56,6 +56,15 @@ enum QuantCompareVerb {
     // Quantizers fold batch normalization, so only the folded layers have counterparts.
     let original = try OnnxReader.network(file: path, settings: settings).foldingBatchNormalization()
     let rows = try QuantData.uncheckedRows(invocation, for: original)
+    let isSummary = TerminalSummary.isWanted(invocation)
+    let affordable =
+      invocation.isGiven("out")
+      ? original.comparableRows : isSummary ? QuantSummary.affordableRows(original, runs: 8) : 0
+    let layerRows = min(rows.count, deepRows ?? affordable)
+    let perModel =
+      Double(rows.count) * QuantTime.Cost.quantizedInference + Double(layerRows) * QuantTime.Cost.layerErrors
+    QuantTime.announce(
+      "compare", original, inferences: Double(rows.count) + Double(invocation.operands("OTHER").count) * perModel)
     let reference = try reference(original, rows, invocation)
     let baseline = ComparedModel(path, original, score: reference.ownScore, original: original)
     func byOutput(_ models: [ComparedModel]) -> OutputTables {
@@ -63,15 +72,12 @@ enum QuantCompareVerb {
     }
     for condition in conditions { try condition.checkApplies(to: byOutput([]), invocation) }
     settings.originalInputs = original.inputs.map(\.name)
-    let isSummary = TerminalSummary.isWanted(invocation)
     let models = try invocation.operands("OTHER").map { path in
       let other = try OnnxReader.network(file: path, settings: settings).foldingBatchNormalization()
       let pair = try ModelPair(original: original, other: other, rows: rows.count, source: path)
       var model = ComparedModel(path, other, score: reference.score(pair, rows: rows.inputs), original: original)
       if invocation.isGiven("out") || isSummary {
-        let affordable =
-          invocation.isGiven("out") ? pair.affordableRows : QuantSummary.affordableRows(original, runs: 8)
-        model.layerRows = min(rows.count, deepRows ?? affordable)
+        model.layerRows = layerRows
         model.layers = pair.layerErrors(rows.inputs.rows(0..<model.layerRows))
       }
       return model
