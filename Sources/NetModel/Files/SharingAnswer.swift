@@ -22,7 +22,11 @@ extension SharingProblem {
   ///
   /// Rates change at every start and completion; times are whole nanoseconds, rounded up. The problem must have been
   /// read with `timed`; a flow without size is complete when it starts.
-  public func completionsSeconds() -> [Double?] {
+  public func completionsSeconds() -> [Double?] { completionsSeconds { _ in } }
+
+  /// - Parameter progress: receives an estimate of the share of the work that is done.
+  package func completionsSeconds(progress: (Double) -> Void) -> [Double?] {
+    var (started, completed, work) = (0, 0, 0.0)
     var network = SharedNetwork()
     for link in links { _ = network.addLink(capacity: BitRate(kbps: link.capacityKbps)) }
     var routes: [RouteKey: Int] = [:]
@@ -35,6 +39,7 @@ extension SharingProblem {
     while let event = queue.popNext(through: .distantFuture) {
       switch event {
       case .start(let index):
+        started += 1
         let flow = flows[index.asInt]
         let key = RouteKey(path: flow.path, weight: flow.weight, capKbps: flow.capKbps)
         let route =
@@ -46,8 +51,15 @@ extension SharingProblem {
         _ = network.startFlow(quanta: quanta, route: route, owner: index, at: queue.now)
       case .link:
         guard alarm.rings(at: queue.now) else { continue }
-        while let done = network.popCompleted(at: queue.now) { completions[done.owner.asInt] = queue.now.seconds }
+        while let done = network.popCompleted(at: queue.now) {
+          completions[done.owner.asInt] = queue.now.seconds
+          completed += 1
+        }
       }
+      // An event takes time in proportion to the active flows. The remaining events count as much as this one.
+      let cost = Double(1 + started - completed)
+      work += cost
+      progress(work / (work + cost * Double(2 * flows.count - started - completed)))
       if let next = alarm.move(to: network.nextCompletion) { queue.schedule(.link, at: next) }
     }
     return completions

@@ -69,11 +69,14 @@ enum NetworkVerbs {
 
   @Sendable static func transfer(_ invocation: Invocation) throws -> ExitStatus {
     var table = Table(["name", "flow", "completion_s"], text: ["name", "flow"])
-    for problem in try SharingProblem.read(file: invocation.required("FILE"), timed: true) {
-      for (flow, completion) in zip(problem.flows, problem.completionsSeconds()) {
+    let problems = try SharingProblem.read(file: invocation.required("FILE"), timed: true)
+    let line = ProgressLine(title: "transfer", tasks: problems.count)
+    for (index, problem) in problems.enumerated() {
+      for (flow, completion) in zip(problem.flows, problem.completionsSeconds { line.update($0, task: index) }) {
         table.append([.text(problem.name), .text(flow.id), completion.map { .number($0) } ?? .empty])
       }
     }
+    line.finish()
     try OutputFormat.show(table, invocation)
     return .success
   }
