@@ -58,6 +58,27 @@ struct AnnouncementTests {
     #expect(text.contains(/(?m)^t(, 20000 runs)?: expect about/), "\(text)")
   }
 
+  @Test("many transfers that share links")
+  func transfers() throws {
+    let links = (0..<200).map { #"{"id": "l\#($0)", "capacity_kbps": \#(10_000 + 400 * $0)}"# }.joined(separator: ",")
+    let flows = (0..<60_000).map { flow in
+      let path = #"["l\#(flow % 97)", "l\#(97 + flow % 103)"]"#
+      return #"{"id": "f\#(flow)", "path": \#(path), "start_s": \#(flow / 100), "size_kbit": \#(100_000 + flow)}"#
+    }
+    let scratch = try Scratch()
+    let problem = #"{"name": "x", "links": [\#(links)], "flows": [\#(flows.joined(separator: ","))]}"#
+    try problem.write(toFile: scratch.path + "/flows.json", atomically: true, encoding: .utf8)
+    let text = try errors(of: "network transfer \(scratch.path)/flows.json")
+    #expect(text.contains("transfer: expect about"), "\(text)")
+  }
+
+  @Test("a message on a terminal replaces the progress line")
+  func message() throws {
+    let replay = "env -u CI -u NO_COLOR script -qec 'simrun cache t.csv --size 10%' /dev/null < /dev/null"
+    let text = try Scratch().shell("simrun cache generate t.csv --requests 200000 && \(replay)").output
+    #expect(text.contains(/reading +\d+%[^\r]*\r +\rsimrun: read as a trace/), "\(text.debugDescription)")
+  }
+
   @Test("the time inside a plug-in counts")
   func plugin() throws {
     let policy = """

@@ -11,6 +11,7 @@ typealias VerbAction = @Sendable (Invocation) throws -> ExitStatus
 func complain(_ text: String) {
   // What was printed before comes before it, also where both go to one file.
   fflush(nil)
+  ProgressLine.clear()
   let line = Array((fitted(text.safeForTerminal, to: STDERR_FILENO) + "\n").utf8)
   _ = write(STDERR_FILENO, line, line.count)
 }

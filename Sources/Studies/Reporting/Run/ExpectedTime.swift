@@ -58,6 +58,7 @@ package struct ExpectedTime: Sendable {
     screen.paragraph(
       "\(title.isEmpty ? "simrun" : title): expect about \(text(seconds: seconds))\(details)", hanging: 2)
     var line = screen.text
+    ProgressLine.clear()
     line.withUTF8 { _ = write(STDERR_FILENO, $0.baseAddress, $0.count) }
   }
 

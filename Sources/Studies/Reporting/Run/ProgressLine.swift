@@ -24,9 +24,11 @@ package final class ProgressLine: Sendable {
     var done = 0.0
     var events: UInt64 = 0
     var lastSeconds = -Double.infinity
-    var width = 0
     var expectedTime: ExpectedTime
   }
+
+  /// The length of the terminal's last line, which all instances share.
+  private static let shownWidth = Mutex(0)
 
   /// Shortest time between two updates, in seconds.
   static let interval = 0.2
@@ -78,19 +80,21 @@ package final class ProgressLine: Sendable {
       if isSteady || !ExpectedTime.isPrinted { announceTime(fraction: fraction, &state) }
       guard isShown else { return }
       let text = Self.text(title: title, fraction: fraction, events: state.events, elapsedSeconds: now - startSeconds)
-      show(text, width: &state.width)
+      Self.show(text)
     }
   }
 
   private func announceTime(fraction: Double, _ state: inout State) {
     let used = ProcessTime.seconds
     guard let remaining = state.expectedTime.announcement(fraction: fraction, usedSeconds: used) else { return }
-    if state.width > 0 { show("", width: &state.width) }
     ExpectedTime.print(title, seconds: remaining)
   }
 
   /// Removes the line.
-  package func finish() { state.withLock { if $0.width > 0 { show("", width: &$0.width) } } }
+  package func finish() { if isShown { Self.clear() } }
+
+  /// Removes any progress line until its next update, so that a message can take its place.
+  package static func clear() { show("") }
 
   /// `peak  42%  1.3M events/s  12s left`.
   static func text(title: String, fraction: Double, events: UInt64, elapsedSeconds: Double) -> String {
@@ -114,10 +118,13 @@ package final class ProgressLine: Sendable {
     }
   }
 
-  private func show(_ text: String, width: inout Int) {
-    let padding = String(repeating: " ", count: max(0, width - text.count))
-    let bytes = Array("\r\(text)\(padding)\(text.isEmpty ? "\r" : "")".utf8)
-    _ = write(STDERR_FILENO, bytes, bytes.count)
-    width = text.count
+  private static func show(_ text: String) {
+    shownWidth.withLock { width in
+      guard width > 0 || !text.isEmpty else { return }
+      let padding = String(repeating: " ", count: max(0, width - text.count))
+      let bytes = Array("\r\(text)\(padding)\(text.isEmpty ? "\r" : "")".utf8)
+      _ = write(STDERR_FILENO, bytes, bytes.count)
+      width = text.count
+    }
   }
 }
