@@ -43,6 +43,17 @@ struct AnnouncementTests {
     #expect(text.ranges(of: "expect about").count == 1, "\(text)")
   }
 
+  @Test(
+    "an output that cannot be written is refused before training starts",
+    arguments: [
+      "quant train --task abr --scenario smoke.json --out", "quant prune \(digits) --fine-tune 500 --apply",
+      "quant qat \(digits) --epochs 500 --export-qdq",
+    ])
+  func unwritableOutput(command: String) throws {
+    let text = try errors(of: "\(command) missing/m.onnx")
+    #expect(text.contains("cannot write missing/m.onnx") && !text.contains("expect about"), "\(text)")
+  }
+
   @Test("the per-layer tables of quant eval count, and a short evaluation announces nothing")
   func evaluation() throws {
     let moreRows = "tail -n +2 digits.csv > rows; for i in 1 2 3 4; do cat rows >> digits.csv; done"

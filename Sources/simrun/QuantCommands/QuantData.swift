@@ -233,6 +233,11 @@ enum QuantData {
     try write(bytes, to: path)
   }
 
+  /// Fails now if a model could not be written to this path, so that no training is lost.
+  static func checkOutput(_ path: String?) throws {
+    if let path { _ = try OutputFile(path) }
+  }
+
   /// Writes a model.
   static func write(_ bytes: [UInt8], to path: String) throws { try OutputFile.write(bytes, to: path) }
 }

@@ -64,6 +64,7 @@ enum QuantPruneVerb {
     guard rates.count == 1 || !invocation.isGiven("apply") else {
       throw invocation.error("apply", "writes one network, \(rates.count) rates are given")
     }
+    try QuantData.checkOutput(invocation.text("apply"))
     try announceTime(network, rows, rates: rates.count, invocation)
     let judge = try PruningJudge(network, rows.scored, invocation)
     if invocation.text("method") == "l0" { return try gates(network, rows, judge, invocation) }

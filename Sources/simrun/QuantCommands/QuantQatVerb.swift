@@ -56,6 +56,8 @@ enum QuantQatVerb {
     var training = try QuantizationAwareTraining(network, settings: settings)
     training.outputKind = try QuantData.outputKind(invocation, network, hasLabels: !test.labels.isEmpty)
     if train.labels.isEmpty { complain("simrun: no labels: the float model's outputs are the training targets") }
+    let export = invocation.text("export-qdq")
+    try QuantData.checkOutput(export)
     let checkpoint = invocation.text("checkpoint")
     if let checkpoint, access(checkpoint, F_OK) == 0 {
       try training.restore(OpenedFiles.ignoring { try JSONText(readingFile: checkpoint) })
@@ -75,7 +77,6 @@ enum QuantQatVerb {
       train, calibration: calibration, test: test, progress: report,
       save: { state in if let checkpoint { try AtomicFile.write(state.checkpoint.text(), to: checkpoint) } })
     let file = OnnxWriter.bytes(result.network, plan: result.plan)
-    let export = invocation.text("export-qdq")
     if let export { try QuantData.write(result.network, file, to: export) }
     guard test.count > 0 else {
       try showEpochs(result.epochs, of: training, invocation)

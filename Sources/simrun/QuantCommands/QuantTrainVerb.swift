@@ -70,6 +70,7 @@ enum QuantTrainVerb {
     }
     QuantData.endAtOnce()
     let file = try QuantTasks.scenario(scenario)
+    try QuantData.checkOutput(path)
     var training = NetworkTraining()
     training.seed = UInt64(try invocation.integer("seed", in: 0...Int64.max) ?? 1)
     training.epochs = Int(try invocation.integer("epochs", in: 1...10_000) ?? (isBitrate ? 6 : 8))
