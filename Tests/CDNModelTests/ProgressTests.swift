@@ -22,6 +22,18 @@ struct ProgressTests {
     }
   }
 
+  @Test("runs that report in turns count each request once")
+  func ledger() {
+    let totals = Mutex<[Int64]>([])
+    let ledger = ProgressLedger(runs: 2) { _, _, requests in totals.withLock { $0.append(requests) } }
+    let (first, second) = (ledger.startRun(), ledger.startRun())
+    ledger.advance(first, to: 10)
+    ledger.advance(second, to: 5)
+    ledger.advance(first, to: 20)
+    ledger.finish(second, requests: 30)
+    #expect(totals.withLock { $0 } == [10, 15, 25, 50])
+  }
+
   @Test("bounds")
   func bounds() {
     let options = CacheStudyOptions(policies: [], capacities: [.share(0.01), .share(0.1)])

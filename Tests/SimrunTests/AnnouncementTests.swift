@@ -54,6 +54,12 @@ struct AnnouncementTests {
     #expect(text.contains("cannot write missing/m.onnx") && !text.contains("expect about"), "\(text)")
   }
 
+  @Test("the seeds of a swarm do not announce their time again")
+  func childProcesses() throws {
+    let swarm = try Scratch().shell("simrun swarm '\(Tool.path("scenarios/smoke.json"))' --seeds 2")
+    #expect(swarm.status == 0 && swarm.errors.ranges(of: "expect about").count == 1, "\(swarm.errors)")
+  }
+
   @Test("the per-layer tables of quant eval count, and a short evaluation announces nothing")
   func evaluation() throws {
     let moreRows = "tail -n +2 digits.csv > rows; for i in 1 2 3 4; do cat rows >> digits.csv; done"
