@@ -39,12 +39,13 @@ extension Scenario {
 
   /// Whether sampled viewers can wait for a full upstream link; if not, such a link restarts the run.
   ///
-  /// One fetch rate describes viewers who fetch one segment at a time, through a cache. Session keys make single
-  /// segments miss, which sampled caches cannot show a player.
-  package var slowsVisitsOnFullLinks: Bool {
-    !hasLiveViewers && cdn.edge.prefetch == 0 && !providerPoints.contains(where: \.isOrigin)
-      && cdn.tiers.allSatisfy { $0.cache.sessionKeys.share == 0 }
-  }
+  /// Viewers of the origin share its link as players, and not as fetches.
+  package var slowsVisitsOnFullLinks: Bool { sharesEveryFetch && !providerPoints.contains(where: \.isOrigin) }
+
+  /// Whether a request waits for a fetch in flight at every tier, however long that takes.
+  ///
+  /// Otherwise the load on a full link depends on the order of the requests, which only exact mode knows.
+  package var sharesEveryFetch: Bool { cdn.tiers.allSatisfy { $0.cache.coalesces && $0.cache.lockTimeout == nil } }
 
   /// Whether sessions call services or a session cluster.
   package var hasBackEnd: Bool { services != nil || cluster != nil }

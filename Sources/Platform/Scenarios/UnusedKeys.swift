@@ -108,6 +108,7 @@ package struct UnusedKeys {
     add(["regions"], in: "cdn.overflow", reason, if: scenario.cdn.givenOverflow?.share == 0)
     add(["edge_server", "per_circuit", "by_site", "setup", "sites_month"], in: "cdn.prices.owned", reason)
     add(["edge_link", "edge_link_factor", "shared_links", "cross_traffic", "edge_trace"], in: "network", reason)
+    add(["network.backhaul_link"], reason)
     add(["cdn.regional"] + scenario.failuresLeftOut.map { "failures[\($0)]" }, reason)
   }
 

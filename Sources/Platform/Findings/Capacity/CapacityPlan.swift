@@ -188,7 +188,8 @@ package struct CapacityPlan: Sendable {
 
   /// The kinds of links that differ only by chance and have one key, with their number on the whole platform.
   package static func equalLinks(of scenario: Scenario) -> [PlatformLink.Kind: Int] {
-    scenario.cdn.edge.listed.isEmpty ? [.edge: scenario.cdn.edge.sites, .regional: scenario.regionalCount] : [:]
+    let sites = scenario.cdn.edge.sites
+    return scenario.cdn.edge.listed.isEmpty ? [.edge: sites, .backhaul: sites, .regional: scenario.regionalCount] : [:]
   }
 
   /// Several purchases together.

@@ -74,8 +74,10 @@ extension Billing {
     var links = sites.filter(topology.sites.contains)
     if hasUpstream {
       quantity += ofTier(cdn.regional?.tier) * Double(scenario.regionalCount) + ofTier(cdn.shield)
-      let rates = scenario.ownSharedLinks.map(\.bitsPerSecond) + [network.statedOriginBitsPerSecond ?? 0]
+      let backhauls = scenario.limitsBackhauls ? (0..<cdn.edge.sites).compactMap(scenario.backhaulBitsPerSecond) : []
+      let rates = scenario.ownSharedLinks.map(\.bitsPerSecond) + backhauls + [network.statedOriginBitsPerSecond ?? 0]
       quantity += rates.reduce(0) { $0 + amount(Double($1), nil) }
+      links += topology.backhauls
       links += (topology.middle.lowerBound..<topology.shared.upperBound).filter {
         $0 != topology.origin || network.statedOriginBitsPerSecond != nil
       }

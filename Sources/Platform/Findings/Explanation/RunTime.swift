@@ -25,6 +25,8 @@ package struct RunTime {
     static let validatedSegment = 0.9e-6
     static let liveSegment = 4e-6
     static let livePiece = 0.5e-6
+    /// The factor on the time of played viewers while live channels are in trouble.
+    static let liveTrouble = 1.8
     static let liveVisitSegment = 3e-9
     /// The templates of one live channel.
     static let channel = 0.3
@@ -43,7 +45,7 @@ package struct RunTime {
     let run =
       scenario.runsCachesOnly
       ? Self.cacheRun(scenario, pattern: pattern)
-      : Self.playedRun(scenario, demand: MediaDemand(scenario: scenario, pattern: pattern), sample: sample)
+      : Self.playedRun(scenario, pattern: pattern, sample: sample)
     let identity = RunIdentity(seed: UInt64(scenario.seed))
     let month = MonthWork(
       scenario: scenario, catalog: Catalog.shared(scenario: scenario, pattern: pattern, identity: identity),
@@ -79,7 +81,8 @@ package struct RunTime {
     return (cost.seconds, cost.cacheSeconds)
   }
 
-  private static func playedRun(_ scenario: Scenario, demand: MediaDemand, sample: ViewerSample) -> Parts {
+  private static func playedRun(_ scenario: Scenario, pattern: SegmentPattern, sample: ViewerSample) -> Parts {
+    let demand = MediaDemand(scenario: scenario, pattern: pattern)
     var whole = scenario
     whole.warmup = .zero
     let (audience, scale) = (Audience(scenario: whole), PlatformScale(scenario: scenario))
@@ -109,7 +112,9 @@ package struct RunTime {
     let segment =
       scenario.runsFast
       ? played * playedSegment + (1 - played) * Cost.visitSegment : Cost.exactSegment * (isPlain ? 1 : 3)
-    let others = live(in: scenario, playedShare: played) + ingest(in: scenario) + Cost.run
+    let trouble = scenario.runsFast ? LiveTrouble(scenario, pattern: pattern).share(of: scenario.duration) : 0
+    let ofLive = live(in: scenario, playedShare: played) * (1 + trouble * (Cost.liveTrouble - 1))
+    let others = ofLive + ingest(in: scenario) + Cost.run
     return (segments * segment + cacheSeconds + backEnd + others, cacheSeconds)
   }
 

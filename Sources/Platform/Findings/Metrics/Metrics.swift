@@ -39,6 +39,7 @@ package enum Metrics {
   package static let objectStore = MetricList("object_store", ObjectStoreMetrics())
   package static let edgeLinks = MetricList("network", EdgeLinkMetrics())
   package static let sharedLinks = MetricList("network", SharedLinkMetrics())
+  package static let backhauls = MetricList("network", BackhaulMetrics())
   package static let originLink = MetricList("network", OriginLinkMetrics())
   package static let hardware = MetricList("cdn", HardwareMetrics())
   package static let capacity = MetricList("cost", CapacityPlanMetrics())
@@ -92,7 +93,7 @@ package enum Metrics {
     edge.all, upstream.all, bounds.all, edgeDays.all, coldCaches.all, outages.all, codecs.all, regional.all,
     regionalDays.all, monthCaches.all, nginx.all, loggedCache.all, placement.all,
     shield.all, shieldDays.all, origin.all, objectStore.all, edgeLinks.all,
-    sharedLinks.all, diversion.all,
+    sharedLinks.all, backhauls.all, diversion.all,
     originLink.all, hardware.all, normalPeaks.all, unserved.all, monthlyCost.all, cost.all, investment.all, prices.all,
     unpriced.all, unpricedOverloads.all, unused.all,
     capacity.all, providers.all, providerBills.all, providerCost.all, hotTitles.all, titleSides.all,

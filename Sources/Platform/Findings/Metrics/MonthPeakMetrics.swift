@@ -29,6 +29,7 @@ package enum MonthPeakMetrics {
   package static let links = [
     Link(.edge, "edge link", Metrics.edgeLinks.peakUse), Link(.shared, "shared link", Metrics.sharedLinks.peakUse),
     Link(.provider, "vendor", Metrics.providers.peakUse, traffic: Metrics.providers.peakTraffic),
+    Link(.backhaul, "backhaul", Metrics.backhauls.peakUse),
     Link(.regional, "regional link", Metrics.regional.peakUse), Link(.shield, "shield link", Metrics.shield.peakUse),
     Link(.origin, "origin link", Metrics.originLink.peakUse, traffic: Metrics.origin.peakTraffic),
   ]

@@ -1,4 +1,4 @@
-/// What a link carried that several sites share.
+/// What a backhaul carried, or a link that several sites share.
 package struct SharedLinkSpan: Sendable {
   let carriedBytes: Int64
   let seconds: Double

@@ -50,6 +50,7 @@ extension PlatformResults {
         Metrics.origin.rows(of: origin, in: .series, at: at) + Metrics.originLink.rows(of: origin, in: .series, at: at)
       rows += Metrics.edgeLinks.rows(of: edge, in: .series, at: at) + sharedLinkRows(window) + providerRows(window)
       guard window.from >= observed.from else { continue }
+      rows += backhaulRows(window)
       for (site, counters) in zip(siteNames[ownSites], window.sites) {
         let span = SiteSpan(counters, seconds: window.seconds)
         rows += Metrics.edgeLinks.rows(of: span, entity: site, in: .eachSeries, at: at)

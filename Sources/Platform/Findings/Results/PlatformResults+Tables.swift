@@ -83,7 +83,7 @@ extension PlatformResults {
       rows += Metrics.playback.rows(of: window.everyone.playback, in: .series, at: at)
       rows += liveRows(window, in: .series, at: at)
       rows += Metrics.edge.rows(of: edge, in: .series, at: at) + Metrics.origin.rows(of: origin, in: .series, at: at)
-      rows += Metrics.edgeLinks.rows(of: edge, in: .series, at: at) + sharedLinkRows(window)
+      rows += Metrics.edgeLinks.rows(of: edge, in: .series, at: at) + sharedLinkRows(window) + backhaulRows(window)
       rows += providerRows(window)
       rows += Metrics.originLink.rows(of: origin, in: .series, at: at)
       if hasServices { rows += Metrics.serviceUse.rows(of: whole, in: .series, at: at) }
@@ -118,7 +118,7 @@ extension PlatformResults {
   func linkRows(_ edge: SiteSpan) -> [MetricRow] {
     let origin = originSpan
     return Metrics.origin.rows(of: origin, in: .summary, isCacheRun: isCachesOnly)
-      + Metrics.edgeLinks.rows(of: edge, in: .summary) + sharedLinkRows
+      + Metrics.edgeLinks.rows(of: edge, in: .summary) + sharedLinkRows + backhaulRows
       + Metrics.originLink.rows(of: origin, in: .summary)
   }
 

@@ -19,7 +19,8 @@ package enum ResultMemory {
     let sites = scenario.kind == .platform ? Double(scenario.simulatedEdgeSites) : 0
     let regionals = Double(RegionalMap(scenario: scenario).kept)
     let tiers = Double(scenario.cdn.tiers.count - 1)
-    let links = Double(scenario.network.sharedLinks.count + scenario.providerPoints.count)
+    let links = Double(
+      scenario.network.sharedLinks.count + scenario.providerPoints.count + Topology(scenario).backhauls.count)
     let shared = 5 * tiers + 2 * links
     if scenario.runsCachesOnly {
       let measured = (scenario.duration - scenario.warmup) / scenario.windowLength

@@ -20,7 +20,7 @@ struct PartitionFactory {
     let edge = scenario.cdn.edge
     return directory.sites.map { index in
       let share = plan.share(ofSite: index)
-      return EdgeSite(
+      let site = EdgeSite(
         EdgeSiteState(
           index: index, name: edge.name(ofSite: index), scenario: scenario, profile: plan.profile,
           node: CacheFetcher(
@@ -35,6 +35,12 @@ struct PartitionFactory {
           steering: plan.steering,
           capacitySchedule: CapacitySchedule(scenario: scenario, site: index, trace: plan.edgeTrace, run: identity),
           replays: FrameReplays(scenario: scenario, pattern: plan.pattern.frames), run: identity))
+      site.state.backhaul = plan.backhaul(ofSite: index).map {
+        Backhaul(
+          site: index, capacity: $0, fetchRate: BitRate(bitsPerSecond: Double(scenario.network.fetchBitsPerSecond)),
+          catalog: plan.catalog, live: plan.visits.live?.programme, backing: identity.queue)
+      }
+      return site
     }
   }
 

@@ -115,6 +115,17 @@ final class WorldPlan {
   /// `scale.viewers` shrinks it with the traffic that grows with the audience. A live stream or a premiere crosses it
   /// once for each cache below, however few watch, and keeps its room.
   func upstreamLink(_ number: Int) -> CapacitySchedule {
+    let faults = number == topology.origin ? scenario.faults(of: OriginLinkFailure.self) : []
+    let caches = topology.links.count { $0.parent == number }
+    return CapacitySchedule(.constant(capacity(of: number, cachesBelow: caches)), faults: faults)
+  }
+
+  /// The same for the backhaul of a site; `nil` if that is unlimited, and for any other place.
+  func backhaul(ofSite site: Int) -> BitRate? {
+    topology.backhaul(ofSite: site).map { capacity(of: $0, cachesBelow: 1) }
+  }
+
+  private func capacity(of number: Int, cachesBelow: Int) -> BitRate {
     let link = topology.links[number]
     var rate = link.capacity * link.keptShare
     if scenario.scale.viewers < 1 {
@@ -122,11 +133,10 @@ final class WorldPlan {
         Double(catalog.originBytes(ofTitle: $0)) * 8 / catalog.length(ofTitle: $0).seconds
       }.max()
       let once =
-        scenario.hasLiveViewers ? .infinity : (premiere ?? 0) * Double(topology.links.count { $0.parent == number })
+        scenario.hasLiveViewers ? .infinity : (premiere ?? 0) * Double(cachesBelow)
       rate += (1 - scenario.scale.viewers) * min(once, rate / scenario.scale.viewers)
     }
-    let faults = number == topology.origin ? scenario.faults(of: OriginLinkFailure.self) : []
-    return CapacitySchedule(.constant(BitRate(bitsPerSecond: rate)), faults: faults)
+    return BitRate(bitsPerSecond: rate)
   }
 
 }

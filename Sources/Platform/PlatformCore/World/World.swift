@@ -100,14 +100,13 @@ public final class World {
       preconditionFailure("the scenario was built")
     }
     // The link is one for which `UpstreamTiers` has no fetch rate.
-    if case .fullLink? = record.obstacle, options.restarts, sample.sampledSites > 0 {
+    let keepsFastMode = options.restarts && scenario.sharesEveryFetch
+    if case .fullLink? = record.obstacle, keepsFastMode, sample.sampledSites > 0 {
       sample.playEveryone(because: .upstreamLink)
       guard options.reserveMemory(scenario, sample) else { return record }
       record = attempt(scenario, sample, options, keepsGoing) ?? record
     }
-    while case .fullLink(let start)? = record.obstacle, options.restarts, scenario.live.isEmpty,
-      !options.fullLinks.contains(start)
-    {
+    while case .fullLink(let start)? = record.obstacle, keepsFastMode, !options.fullLinks.contains(start) {
       options.fullLinks.append(start)
       let planned = ExactPeriods(fullLinks: options.fullLinks).plannedTime(before: .zero + scenario.duration)
       if let most = options.mostExactTime, planned > most { break }

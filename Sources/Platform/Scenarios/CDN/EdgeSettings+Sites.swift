@@ -115,6 +115,18 @@ extension Scenario {
     return max(1, Int64((Double(own ?? network.edgeBitsPerSecond) * network.edgeLinkFactor).rounded()))
   }
 
+  /// The link that carries the misses and fills of a site, in bit/s; `nil` if it is unlimited.
+  package func backhaulBitsPerSecond(ofSite site: Int) -> Int64? {
+    guard cdn.edge.ownsSites else { return nil }
+    let listed = cdn.edge.listed
+    return (listed.indices.contains(site) ? listed[site].backhaulBitsPerSecond : nil) ?? network.backhaulBitsPerSecond
+  }
+
+  /// Whether the backhaul of any site has a capacity.
+  package var limitsBackhauls: Bool {
+    (0..<max(1, cdn.edge.listed.count)).contains { backhaulBitsPerSecond(ofSite: $0) != nil }
+  }
+
   /// One way between a site and what stands above it.
   package func backhaulLatency(ofSite site: Int) -> SimDuration {
     let listed = cdn.edge.listed

@@ -17,6 +17,8 @@ public struct SiteSettings: SettingsGroup, Equatable {
   public var servers: Int?
   /// Capacity of the link that its viewers share.
   public var linkBitsPerSecond: Int64?
+  /// Capacity of the link over which it fetches and fills.
+  package var backhaulBitsPerSecond: Int64?
   /// One way between the site and what stands above it.
   public var latency: SimDuration?
   /// Where it lies, in degrees.
@@ -57,6 +59,11 @@ public struct SiteSettings: SettingsGroup, Equatable {
       .value(
         "link", \.linkBitsPerSecond, .optional(.quantity(.bitRate, 1_000...1_000_000_000_000_000), initial: 1_000),
         "Capacity of its link; if omitted, 'network.edge_link'."
+      )
+      .value(
+        "backhaul", \.backhaulBitsPerSecond,
+        .optional(.quantity(.bitRate, 1_000...1_000_000_000_000_000), initial: 10_000_000_000),
+        "Capacity of its link to the upstream tier; if omitted, 'network.backhaul_link'."
       )
       .value(
         "latency", \.latency,

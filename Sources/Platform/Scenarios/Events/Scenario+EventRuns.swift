@@ -46,6 +46,8 @@ extension Scenario {
     } else {
       let ample: Int64 = 1_000_000_000_000_000
       if originProvider == nil { run.network.originBitsPerSecond = ample }
+      run.network.backhaulBitsPerSecond = nil
+      for site in run.cdn.edge.listed.indices { run.cdn.edge.listed[site].backhaulBitsPerSecond = nil }
       run.cdn.regional?.tier.linkBitsPerSecond = ample
       run.cdn.shield?.linkBitsPerSecond = ample
       run.setPrefill(.popular)
@@ -63,7 +65,7 @@ extension Scenario {
     run.scenario = run.scenario.withDefaultCaches.withoutPrices
     run.scenario.today = nil
     if viewers.recording == nil, liveCycleDays == 1 { run.scenario.weekday = run.scenario.firstEqualWeekday }
-    return run.scenario.reasonToPlayEveryone == nil ? run : nil
+    return run.scenario.runsFast ? run : nil
   }
 
   package mutating func setPrefill(_ prefill: CacheSettings.Prefill) {

@@ -73,8 +73,8 @@ extension Feature {
       $0.live.contains { $0.audience.rewinds != nil } ? "rewinds" : nil
     },
     Feature(
-      "Ad breaks and failures of encoders", keys: ["live[].advertising"], sampled: .refused, cacheRun: notModelled,
-      omission: .live, playReason: .liveViewers
+      "Ad breaks and failures of encoders", keys: ["live[].advertising"], sampled: .approximate, cacheRun: notModelled,
+      omission: .live
     ) { scenario in
       let watched = scenario.withoutIdleChannels
       if watched.live.contains(where: { $0.advertising != nil }) { return "advertising" }
@@ -91,7 +91,9 @@ extension Feature {
       sampled: .approximated(warnings: ["few-players"]),
       cacheRun: .approximated(warnings: ["overloaded-link"])),
     Feature(
-      "Upstream links", keys: ["network.origin_link", "cdn.regional.link", "cdn.shield.link"], fast: .approximate,
+      "Upstream links",
+      keys: inGroup("network", "backhaul_link", "origin_link")
+        + ["cdn.edge.sites[].backhaul", "cdn.regional.link", "cdn.shield.link"], fast: .approximate,
       cacheRun: .approximated(warnings: ["overloaded-link"])),
     Feature(
       "The time that a miss takes",
@@ -126,15 +128,9 @@ extension Feature {
     Feature("Cache policies in plug-ins", exact: .refused) {
       $0.cachePolicies.first { $0.hasPrefix(PolicyPlugins.prefix) }
     },
-    // Which requests share a fetch then depends on their order.
     Feature(
-      "Request coalescing that is off or times out", keys: inTiers("coalescing", "lock_timeout"), fast: .refused,
-      cacheRun: notModelled
-    ) { scenario in
-      scenario.cdn.tiers.first { !$0.cache.coalesces || $0.cache.lockTimeout != nil }.map {
-        $0.key + ($0.cache.coalesces ? ".lock_timeout" : ".coalescing=false")
-      }
-    },
+      "Request coalescing that is off or times out", keys: inTiers("coalescing", "lock_timeout"), fast: .approximate,
+      cacheRun: notModelled),
     Feature("Prefetching", keys: ["cdn.edge.prefetch"], fast: .approximate, cacheRun: notModelled, omission: .prefetch)
     {
       $0.cdn.edge.prefetch > 0 ? "cdn.edge.prefetch" : nil
@@ -167,27 +163,20 @@ extension Feature {
     Feature(
       "Failures", keys: ["failures"], sampled: .approximate,
       cacheRun: .approximated(warnings: ["viewers-would-leave", "long-failure"])),
-    // Live segments are either fetched exactly or predicted, for the whole run.
-    Feature("Live channels with failing caches or a failing origin", fast: .refused, cacheRun: .approximate) {
+    Feature("A premiere in an origin outage, with a small audience", fast: .refused, cacheRun: .approximate) {
       scenario in
+      guard let number = scenario.originOutageOfPremiere, scenario.hasSmallAudience else { return nil }
+      return "a premiere during failures[\(number)]"
+    },
+    Feature("A slow origin for a small live audience", fast: .refused, cacheRun: notModelled) { scenario in
+      guard let number = scenario.channelBehindSlowOrigin, scenario.hasSmallAudience else { return nil }
+      return "a slow first byte for live[\(number)]"
+    },
+    // The fetches then grow faster than the audience.
+    Feature("Live channels without request coalescing", fast: .refused, cacheRun: notModelled) { scenario in
       guard scenario.hasLiveViewers else { return nil }
-      let (kinds, leftOut) = (
-        scenario.failures.map(\.kind), scenario.cdn.edge.ownsSites ? [] : scenario.failuresLeftOut
-      )
-      return kinds.indices.first {
-        !leftOut.contains($0) && (kinds[$0].divertsFetches || kinds[$0] is EdgeCacheFailure)
-      }
-      .map { "failures[\($0)] together with live channels" }
-    },
-    Feature("Live channels without request coalescing", fast: .refused, cacheRun: notModelled) {
-      $0.hasLiveViewers && $0.cdn.edge.live.coalescing == .none ? "cdn.edge.live.coalescing=none" : nil
-    },
-    Feature("Early live requests that are refused", fast: .refused, cacheRun: notModelled) { scenario in
-      scenario.live.indices.first { number in
-        let channel = scenario.live[number]
-        return channel.audience.viewers > 0 && channel.tooEarly == .refused
-          && (channel.clockError > .zero || !scenario.failures(of: EncoderFailure.self, at: number).isEmpty)
-      }.map { "live[\($0)].too_early=refused" }
+      if !scenario.cdn.edge.cache.coalesces { return "cdn.edge.coalescing=false with live channels" }
+      return scenario.cdn.edge.live.coalescing == .none ? "cdn.edge.live.coalescing=none" : nil
     },
   ]
 

@@ -30,15 +30,13 @@ package struct Feature: Sendable {
   private let support: [Mode: Support]
   /// What a cache run reports as not modelled if the scenario uses the feature.
   let omission: Omission?
-  /// What a run reports if the feature makes it play every viewer.
-  let playReason: FullPlayReason?
   /// The setting of a scenario that uses the feature, where a fallback or an omission depends on that.
   let setting: @Sendable (Scenario) -> String?
 
   /// A mode that is not named does what the one before it does, except that a cache run refuses nothing.
   init(
     _ name: String, keys: [String] = [], keepsRequests: Bool = false, exact: Support = .simulated, fast: Support? = nil,
-    sampled: Support? = nil, cacheRun: Support? = nil, omission: Omission? = nil, playReason: FullPlayReason? = nil,
+    sampled: Support? = nil, cacheRun: Support? = nil, omission: Omission? = nil,
     setting: @escaping @Sendable (Scenario) -> String? = { _ in nil }
   ) {
     let sampled = sampled ?? fast ?? exact
@@ -46,7 +44,6 @@ package struct Feature: Sendable {
     self.keys = keys
     self.keepsRequests = keepsRequests
     self.omission = omission
-    self.playReason = playReason
     self.setting = setting
     support = [
       .exact: exact, .fast: fast ?? exact, .sampledViewers: sampled,
@@ -107,7 +104,7 @@ package struct Feature: Sendable {
 package enum FullPlayReason: Sendable, CaseIterable {
   case exactMode
   case export
-  /// A live channel has ad breaks or a failing encoder.
+  /// No longer occurs; its metric is kept for conditions that use it.
   case liveViewers
   /// No longer occurs; its metric is kept for conditions that use it.
   case upstreamFailure
@@ -148,16 +145,10 @@ extension Scenario {
   }
 
   private static let needingExactMode = Feature.all.filter { $0[.fast] == .refused && $0[.exact] != .refused }
-  private static let needingEveryone = Feature.all.filter { $0.playReason != nil }
 
   /// The setting that keeps a platform in exact mode although it asks for fast mode.
   package var settingThatNeedsExactMode: String? {
     mode == .fast && kind == .platform ? refusal(by: .fast, among: Self.needingExactMode)?.setting : nil
-  }
-
-  /// Why no viewer can be a visit, if that is known before the run.
-  package var reasonToPlayEveryone: FullPlayReason? {
-    runsFast ? refusal(by: .sampledViewers, among: Self.needingEveryone)?.feature.playReason : .exactMode
   }
 
   /// The setting that names a plug-in, if there is one.

@@ -22,6 +22,8 @@ public struct NetworkSettings: SettingsGroup, Equatable {
   /// `nil` if the scenario leaves the origin link out; it is then neither billed nor bought.
   package var statedOriginBitsPerSecond: Int64?
   private static let ampleOriginBitsPerSecond: Int64 = 1_000_000_000_000
+  /// Capacity of the link over which a site fetches and fills; `nil` if it is unlimited.
+  package var backhaulBitsPerSecond: Int64?
   /// Rate that one fetch from the origin reaches at most.
   public var fetchBitsPerSecond: Int64 = 1_000_000_000
   /// One-way latency between an edge site and what stands above it; it is also the lookahead of the simulation.
@@ -62,6 +64,11 @@ public struct NetworkSettings: SettingsGroup, Equatable {
         "Origin egress capacity of the whole platform. If omitted, it is 1 Tbit/s, and neither billed nor bought."
       )
       .assumed("a free origin link of 1 Tbit/s", under: .originLink)
+      .value(
+        "backhaul_link", \.backhaulBitsPerSecond,
+        .optional(.quantity(.bitRate, 1_000...1_000_000_000_000_000), initial: 10_000_000_000),
+        "Capacity of the link that carries the misses and fills of a site. If omitted, it is unlimited."
+      )
       .bitRate(
         "fetch_rate", \.fetchBitsPerSecond, 1_000...1_000_000_000_000, "Maximum rate of one upstream fetch."
       )

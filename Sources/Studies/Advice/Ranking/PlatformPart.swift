@@ -38,6 +38,7 @@ struct PlatformPart: Sendable {
       $0.limitsProviders
     },
     .init("shared links", metrics: Metrics.sharedLinks.all, costs: [.sharedLinks]) { !$0.network.sharedLinks.isEmpty },
+    .init("backhaul with a capacity", metrics: Metrics.backhauls.all) { $0.limitsBackhauls },
     .init("routing by title", components: ["hot_titles"], costs: [.originDelivery]) { $0.cdn.hotTitles != nil },
     .init("live channels", components: ["live"]) { !$0.live.isEmpty },
     .init(

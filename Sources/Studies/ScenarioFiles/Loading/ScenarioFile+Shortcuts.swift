@@ -20,7 +20,9 @@ extension ScenarioFile {
     ]
     // The bill of every mode rests on a cache run. The other codes of the table follow from the metrics of a run.
     let ofTable = Feature.warnings(in: .cacheRun).withoutRepeats.compactMap { checks[$0] }
-    return (ofTable + [\.warningOfEndlessEvent]).compactMap { configurations.lazy.compactMap($0).first }
+    return (ofTable + [\.warningOfSlowLiveOrigin, \.warningOfEndlessEvent]).compactMap {
+      configurations.lazy.compactMap($0).first
+    }
   }
 
   /// What a cache misses once weighs more among fewer viewers, and it has fewer requests to learn from.
@@ -84,13 +86,19 @@ extension ScenarioFile {
         + "Visits do not wait for misses, so \(effect)")
   }
 
+  /// The platform is too large for exact mode, which such a channel gets otherwise.
+  private var warningOfSlowLiveOrigin: RunWarning? {
+    guard viewerSampleRate > 1, let number = scenario.channelBehindSlowOrigin else { return nil }
+    return RunWarning(
+      "slow-live-origin",
+      "live[\(number)] waits \(DisplayNumber.duration(scenario.edgeFirstByteS)) for a first byte, so the rebuffering of sampled "
+        + "viewers may be off by a factor of three or more (check a slice with --exact)")
+  }
+
   /// What each key adds to the fetch of a segment of the top rendition from the origin.
   private var missDelays: [(key: String, seconds: Double)] {
     let cdn = scenario.cdn
     let store = scenario.services?.objectStore?.firstByte
-    // The root mean square, because the long waits do the harm.
-    let cv = store?.cv ?? cdn.origin.serviceCV
-    let firstByte = (store?.mean ?? cdn.origin.service).seconds * (1 + cv * cv).squareRoot()
     let topRate = pattern.meanRates(in: scenario.catalog).max() ?? 0
     let bits = topRate * pattern.segmentDuration.seconds
     // Caches pass a miss on as it arrives, so only the slowest hop counts.
@@ -98,7 +106,7 @@ extension ScenarioFile {
     let transfer = bits / min(scenario.originFetchRate.bitsPerSecond, betweenCaches)
     let backhaul = (0..<scenario.simulatedEdgeSites).map(scenario.backhaulLatency(ofSite:)).max() ?? .zero
     let delays: [(key: String, seconds: Double)] = [
-      (store == nil ? "cdn.origin.service" : "services.object_store.first_byte", firstByte),
+      (store == nil ? "cdn.origin.service" : "services.object_store.first_byte", scenario.originFirstByteS),
       ("network.fetch_rate", transfer),
       (
         backhaul == scenario.network.backhaulLatency ? "network.backhaul_latency" : "a site's latency",

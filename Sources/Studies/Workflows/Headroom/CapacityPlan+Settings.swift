@@ -37,12 +37,10 @@ extension CapacityPlan {
       guard !scenario.cdn.edge.listed.isEmpty else {
         return resource == .link ? "network.edge_link" : "cdn.edge.\(key)"
       }
-      // The list is pasted into a shell, so a site with an unusual name goes by its number.
-      if link.name.wholeMatch(of: /[A-Za-z0-9][A-Za-z0-9_-]*/) != nil { return "cdn.edge.sites.\(link.name).\(key)" }
-      // Names take precedence over numbers.
-      var number = "\(link.number)"
-      while scenario.cdn.edge.listed.contains(where: { $0.name == number }) { number = "0" + number }
-      return "cdn.edge.sites.\(number).\(key)"
+      return path(ofSite: link.number, in: scenario) + ".\(key)"
+    case .backhaul:
+      return scenario.cdn.edge.listed.isEmpty
+        ? "network.backhaul_link" : path(ofSite: link.number, in: scenario) + ".backhaul"
     case .shared: return "network.shared_links.\(link.number).capacity"
     case .regional: return "cdn.regional.\(key)"
     case .shield: return "cdn.shield.\(key)"
@@ -52,5 +50,15 @@ extension CapacityPlan {
       return "cdn.providers.\(number).capacity"
     case .origin, .contract: return "network.origin_link"
     }
+  }
+
+  private static func path(ofSite site: Int, in scenario: Scenario) -> String {
+    let name = scenario.cdn.edge.name(ofSite: site)
+    // The list is pasted into a shell, so a site with an unusual name goes by its number.
+    if name.wholeMatch(of: /[A-Za-z0-9][A-Za-z0-9_-]*/) != nil { return "cdn.edge.sites.\(name)" }
+    // Names take precedence over numbers.
+    var number = "\(site)"
+    while scenario.cdn.edge.listed.contains(where: { $0.name == number }) { number = "0" + number }
+    return "cdn.edge.sites.\(number)"
   }
 }

@@ -81,6 +81,7 @@ struct GrowthReport {
     case (.disk, _): Metrics.hardware.writeUse
     case (_, .edge): Metrics.edgeLinks.peakUse
     case (_, .shared): Metrics.sharedLinks.peakUse
+    case (_, .backhaul): Metrics.backhauls.peakUse
     case (_, .regional): Metrics.regional.peakUse
     case (_, .shield): Metrics.shield.peakUse
     case (_, .provider), (_, .contract): Metrics.providers.peakUse

@@ -103,7 +103,9 @@ extension WhatIfStudy {
   }
 
   private static func overloadsUpstream(_ run: Replication) -> Bool {
-    let links = [Metrics.originLink.peakUse, Metrics.regional.peakUse, Metrics.shield.peakUse]
+    let links = [
+      Metrics.originLink.peakUse, Metrics.regional.peakUse, Metrics.shield.peakUse, Metrics.backhauls.peakUse,
+    ]
     return MetricSummary([run]).loads.contains { $0.isOverloaded && links.contains($0.metric) }
   }
 

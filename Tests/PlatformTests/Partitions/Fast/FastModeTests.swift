@@ -167,8 +167,10 @@ struct FastModeTests {
 
   @Test("a setting that needs exact mode is named")
   func keptExact() throws {
-    let scenario = try TestPlatform.scenario("fidelity=fast", "cdn.edge.coalescing=false", "duration=5min")
-    #expect(scenario.settingThatNeedsExactMode == "cdn.edge.coalescing=false")
+    let scenario = try TestPlatform.scenario(
+      "fidelity=fast", #"live=[{"name": "news", "audience": {"viewers": 10}}]"#, "cdn.edge.live.coalescing=none",
+      "duration=5min")
+    #expect(scenario.settingThatNeedsExactMode == "cdn.edge.live.coalescing=none")
     #expect(try TestPlatform.run(scenario).value("kept_exact") == 1)
   }
 

@@ -27,7 +27,9 @@ struct UpstreamTests {
       [failure("regional-cache")], [#"cdn.shield={"disk": "300GB"}"#, failure("shield")], [failure("origin")],
       [failure("origin"), "cdn.origin.on_error=retry"], [failure("origin-link")], [narrowOrigin],
       [narrowOrigin, failure("regional-cache")], [failure("origin-link", #", "remaining": 0.01"#)],
-      ["cdn.regional.link=2Gbit/s"],
+      ["cdn.regional.link=2Gbit/s"], [narrowOrigin, "cdn.edge.session_keys.token=0.1"],
+      [narrowOrigin, "cdn.edge.prefetch=1"], ["cdn.edge.lock_timeout=5s"], ["cdn.edge.coalescing=false"],
+      [narrowOrigin, #"live=[{"name": "news", "audience": {"viewers": 1000, "rise": "10s", "fall": "10s"}}]"#],
     ])
   func slowTierAgrees(overrides: [String]) throws {
     let (sampled, exact) = (try run(overrides), try run(overrides + ["fidelity=exact"]))
@@ -61,14 +63,34 @@ struct UpstreamTests {
     #expect(template.dip(from: 2, in: 21..<40) == nil && template.dip(from: 1, in: 10..<30) == nil)
   }
 
-  @Test("with session keys, a full link makes the run play everyone", .long)
-  func slowTierSessionKeys() throws {
-    let overrides = ["viewers.sample_rate=3", Self.narrowOrigin, "cdn.edge.session_keys.token=0.1"]
+  @Test("with a lock timeout, a full link makes the run exact", .long)
+  func slowTierLockTimeout() throws {
+    let overrides = ["viewers.sample_rate=3", Self.narrowOrigin, "cdn.edge.lock_timeout=5s"]
     let world = try World(
       scenario: TestPlatform.scenario(Self.platform + overrides), pattern: TestPlatform.pattern,
       identity: RunIdentity(seed: 1))
     let record = world.run(jobs: 1)
-    #expect(record.viewerSample.sampledSites == 0 && record.reached == .seconds(480))
+    #expect(record.restart != nil && record.fastMode == nil && record.reached == .seconds(480))
+  }
+
+  @Test("followers in an empty cache hit, at any sampling rate", .long, arguments: [19, 199])
+  func slowTierFollowers(rate: Int) throws {
+    let overrides = [
+      "cdn.regional=null", "cdn.edge.prefill=empty", "viewers.earlier=0s", "viewers.resume_share=0",
+      "catalog.titles=100",
+      "viewers.memberships=160000", "network.origin_link=1Gbit/s", "cdn.sample_rate=\(rate)",
+    ]
+    let (sampled, exact) = (try run(overrides), try run(overrides + ["fidelity=exact"]))
+    #expect(sampled.isComplete && abs(sampled.value("edge_gbps") / exact.value("edge_gbps") - 1) < 0.15)
+    #expect((0.5...2).contains(sampled.value("rebuffer_ratio") / exact.value("rebuffer_ratio")))
+  }
+
+  @Test("a premiere in an outage of the origin makes a small audience exact")
+  func premiereInOutage() throws {
+    let overrides = Self.platform + [#"viewers.premiere={"at": "20:02", "sessions": 3000}"#, Self.failure("origin")]
+    #expect(try TestPlatform.scenario(overrides).settingThatNeedsExactMode == "a premiere during failures[0]")
+    #expect(try TestPlatform.scenario(overrides + ["viewers.premiere.sessions=300000"]).runsFast)
+    #expect(try TestPlatform.scenario(overrides + ["viewers.premiere.at=20:07"]).runsFast)
   }
 
   @Test("an origin that is down sends nothing")

@@ -120,11 +120,11 @@ struct ViewerSampleTests {
     #expect(try sample(Self.unequalLinks, Self.siteFailure, "cdn.steering={}").sampledSites == 4)
   }
 
-  @Test("ad breaks and exact mode have everyone played, and a failing upstream tier does not")
+  @Test("exact mode and exports have everyone played, and ad breaks or a failing upstream tier do not")
   func everyone() throws {
     let channel = #"live=[{"name": "news", "audience": {"viewers": 100}}]"#
     let breaks = #"live.0.advertising={"breaks": [{"at": "20:03", "length": "1min"}]}"#
-    #expect(try sample(channel, breaks).reasons.allSatisfy { $0 == .liveViewers })
+    #expect(try sample(channel, breaks).sampledSites == 4)
     #expect(try sample(channel).sampledSites == 4)
     let failure = #"failures=[{"at": "20:03", "what": "regional-cache", "which": [0], "duration": "1min"}]"#
     #expect(try sample(failure).sampledSites == 4)

@@ -72,7 +72,7 @@ struct LiveVisitTests {
 
   @Test("each live object is new once, in whatever order it is requested")
   func fetchedObjects() {
-    var (objects, new) = (FetchedLiveObjects(), [Int]())
+    var (objects, new) = (SegmentRanges(), [Int]())
     for wanted in [10..<14, 12..<16, 20..<22, 3..<5, 4..<21, 0..<25, 7..<9] {
       objects.request(wanted.count, from: SegmentKey(title: 1, representation: 0, segment: wanted.lowerBound)) {
         new += $0.segment..<$0.segment + $1

@@ -159,6 +159,7 @@ struct CachePredictor {
   /// An exact fetch has ended: with the segment, with the word that the copy is current, or in vain (`nil`).
   mutating func fetchEnded(_ key: SegmentKey, _ outcome: SegmentReply.Outcome?, at now: SimTime) {
     if outcome == .segment { tally.countFetch(bytes: catalog.bytes(of: key), segments: catalog.isAudio(key) ? 0 : 1) }
+    if outcome == .segment { cache.noteFetch(of: key) }
     guard sample.contains(key) else { return }
     log.append(LoggedRequest(key, outcome == nil ? .cancellation : .arrival, at: now))
     if outcome == .segment { remember(key, isRevalidation: false, from: now, to: now) }
@@ -186,6 +187,12 @@ struct CachePredictor {
     if answer.outcome == .pinnedHit, key.segment < prefixSegments {
       end = min(end, prefixSegments)
     }
+    // Behind the last sample, another lookup would only find the viewer's own fetch.
+    if cache.looksUpEachSegment,
+      cache.looksUpOwnKeys || sample.next(from: key.advanced(by: 1)) < catalog.segments(ofTitle: key.title)
+    {
+      end = key.segment + 1
+    }
     held.hold(answer, from: key, to: end, version: version)
     guard !isRequested, answer.source == .fetch, key.title >= firstPremiere else { return (answer, rest) }
     return trackMiss(key, answer, at: now)
@@ -201,7 +208,9 @@ struct CachePredictor {
     let found = cache.peek(key, standIn: standIn, findsCause: findsCauses, at: now)
     var answer = Answer(outcome: found.outcome, source: CacheSource(found), server: found.server)
     if kind == .prefetch, answer.source == .revalidation { answer.becomeHit() }
-    let rest = answer.source.isLocal ? nil : share(standIn, &answer, at: now)
+    // A cache that knows its segments is not misled by the fetch of a later sample.
+    let shared = cache.looksUpOwnKeys ? key : standIn
+    let rest = answer.source.isLocal ? nil : share(shared, &answer, at: now)
     if !answer.source.isLocal || isDegraded { answer.upstream = cache.upstreamAnswers(key, standIn: standIn, at: now) }
     guard let kind else { return (answer, rest) }
     // A request to a server that is down is fetched, whatever the answer that the viewer goes on to hold.
@@ -231,7 +240,7 @@ struct CachePredictor {
   ///
   /// - Returns: the remaining time of the fetch that the request joins.
   mutating func share(_ key: SegmentKey, _ answer: inout Answer, at now: SimTime) -> SimDuration? {
-    guard cache.controls.coalesces, cache.keyVariant(of: key, at: now) == nil else { return nil }
+    guard cache.keyVariant(of: key, at: now) == nil else { return nil }
     var rest: SimDuration
     let isStored: Bool
     if let fetch = fetched[key] {
@@ -255,6 +264,8 @@ struct CachePredictor {
     }
     // A revalidation during an outage may fail, which only the exact request finds out.
     if fetchesAreExact, answer.source == .revalidation, !isStored { return nil }
+    let waits = cache.controls.coalesces(revalidation: answer.source == .revalidation)
+    if rest > (waits ? cache.controls.lockTimeout ?? rest : .zero) { return nil }
     answer.isCoalesced = rest > .zero
     if !answer.isCoalesced, isStored { answer.becomeHit() }
     return answer.isCoalesced ? rest : nil

@@ -20,7 +20,8 @@ extension EdgeSiteState {
     requests.predictor?.beginWindow(fetchesAreExact: false)
     record.windowBegins()
     // Answers to exact fetches come through the queue, and cannot be rolled back.
-    var isValid = node.fetchesInFlight == 0 && !(audience.live != nil && windows?.backsOff() == true)
+    let awaitsAnswers = node.fetchesInFlight > 0 || audience.live?.liveCache.hasFetchesInFlight == true
+    var isValid = !awaitsAnswers && !(audience.live != nil && windows?.backsOff() == true)
     // The visits have shown whether the link may fill, so a sample of players needs no validation.
     if visits?.link.playersPart != nil { isValid = false }
     if isValid {
@@ -40,9 +41,9 @@ extension EdgeSiteState {
       endExactWindow(at: end)
     } else {
       windows?.reached(end, wasExact: false)
+      audience.live?.predictedCache?.reach(end)
       scheduleEpisodes()
     }
-    audience.live?.predictedCache?.reach(end)
   }
 
   /// Predicts a window; returns the site as it was before.
@@ -152,10 +153,12 @@ extension EdgeSiteState {
 
   /// Schedules an event that another partition has a part in.
   mutating func expect(_ event: SiteEvent, at time: SimTime) {
-    switch (event, audience.mode) {
-    case (.response, .predicted), (.askAgain, .predicted), (.timesOut, .predicted):
+    // A viewer from another site is taken in by the site's own clock.
+    if case .moved = event { return audience.clock.queue.schedule(event, at: time) }
+    if audience.mode == .predicted, event.comesFromElsewhere {
       windows?.awaited.append((event, time))
-    default: audience.clock.queue.schedule(event, at: time)
+    } else {
+      audience.clock.queue.schedule(event, at: time)
     }
   }
 
@@ -181,6 +184,8 @@ extension EdgeSiteState {
       shared.clock.link.carriedBytes(at: end), possible: shared.clock.possibleBytes(at: end),
       queued: shared.clock.link.queuedBytes(at: end))
     windows?.reached(end, wasExact: true)
+    audience.live?.predictedCache?.reach(end)
+    audience.live?.isInExactWindow = false
     scheduleEpisodes()
     requests.predictor?.endExactFetches()
   }

@@ -23,7 +23,7 @@ struct ExactPeriods {
   ///
   /// - Parameters:
   ///   - fullLinks: the starts of the windows in which links were full.
-  ///   - detours: when failures divert fetches.
+  ///   - detours: when failures divert fetches, or live channels are in trouble.
   init(fullLinks: [SimTime], detours: [Range<SimTime>] = []) {
     firstFull = fullLinks.min() ?? .distantFuture
     let full = fullLinks.map { start in

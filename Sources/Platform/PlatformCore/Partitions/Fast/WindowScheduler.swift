@@ -48,11 +48,14 @@ final class WindowScheduler {
   private let gathering: GatheringBorders
   private let longestWindow: SimDuration
   private var mode = WindowMode.predicted
+  /// While live fetches crowd an upstream link: the utilisation below which they are predicted again.
+  private var crowdedAbove: Double?
   private var exactTime = SimDuration.zero
   private(set) var audit = PredictionAudit()
   /// Edge sites, then providers.
   private let sites: [EdgeSite]
   private let tiers: [any PlatformPartition]
+  private let backhauls: [Backhaul]
   /// The sites whose viewers the services see.
   private let backEndSites: [EdgeSite]
   /// `nil` if everyone is played.
@@ -66,12 +69,14 @@ final class WindowScheduler {
 
   init(_ platform: Assembly, playing sample: ViewerSample, options: RunOptions) {
     (self.platform, self.options) = (platform, options)
-    periods = ExactPeriods(fullLinks: options.fullLinks, detours: platform.scenario.detours)
+    let trouble = LiveTrouble(platform.scenario, pattern: platform.plan.pattern)
+    periods = ExactPeriods(fullLinks: options.fullLinks, detours: platform.scenario.detours + trouble.periods)
     observation = ObservationSchedule(scenario: platform.scenario)
     gathering = GatheringBorders(scenario: platform.scenario)
     longestWindow = platform.scenario.longestWindow
     sites = platform.sites + platform.providers
     tiers = platform.middle + [platform.origin]
+    backhauls = sites.compactMap { $0.state.backhaul }
     visits = PlatformVisits(platform, playing: sample, options: options)
     backEndSites = sites.filter { $0.state.index < platform.sites.count && platform.scale.asksServices($0.state.index) }
   }
@@ -82,13 +87,13 @@ final class WindowScheduler {
   ) {
     var start = first
     while start < end {
-      mode = periods.mode(at: start, after: mode, isBusy: !fitsRates && upstreamUtilisation > Self.busyFrom)
+      mode = nextMode(at: start)
       let window = start..<min(end, boundary(after: start))
       options.phases.begin(.backEnd)
       startSessions(in: window)
       options.phases.begin(.players)
       if mode == .exact { beginExactWindow(at: start) }
-      visits?.begin(window)
+      visits?.begin(window, mode: mode)
       if platform.needsOwnVisits { return (start, .fullLink(from: start)) }
       switch mode {
       case .predicted: predict(window)
@@ -110,19 +115,37 @@ final class WindowScheduler {
   /// Whether a full upstream link gets a fetch rate, and so needs no exact windows.
   private var fitsRates: Bool { visits?.upstream.fitsRates == true }
 
+  private func nextMode(at start: SimTime) -> WindowMode {
+    let planned = periods.mode(at: start, after: mode, isBusy: !fitsRates && upstreamUtilisation > Self.busyFrom)
+    guard fitsRates else { return planned }
+    // Live segments become ready together, so they delay each other on a link that is far from full.
+    if platform.scenario.hasLiveViewers, isCrowded { crowdedAbove = upstreamUtilisation / 2 }
+    if let least = crowdedAbove, upstreamUtilisation <= least { crowdedAbove = nil }
+    // Predictions cover neither live segments nor prefetches at a fitted rate.
+    let needsMessages = platform.scenario.hasLiveViewers || platform.scenario.cdn.edge.prefetch > 0
+    return crowdedAbove != nil || needsMessages && visits?.upstream.hasFullLink == true ? .exact : planned
+  }
+
   /// The utilisation of the busiest upstream link in the last window.
   private var upstreamUtilisation: Double {
-    platform.middle.reduce(platform.origin.state.utilisation) { max($0, $1.state.utilisation) }
+    let ofTiers = platform.middle.reduce(platform.origin.state.utilisation) { max($0, $1.state.utilisation) }
+    return backhauls.reduce(ofTiers) { max($0, $1.egress.utilisation) }
+  }
+
+  /// Whether an upstream link was too full for the predictions of the last window.
+  private var isCrowded: Bool {
+    platform.origin.state.isCrowded || platform.middle.contains { $0.state.isCrowded }
+      || backhauls.contains { $0.egress.isCrowded }
   }
 
   private func boundary(after start: SimTime) -> SimTime {
     let fault = sites.map { $0.state.node.cache.faults.nextOutage(after: start) }.min() ?? .distantFuture
     // Every whole minute is a boundary, so that all output intervals of whole minutes give the same windows.
     let minute = SimTime.zero + LinkLoad.longest * (start.nanoseconds / LinkLoad.longest.nanoseconds + 1)
-    let isShort = mode == .exact || visits?.upstream.hasColdCache(at: start) == true
+    let longest = visits?.upstream.longestWindow(at: start) ?? longestWindow
     return min(
       minute, platform.steering.nextChange(after: start),
-      start + (isShort ? Self.longestExactWindow : longestWindow), observation.next(after: start),
+      start + min(longest, mode == .exact ? Self.longestExactWindow : longestWindow), observation.next(after: start),
       gathering.next(after: start),
       periods.nextBoundary(after: start), platform.handover?.nextPlan ?? .distantFuture, fault)
   }
@@ -171,6 +194,12 @@ final class WindowScheduler {
     var sent = sites.map {
       (to: $0.state.node.cache.parent, fetches: $0.state.requests.predictor?.fetches.takeAll() ?? [])
     }
+    for (site, own) in zip(sites, sent) where site.state.node.cache.fetchedSegments != nil {
+      for fetch in own.fetches { site.state.node.cache.noteRequests(1, from: fetch.key) }
+    }
+    for (site, own) in zip(sites, sent) {
+      site.state.backhaul?.carry(own.fetches, fills: site.state.node.cache.fills.transfers, in: window)
+    }
     var filled: [ObjectIdentifier?: Set<SegmentKey>] = [:]
     for cache in platform.caches.edges where !cache.fills.transfers.isEmpty {
       sent.append(
@@ -203,6 +232,11 @@ final class WindowScheduler {
   private func beginExactWindow(at start: SimTime) {
     for cache in platform.middle { cache.state.beginExactWindow(at: start) }
     platform.origin.state.beginExactWindow(at: start)
+    for backhaul in backhauls { backhaul.beginExactWindow(at: start) }
+    for site in sites {
+      site.state.audience.live?.isInExactWindow = true
+      site.state.audience.live?.playedRequests = SegmentTable()
+    }
     // A cache fails or returns at a boundary only. That must happen before the sites begin to read it.
     for tier in tiers { tier.run(before: start + .nanoseconds(1)) }
   }
@@ -213,6 +247,7 @@ final class WindowScheduler {
     sites.each(jobs: options.jobs) { site in
       begin(window, at: site)
       site.state.beginExactWindow(at: start, mode: .exactPlatform)
+      site.state.scheduleRequestsOfVisits(before: end)
     }
     let running: [any PlatformPartition] = sites + tiers
     platform.partitions.exchange(from: running, after: end - start, sparing: running.count)
@@ -222,6 +257,9 @@ final class WindowScheduler {
     sites.each(jobs: options.jobs) { $0.state.endExactWindow(at: end) }
     for cache in platform.middle { cache.state.endExactWindow(at: end) }
     platform.origin.state.endExactWindow(at: end)
+    for backhaul in backhauls { backhaul.egress.endExactWindow(at: end) }
+    for cache in platform.middle { cache.state.tier.predictedLiveCache?.segments.reach(end) }
+    visits?.followLivePlayers(in: window)
     platform.handover?.handOver()
     platform.handover?.settle(at: end)
   }
@@ -239,7 +277,6 @@ final class WindowScheduler {
   }
 
   private func obstacle(after window: Range<SimTime>, end: SimTime) -> AheadObstacle? {
-    let isCrowded = platform.origin.state.isCrowded || platform.middle.contains { $0.state.isCrowded }
     if isCrowded && !fitsRates || visits?.isUpstreamFull == true {
       return .fullLink(from: window.lowerBound)
     }

@@ -12,9 +12,11 @@ extension EdgeSiteState {
       of: viewer, in: live.programme.object(for: viewer, audience.profile.catalog), audience.profile)
     let bytes = live.programme.bytes(of: key, audience.profile.catalog)
     let store = node.cache.store(ofLive: key)
-    let predicted = live.predictedCache?.ask(
-      key, by: viewer.slot, liveViewer: live.liveViewers[viewer], store: store, inTurn: audience.mode != .predicted,
-      at: now)
+    let predicted =
+      live.predicts(key, store: store, at: now)
+      ? live.predictedCache?.ask(
+        key, by: viewer.slot, liveViewer: live.liveViewers[viewer], store: store, inTurn: audience.mode != .predicted,
+        at: now) : nil
     let found: LiveLookup
     if let predicted {
       found = predicted.found
@@ -22,9 +24,11 @@ extension EdgeSiteState {
       let stream = live.programme.stream(ofTitle: key.title)
       let answer = live.liveCache.ask(key, for: waiter(viewer), of: stream, store: store, at: now)
       found = answer.found
+      live.liveViewers[viewer].state.isPredicted = false
       if found != .missing { live.liveViewers[viewer].state.asks(answer.source, isMiss: found == .fetches, at: now) }
     }
     audience.observer.totals.live.requests += 1
+    if live.isInExactWindow, visits != nil, !isFurtherPart { showVisits(requestOf: viewer, for: key, at: now, live) }
     guard found != .missing else { return refuseEarly(viewer, at: now) }
     if found == .fetches {
       if let predicted, let course = live.predictedCache?.course {
@@ -48,38 +52,17 @@ extension EdgeSiteState {
       audience.observer.reachesCache(viewer, finding, bytes: bytes, at: now)
     }
     audience.sendChunk(viewer, at: now)
-    if found == .joins, predicted == nil, !isAtLock(viewer, live), let end = live.liveCache.endOfStream(of: key) {
+    guard predicted == nil else { return }
+    if found == .joins, !isAtLock(viewer, live), let end = live.liveCache.endOfStream(of: key) {
       stream(to: viewer, until: end, at: now)
     }
     scheduleTimeout(for: viewer, at: now)
     if isAtLock(viewer, live), let timeout = live.lockTimeout { scheduleLockTimeout(for: viewer, at: now + timeout) }
   }
 
-  /// Fetches live objects for the visits, each as soon as it exists; returns those that no player had fetched.
-  mutating func fetchLive(_ keys: [SegmentKey], in window: Range<SimTime>) -> Transfers {
-    var fetched = Transfers()
-    guard let live = audience.live, let course = live.predictedCache?.course else { return fetched }
-    for key in keys {
-      let stream = live.programme.stream(ofTitle: key.title)
-      let ready = stream.firstChunkReady(ofSegment: key.segment)
-      let time = max(window.lowerBound, ready)
-      let askedAt = live.predictedCache?.timeOfVisits(asking: key, of: stream, from: time) ?? time
-      let found = live.predictedCache?.request(
-        key, by: FirstRequest.visits, store: node.cache.store(ofLive: key), at: askedAt)
-      guard found?.isNew == true else { continue }
-      // Older segments are requested throughout the window; all at its start would be a burst on the links above.
-      let draw = StreamKey.mixed(key.rawValue ^ StreamKey.mixed(UInt64(index)))
-      let spread = ready < time ? draw % UInt64((window.upperBound - time).nanoseconds) : 0
-      let sentAt = max(time + .nanoseconds(Int64(spread)), window.contains(askedAt) ? askedAt : time)
-      requests.fetchLive(key, at: course.reaches(sentAt: sentAt))
-      fetched.add(Transfers(segments: 1, bytes: live.programme.bytes(of: key, audience.profile.catalog)))
-    }
-    return fetched
-  }
-
   private mutating func requestManifests(at now: SimTime, _ live: LiveEdge) {
     for missing in live.takeMissingManifests() {
-      if let course = live.predictedCache?.course {
+      if let course = live.predictedCourse {
         // The viewer who needed it may have been taken further than this one.
         requests.fetchLive(missing.key, at: course.reaches(sentAt: missing.at))
       } else {
@@ -94,14 +77,14 @@ extension EdgeSiteState {
 
   /// The viewer of a request, if it still waits for the upstream tier.
   private func waitingViewer(_ waiter: LiveEdge.Waiter) -> ViewerHandle? {
-    waitingViewer(waiter.viewer, waiter.request)
+    waiter.viewer.flatMap { waitingViewer($0, waiter.request) }
   }
 
   private func isWaiting(_ waiter: LiveEdge.Waiter) -> Bool { waitingViewer(waiter) != nil }
 
   /// Whether a request waits at the lock: only when that is over is it known to be a hit or a miss, and counted.
   private func isAtLock(_ viewer: ViewerHandle, _ live: LiveEdge) -> Bool {
-    live.liveViewers[viewer].source == .lock && live.predictedCache == nil
+    live.liveViewers[viewer].source == .lock && !live.liveViewers[viewer].state.isPredicted
   }
 
   /// Who waits for the answer to somebody else has waited for long enough, and becomes a request of its own.
@@ -139,7 +122,8 @@ extension EdgeSiteState {
       requestFails(viewer, at: now)
     }
     guard let next = live.liveCache.nextToFetch(request.key, of: chunks, isWaiting: { isWaiting($0) }) else { return }
-    if let viewer = audience.viewers[next.viewer], isAtLock(viewer, live) {
+    if let viewer = waitingViewer(next), isAtLock(viewer, live) {
+      if visitTakesLock(of: request.key, at: now, live) { return }
       return liveLockExpires(viewer, at: now, live)
     }
     live.upstream.ask(request, at: now, &outbox)
@@ -154,7 +138,6 @@ extension EdgeSiteState {
     switch reply.outcome {
     case .segment:
       chunks = count
-      liveTally.countArrival(bytes: live.programme.bytes(of: key, audience.profile.catalog))
     case .chunks(let reached): chunks = Int(reached)
     case .lost:
       live.upstream.parentIsLost(at: now)
@@ -177,9 +160,16 @@ extension EdgeSiteState {
       return
     case .unchanged: preconditionFailure("nobody asks whether a live segment has changed")
     }
-    if let client = live.liveCache.arrived(key, chunks: chunks, of: count),
-      let viewer = audience.viewers[client.viewer], viewer.download.number == client.request
-    {
+    let client = live.liveCache.arrived(key, chunks: chunks, of: count)
+    if chunks == count {
+      let bytes = live.programme.bytes(of: key, audience.profile.catalog)
+      if let client, client.viewer == nil {
+        visits?.countLiveFetch(bytes: bytes)
+      } else {
+        liveTally.countArrival(bytes: bytes)
+      }
+    }
+    if let ref = client?.viewer, let viewer = audience.viewers[ref], viewer.download.number == client?.request {
       // A last chunk may be here sooner than the many before it, which left together.
       let liveViewer = live.liveViewers[viewer]
       liveViewer.ownChunks = max(liveViewer.ownChunks, UInt8(chunks))

@@ -23,9 +23,10 @@ extension LiveStream {
   }
 }
 
-/// The live segments that a cache of any tier has or is fetching in exact mode, and who waits for them.
+/// The live segments that a cache of any tier has or is fetching by messages, and who waits for them.
 ///
-/// They lie in memory beside the cache, for as long as the time-shift window. `PredictedLiveCache` is the same for fast mode.
+/// They lie in memory beside the cache, for as long as the time-shift window. `PredictedLiveCache` is the same for
+/// predicted windows. In fast mode, each segment stays with the one of the two that has fetched it.
 struct LiveCache<Waiter> {
   /// One segment.
   private struct Entry {
@@ -35,6 +36,7 @@ struct LiveCache<Waiter> {
     var store: UInt32?
     /// Whether it is being fetched again, because that store was lost.
     var isRefetched = false
+    var isComplete = false
     /// Who has what is here, and waits for the next chunk.
     var waiting: [Waiter] = []
     /// Who waits for the whole segment.
@@ -50,9 +52,12 @@ struct LiveCache<Waiter> {
     /// The number of those requests whose answers have begun to arrive.
     var ownAnswered: Int { Int(ownReached.max() ?? 0) }
 
+    var isInFlight: Bool { !isComplete || isRefetched || own.count > Int(ownReached.last ?? 0) }
+
     /// An answer has come as far as `chunks`; returns whose it is, where it belongs to one viewer.
     mutating func reached(_ chunks: Int, of count: Int) -> Waiter? {
       self.chunks = max(self.chunks, UInt8(chunks))
+      if chunks == count { isComplete = true }
       guard !own.isEmpty else { return nil }
       if ownReached.isEmpty { ownReached = [Int32](repeating: 0, count: count + 1) }
       let number = Int(ownReached[chunks])
@@ -94,8 +99,7 @@ struct LiveCache<Waiter> {
         if now < end { return (.missing, .liveCache) }
         missing[key] = nil
       }
-      entries[key] = Entry(store: store)
-      if let old = stream.dropped(with: key) { entries[old] = nil }
+      insert(Entry(store: store), for: key, of: stream)
     }
     switch settings.coalescing {
     case .streamed: return (place == nil ? .fetches : .joins, .liveCache)
@@ -107,6 +111,43 @@ struct LiveCache<Waiter> {
       return (.fetches, .own)
     }
   }
+
+  /// A visit requests a segment; returns whether the cache has to fetch it, with `waiter` standing for the visit.
+  mutating func askForVisit(
+    _ key: SegmentKey, as waiter: Waiter, of stream: LiveStream, store: UInt32?, at now: SimTime
+  )
+    -> Bool
+  {
+    guard settings.coalescing != .none, missing[key] ?? now <= now else { return false }
+    if let entry = entries[key] {
+      guard entry.isComplete, !entry.isRefetched, store == nil || entry.store != store else { return false }
+      entries[key]?.store = store
+      entries[key]?.isRefetched = true
+    } else {
+      insert(Entry(store: store), for: key, of: stream)
+    }
+    asksAlone(key, for: waiter)
+    return true
+  }
+
+  /// Takes over a segment that was fetched in a predicted window.
+  mutating func adopt(_ key: SegmentKey, of stream: LiveStream) {
+    guard entries[key] == nil else { return }
+    insert(Entry(chunks: UInt8(stream.chunksPerSegment), store: 0, isComplete: true), for: key, of: stream)
+  }
+
+  private mutating func insert(_ entry: Entry, for key: SegmentKey, of stream: LiveStream) {
+    entries[key] = entry
+    if let old = stream.dropped(with: key) { entries[old] = nil }
+  }
+
+  /// Whether a segment is in a store, or on its way there.
+  func holds(_ key: SegmentKey, store: UInt32?) -> Bool {
+    !entries.isEmpty && store != nil && entries[key]?.store == store
+  }
+
+  // determinism: the order does not matter
+  var hasFetchesInFlight: Bool { entries.values.contains(where: \.isInFlight) }
 
   /// A viewer gets an answer of the tier above that is nobody else's.
   mutating func asksAlone(_ key: SegmentKey, for waiter: Waiter) { entries[key, default: Entry()].own.append(waiter) }

@@ -11,13 +11,16 @@ package import SimEngine
 final class LiveEdge {
   /// A viewer who waits for something, and the number of the request.
   struct Waiter: BitwiseCopyable {
-    var viewer: ViewerRef
+    /// `nil` for a visit.
+    var viewer: ViewerRef?
     var request: UInt32
+
+    static let visit = Waiter(viewer: nil, request: 0)
   }
 
   /// All that a predicted window can change, besides the `LiveViewers`.
   struct State {
-    /// The segments in fast mode; then the live cache stays empty.
+    /// The segments that were fetched in predicted windows; `nil` in exact mode.
     fileprivate var predictedCache: PredictedLiveCache?
     fileprivate var manifests = LiveManifests()
     /// Manifests that the edge has to ask for, and since when.
@@ -44,6 +47,14 @@ final class LiveEdge {
   var liveCache: LiveCache<Waiter>
   @exclusivity(unchecked)
   var upstream: Upstream
+  /// Whether the present window of fast mode is exact on the whole platform.
+  var isInExactWindow = false
+  /// The objects that the visits request in exact windows, and when; later ones wait for their window.
+  var requestsOfVisits: [PredictedFetch] = []
+  /// The segments that the players have requested in this exact window, by the file of their channel.
+  var playedRequests = SegmentTable<Double>()
+  /// The failed fetches behind a lock after which another request went upstream.
+  var lockHandovers = 0
   /// How long it waits before it asks again for what the origin failed to give; `nil` if it passes errors on.
   let retryAfter: SimDuration?
   /// For how long the edge answers with one, at least as long as it takes to get the next.
@@ -84,6 +95,15 @@ final class LiveEdge {
 
   private static func nothingFound(_ programme: LiveProgramme) -> [LiveChannelFindings] {
     programme.channels.map { _ in LiveChannelFindings() }
+  }
+
+  /// The way of predicted fetches; `nil` while fetches are messages.
+  var predictedCourse: LiveFetchTimes? { isInExactWindow ? nil : state.predictedCache?.course }
+
+  /// Whether the `PredictedLiveCache` answers a request, and not the `LiveCache`.
+  func predicts(_ key: SegmentKey, store: UInt32?, at now: SimTime) -> Bool {
+    guard state.predictedCache != nil, !liveCache.holds(key, store: store) else { return false }
+    return !isInExactWindow || state.predictedCache?.holds(key, store: store, at: now) == true
   }
 
   /// Whether a viewer watches a live channel.
@@ -230,6 +250,10 @@ final class LiveEdge {
       }
       guard state.manifests.asked(for: key(life.edge), programme) else { continue }
       totals.manifestFetches += 1
+      if programme.isPersonal(key(life.upstream)) {
+        totals.personalManifests += 1
+        totals.personalManifestBytes += programme.bytes(ofManifest: key(life.upstream))
+      }
       state.missingManifests.append(PredictedFetch(key: key(life.upstream), at: now))
     }
   }

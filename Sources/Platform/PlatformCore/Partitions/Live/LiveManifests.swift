@@ -25,7 +25,7 @@ extension LiveProgramme {
   func bytes(ofManifest key: SegmentKey) -> Int64 { max(1, manifestBytes(listed(by: key))) }
 
   /// Whether nobody else gets the same manifest, as in an ad break.
-  fileprivate func isPersonal(_ key: SegmentKey) -> Bool { isAdvertising(listed(by: key)) }
+  func isPersonal(_ key: SegmentKey) -> Bool { isAdvertising(listed(by: key)) }
 
   private func listed(by manifest: SegmentKey) -> SegmentKey {
     SegmentKey(title: manifest.title - firstManifest + firstTitle, representation: 0, segment: 0)

@@ -26,6 +26,10 @@ struct LiveProgramme: Sendable {
   private let advertising: [LiveAdvertising?]
   let channels: [LiveChannelSettings]
   let replacements: Replacements
+  /// By channel: the first segment after each failure of its encoder.
+  private let gapEnds: [[Int]]
+  /// By channel: how long after a segment exists its first visit requests it in an exact window.
+  private let lagsOfVisits: [SimDuration]
   /// The root of what viewers do in the time-shift window.
   private let rewinds: StreamKey
 
@@ -43,6 +47,12 @@ struct LiveProgramme: Sendable {
     let advertising = scenario.liveAdvertising
     self.advertising = advertising.contains { $0 != nil } ? advertising : []
     channels = scenario.live
+    gapEnds = scenario.live.indices.map { number in
+      let stream = titles[number]
+      guard stream.missing(before: stream.start(ofSegment: stream.segmentCount - 1)) > .zero else { return [] }
+      return (0..<stream.segmentCount).filter { stream.pause(before: $0) > .zero }
+    }
+    lagsOfVisits = scenario.live.map { scenario.lagOfFirstRequest(for: $0) }
     replacements = Replacements(scenario: scenario, firstTitle: firstTitle)
     channelOfTitle = Array(advertising.indices) + advertising.indices.filter { advertising[$0] != nil }
     rewinds = identity.key(entity: "live", purpose: "rewinds")
@@ -90,6 +100,16 @@ struct LiveProgramme: Sendable {
     return max(1, stream.bytes(ofChunks: number, upTo: number + 1, segment: catalog.bytes(of: segment)))
   }
 
+  func segmentsAfterGaps(of title: Int) -> [Int] { gapEnds[title - firstTitle] }
+
+  /// The file of the channel for which an object stands, be it a part or a film.
+  func channelFile(of key: SegmentKey) -> SegmentKey {
+    let title = firstTitle + channelOfTitle[whole(key).title - firstTitle]
+    return SegmentKey(title: title, representation: key.representation, segment: 0).file
+  }
+
+  func lagOfVisits(_ key: SegmentKey) -> SimDuration { lagsOfVisits[channelOfTitle[whole(key).title - firstTitle]] }
+
   /// Whether the origin refuses requests that come too early, instead of holding them.
   func refusesEarly(_ key: SegmentKey) -> Bool {
     let number = whole(key).title - firstTitle
@@ -100,8 +120,17 @@ struct LiveProgramme: Sendable {
   func object(for viewer: ViewerHandle, _ catalog: Catalog) -> SegmentKey {
     let key = viewer.key(catalog)
     guard !advertising.isEmpty else { return key }
-    return advertising[key.title - firstTitle]?
-      .film(insteadOf: key, for: Self.number(of: viewer.state), behind: firstTitle) ?? key
+    return film(insteadOf: key, for: Self.number(of: viewer.state)) ?? key
+  }
+
+  /// The segment of a film that a viewer gets in place of one of the channel; `nil` outside breaks.
+  func film(insteadOf key: SegmentKey, for viewer: UInt64) -> SegmentKey? {
+    advertising[key.title - firstTitle]?.film(insteadOf: key, for: viewer, behind: firstTitle)
+  }
+
+  /// Whether an ad break replaces any of some successive segments of a channel.
+  func hasBreak(from key: SegmentKey, count: Int) -> Bool {
+    !advertising.isEmpty && advertising[key.title - firstTitle]?.interrupts(key.segment..<key.segment + count) == true
   }
 
   /// Size of the manifest or playlist in which a segment stands.

@@ -4,7 +4,7 @@ import PlayerModel
 import Scenarios
 import SimEngine
 
-/// How a cache between edge sites and origin serves live segments in exact mode: it passes each chunk on as it comes.
+/// How a cache between edge sites and origin serves live segments that are requested by messages: it passes each chunk on as it comes.
 struct LiveRelay {
   let programme: LiveProgramme
   private let catalog: Catalog
@@ -21,6 +21,9 @@ struct LiveRelay {
     (self.programme, self.catalog, self.upstream) = (programme, catalog, upstream)
     (coalesces, locks) = (controls.coalesces, controls.locks)
   }
+
+  /// Takes over a segment that was fetched in a predicted window.
+  mutating func adopt(_ key: SegmentKey) { liveCache.adopt(key, of: programme.stream(ofTitle: key.title)) }
 
   /// A request of the tier below.
   mutating func asked(
@@ -139,6 +142,7 @@ extension CacheTier {
       live?.askedManifest(key, by: asker, at: now, &egress, &outbox)
       return
     }
+    if predictedLiveCache?.segments.holds(key, at: now) == true { live?.adopt(key) }
     guard let found = live?.asked(key, by: asker, at: now, &egress, &outbox) else { return }
     let bytes = live?.programme.bytes(of: key, catalog) ?? 0
     liveTally.countLive(isFetched: found == .fetches, isJoined: found == .joins, bytes: bytes)
@@ -206,6 +210,7 @@ extension CacheTier {
 
   /// The cache is lost: whoever waited for a live segment is told, and asks elsewhere.
   mutating func failLive(at now: SimTime, _ egress: inout SegmentEgress, _ outbox: inout Outbox) {
+    predictedLiveCache?.segments.removeAll()
     for (key, asker) in live?.fail() ?? [] {
       refusals += 1
       egress.reply(.lost, to: SegmentRequest(key: key), from: asker, at: now, &outbox)
@@ -277,10 +282,11 @@ extension PartitionFactory {
     func course(of link: Int) -> LiveFetchTimes {
       let parent = topology.links[link].parent
       let above = parent.flatMap { shared[$0] }
+      let rate =
+        above == nil ? scenario.originFetchRate : BitRate(bitsPerSecond: Double(scenario.network.fetchBitsPerSecond))
       return LiveFetchTimes(
         programme, catalog: plan.catalog, latency: plan.latency(above: link),
-        rate: above == nil
-          ? scenario.originFetchRate : BitRate(bitsPerSecond: Double(scenario.network.fetchBitsPerSecond)),
+        rate: min(rate, plan.backhaul(ofSite: link) ?? rate),
         source: above.map { .cache($0) } ?? .origin(plan.firstByteTimes),
         asker: topology.links[..<link].count { $0.parent == parent })
     }
@@ -290,7 +296,8 @@ extension PartitionFactory {
     }
     for (link, place) in (sites + providers).enumerated() {
       place.state.audience.live?.predictedCache = PredictedLiveCache(
-        course(of: link), coalescing: liveSettings(at: link).coalescing)
+        course(of: link), coalescing: liveSettings(at: link).coalescing,
+        lockTimeout: place.state.node.cache.controls.lockTimeout)
     }
   }
 

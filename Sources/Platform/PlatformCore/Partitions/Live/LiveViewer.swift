@@ -19,6 +19,8 @@ struct LiveViewer: BitwiseCopyable {
 
   var follower: LiveFollower
   var source = Source.liveCache
+  /// Whether the times of the segment are predicted, and not told by messages.
+  var isPredicted = false
   /// Chunks of the viewer's own answer that have come.
   var ownChunks: UInt8 = 0
   /// Chunks of the segment that have been sent to the player, and their bytes.
@@ -111,6 +113,10 @@ package struct LiveCounters: RunningTotals {
   /// Downloads that players completed, and those that they gave up.
   var segments: Int64 = 0
   var abandoned: Int64 = 0
+  /// The bytes of the completed ones.
+  var segmentBytes: Int64 = 0
+  /// Viewers who gave up, for any reason.
+  var gaveUp: Int64 = 0
   /// The full size of the segments whose downloads were given up.
   var abandonedSegmentBytes: Int64 = 0
   /// Viewers who gave up in a failure or on a full link, those of them who are no longer missing, and the time for which
@@ -121,4 +127,7 @@ package struct LiveCounters: RunningTotals {
   /// Manifests and playlists that players loaded, and those of them for which the edge asked the tier above.
   package var manifests: Int64 = 0
   package var manifestFetches: Int64 = 0
+  /// Those among them that no other viewer gets, as in an ad break, and their bytes.
+  var personalManifests: Int64 = 0
+  var personalManifestBytes: Int64 = 0
 }

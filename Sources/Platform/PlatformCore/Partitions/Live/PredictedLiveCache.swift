@@ -5,7 +5,7 @@ import SimEngine
 
 /// The live segments of a cache of any tier in fast mode: when each chunk came, or will.
 ///
-/// `LiveCache` is the same for exact mode.
+/// `LiveCache` is the same for exact mode and for exact windows.
 struct PredictedLiveCache {
   /// A segment that somebody has asked for.
   private struct Entry {
@@ -21,20 +21,17 @@ struct PredictedLiveCache {
 
   let course: LiveFetchTimes
   private let coalescing: LiveCoalescing
+  private let lockTimeout: SimDuration
   private var entries: [SegmentKey: Entry] = [:]
   private var firstRequests = LiveFirstRequests()
   /// What was first asked for since the last window boundary.
   private var new: [SegmentKey] = []
 
-  /// In segment durations: the shortest delay that holds visits up, and their download of the late segment.
-  ///
-  /// The download is long, because a whole crowd waits for that segment. A player who is quicker starts the next fetch.
-  private static let lateSegment = (leastDelay: 1.0 / 6, download: 0.5)
-
   /// - Precondition: not everybody who comes before an answer is complete asks the tier above.
-  init(_ course: LiveFetchTimes, coalescing: LiveCoalescing = .streamed) {
+  init(_ course: LiveFetchTimes, coalescing: LiveCoalescing = .streamed, lockTimeout: SimDuration? = nil) {
     precondition(coalescing != .none, "the order of requests would matter to the tiers above")
     (self.course, self.coalescing) = (course, coalescing)
+    self.lockTimeout = lockTimeout ?? LiveEdge.standardLockTimeout
   }
 
   /// Notes a request; returns when the cache asked for the segment and when it has all of it, and whether it is new here.
@@ -50,7 +47,7 @@ struct PredictedLiveCache {
     }
     let stream = course.programme.stream(ofTitle: key.title)
     // Of viewers who are taken one after the other the first one is seldom the first to ask.
-    // The time of visits that a slow fetch has held up is only an upper bound.
+    // The time of visits that ask for an older segment is only an upper bound.
     let isKnown = place.map {
       !entries.values[$0].first.isOfVisits(after: stream.firstChunkReady(ofSegment: key.segment))
     }
@@ -64,16 +61,14 @@ struct PredictedLiveCache {
     return (askedAt, times.last ?? now, place == nil)
   }
 
-  /// Returns when visits request a segment that they want from a time on.
-  ///
-  /// Players load one segment after the other, so a slow fetch also delays the request for the next.
-  func timeOfVisits(asking key: SegmentKey, of stream: LiveStream, from time: SimTime) -> SimTime {
-    let seconds = stream.segmentDuration.seconds
-    guard key.segment > 0, let arrival = entries[key.at(key.segment - 1)]?.times.last,
-      (arrival - time).seconds > Self.lateSegment.leastDelay * seconds
-    else { return time }
-    return arrival + .seconds(Self.lateSegment.download * seconds)
+  /// Whether all of a segment is in a store by a time.
+  func holds(_ key: SegmentKey, store: UInt32? = 0, at now: SimTime) -> Bool {
+    guard store != nil, let entry = entries[key] else { return false }
+    return entry.store == store && entry.times.last ?? now <= now
   }
+
+  /// The cache is lost, and with it its memory.
+  mutating func removeAll() { entries = [:] }
 
   /// When each chunk would be here for a cache below that asks at a time; changes nothing.
   func times(of key: SegmentKey, askedAt time: SimTime, by client: UInt32) -> [SimTime] {
@@ -90,13 +85,14 @@ struct PredictedLiveCache {
     at now: SimTime
   ) -> (found: LiveLookup, askedAt: SimTime) {
     let (askedAt, whole, isNew) = request(key, by: slot, store: store, inTurn: inTurn, at: now)
+    liveViewer.state.isPredicted = true
     guard askedAt < now || !isNew else {
       liveViewer.state.asks(coalescing == .streamed ? .liveCache : .own, isMiss: true, at: now)
       return (.fetches, now)
     }
-    if coalescing == .locked, whole - now > LiveEdge.standardLockTimeout {
+    if coalescing == .locked, whole - now > lockTimeout {
       // Who would wait for too long becomes a request of its own.
-      liveViewer.state.asks(.own, isMiss: true, at: now + LiveEdge.standardLockTimeout)
+      liveViewer.state.asks(.own, isMiss: true, at: now + lockTimeout)
       return (.fetches, liveViewer.askedAt)
     }
     liveViewer.state.asks(coalescing == .locked && whole > now ? .lock : .liveCache, isMiss: isNew, at: now)

@@ -210,7 +210,9 @@ extension SiteAudience {
     // A part is all there is of it.
     let isObject = object.title != key.title
     let piece = isObject ? 0 : next
-    if let (time, last) = live.predictedCache?.times(ofChunk: piece, of: object, for: liveViewer.state) {
+    if liveViewer.state.isPredicted,
+      let (time, last) = live.predictedCache?.times(ofChunk: piece, of: object, for: liveViewer.state)
+    {
       viewer.download.endFetch(at: last)
       guard time <= now else {
         plan(.chunkComes(viewer.ref, number: viewer.download.number), for: viewer, at: time)
@@ -309,6 +311,7 @@ extension SiteAudience {
         bytes: liveViewer.sentBytes, isMiss: liveViewer.isMiss, from: liveViewer.firstByteAt)
       observer.sent(to: viewer, wireBytes: wireBytes, at: now)
       observer.totals.live.segments += 1
+      observer.totals.live.segmentBytes += liveViewer.sentBytes
       came = liveViewer.follower.completed(
         transfer, lastChunk: bytes, over: now - liveViewer.chunkBeganAt, player: &viewer.player,
         at: arrival, settings: settings.pointee, title: title)

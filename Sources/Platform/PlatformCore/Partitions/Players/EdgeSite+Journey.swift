@@ -216,6 +216,7 @@ extension EdgeSiteState {
     if ending == .watched {
       planNextEpisode(of: viewer, at: now)
     } else {
+      if audience.isLive(viewer) { audience.observer.totals.live.gaveUp += 1 }
       planReplacement(of: viewer, at: now)
       planReturn(of: viewer, at: now)
     }

@@ -28,6 +28,7 @@ extension EdgeSiteState {
         return (viewer, isLive ? node.cache.servers.holder(of: key) : requests.server(of: viewer, requesting: key))
       }
     }
+    if audience.mode == .exact, let backhaul { node.cache.fillLimit = backhaul.fairShare }
     let failed = node.cache.apply(change, at: now)
     scheduleCacheChanges()
     requests.requestFills(at: now, &outbox)

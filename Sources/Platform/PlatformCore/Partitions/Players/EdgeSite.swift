@@ -25,6 +25,8 @@ struct EdgeSiteState: PartitionState {
   var audience: SiteAudience
   var requests: EdgeRequests
   var node: CacheFetcher { requests.node }
+  /// `nil` if its capacity is unlimited.
+  var backhaul: Backhaul?
   /// Requests for live segments.
   var liveTally = CacheTally()
   /// The cache at each snapshot.
@@ -188,6 +190,9 @@ struct EdgeSiteState: PartitionState {
     case .seek(let ref): if let viewer = audience.viewers[ref] { viewerSeeks(viewer, at: now) }
 
     case .response(let reply): receiveResponse(reply, at: now)
+    case .reachesBackhaul(let reply): passBackhaul(reply, at: now)
+    case .backhaulSent: passBackhaul(nil, at: now)
+    case .visitsRequest(let key): visitsRequest(key, at: now)
     case .askAgain(let request):
       guard audience.live?.asksAgain(request, at: now, &outbox) != true else { return }
       requests.retry(request, at: now, &outbox)
@@ -248,7 +253,7 @@ struct EdgeSiteState: PartitionState {
     if callers?.receive(message) == true { return }
     let event: SiteEvent
     switch message.body {
-    case .answer(let reply): event = .response(reply)
+    case .answer(let reply): event = backhaul == nil ? .response(reply) : .reachesBackhaul(reply)
     case .moved(let viewer): event = .moved(viewer)
     case .sessionStarted(let reply): event = .servicesAnswer(reply: sessionSetup.keep(reply))
     case .startOverdue(let reply): event = .startIsOverdue(reply: sessionSetup.keep(reply))
@@ -269,6 +274,7 @@ struct EdgeSiteState: PartitionState {
     audience.observe(at: now)
     var observation = requests.observe(at: now)
     observation.live = liveTally
+    observation.fullLinkBytes = backhaul?.fullLinkBytes ?? 0
     visits?.snapshot(into: &observation)
     observations.append(observation)
 

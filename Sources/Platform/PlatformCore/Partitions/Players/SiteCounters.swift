@@ -130,6 +130,9 @@ package struct SiteCounters: RunningTotals {
   /// Bytes that it could have carried, with its capacity as it was from moment to moment.
   package var possibleBytes = 0.0
 
+  /// The misses and fills that its backhaul has carried, where that has a capacity.
+  package var backhaulBytes: Int64 = 0
+
   /// Sessions that went to another site because this one was lost, and sessions that came from a lost one.
   package var steeredAway: Int64 = 0
   /// See `steeredAway`.

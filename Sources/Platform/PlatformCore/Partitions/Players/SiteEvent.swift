@@ -40,6 +40,12 @@ enum SiteEvent: PartitionEvent {
 
   /// The tier above answers.
   case response(SegmentReply)
+  /// An answer of the tier above reaches a backhaul that has a capacity.
+  case reachesBackhaul(SegmentReply)
+  /// The backhaul may have carried a response.
+  case backhaulSent
+  /// The first visit requests a live object.
+  case visitsRequest(SegmentKey)
   /// Time to ask again for what the origin failed to give.
   case askAgain(SegmentRequest)
   /// A failure, a recovery, a forecast or a fill.
@@ -102,6 +108,10 @@ enum SiteEvent: PartitionEvent {
     case .lineSent(let viewer, _): EventMark(33, "lineSent", target: viewer.slot)
     case .timesOut(let viewer, _): EventMark(35, "timesOut", target: viewer.slot)
     case .lastByte(let viewer, _): EventMark(36, "lastByte", target: viewer.slot)
+    case .reachesBackhaul(let reply):
+      EventMark(37, "reachesBackhaul", target: UInt32(truncatingIfNeeded: reply.request.key.rawValue))
+    case .backhaulSent: EventMark(38, "backhaulSent")
+    case .visitsRequest(let key): EventMark(39, "visitsRequest", target: UInt32(truncatingIfNeeded: key.rawValue))
     case .retry(let viewer, _): EventMark(34, "retry", target: viewer.slot)
     }
   }
@@ -109,7 +119,7 @@ enum SiteEvent: PartitionEvent {
   /// Whether another place has a part in it: a tier above, or the site that a viewer comes from.
   var comesFromElsewhere: Bool {
     switch self {
-    case .response, .askAgain, .moved, .timesOut: true
+    case .response, .reachesBackhaul, .backhaulSent, .askAgain, .moved, .timesOut, .lockExpires: true
     default: false
     }
   }

@@ -2,7 +2,7 @@ import CDNModel
 import Scenarios
 import SimEngine
 
-/// One number for each link on the way from a place to the origin, the nearest first.
+/// One number for each link on the way from a place to the origin, the nearest first; the last is for the backhaul.
 typealias ByHop = SIMD4<Double>
 
 /// The tier that had the last sample of a file when a visit requested it.
@@ -27,13 +27,19 @@ final class FetchRoute: @unchecked Sendable {
     /// The first segment for which this does not hold.
     var end: Int32 = 0
 
-    var crossed: ByHop { ByHop(Double(hops & 1), Double(hops >> 1 & 1), Double(hops >> 2 & 1), 0) }
+    var crossed: ByHop { ByHop(Double(hops & 1), Double(hops >> 1 & 1), Double(hops >> 2 & 1), Double(hops >> 3 & 1)) }
   }
 
   /// The place's own cache, then those above it.
   let caches: [CacheContent]
   /// The link of each hop, as an index into the middle tiers and the origin.
   let links: [Int]
+  /// The index of its backhaul, which comes behind the other links; `nil` if that is unlimited.
+  let backhaul: Int?
+  /// All of these, each with its place in a `ByHop`.
+  let hops: [(lane: Int, link: Int)]
+  let prefetchDepth: Int
+  private static let backhaulLane = 3
   let catalog: Catalog
   let sample: SegmentSample
   /// The time to the first byte from each tier, in seconds.
@@ -50,10 +56,13 @@ final class FetchRoute: @unchecked Sendable {
   /// The furthest segment that visits have requested of each file of a premiere.
   private var premiereFronts = SegmentTable<Int>()
 
-  init(place: Int, in hierarchy: CacheHierarchy, of plan: WorldPlan) {
+  init(place: Int, backhaul: Int?, in hierarchy: CacheHierarchy, of plan: WorldPlan) {
     let middle = hierarchy.middle
     caches = Array(sequence(first: hierarchy.edges[place], next: \.parent))
     links = caches.map { cache in middle.firstIndex { $0 === cache.parent } ?? middle.count }
+    self.backhaul = backhaul
+    hops = links.enumerated().map { ($0, $1) } + (backhaul.map { [(Self.backhaulLane, $0)] } ?? [])
+    prefetchDepth = plan.topology.sites.contains(place) ? plan.scenario.cdn.edge.prefetch : 0
     catalog = caches[0].catalog
     sample = caches[0].sample
     let numbers = [place] + links.dropLast().map { plan.topology.middle[$0] }
@@ -64,6 +73,11 @@ final class FetchRoute: @unchecked Sendable {
     latencies[caches.count] += plan.scenario.cdn.origin.service.seconds
   }
 
+  /// Live segments are not looked up: a cache fetches each of them once.
+  func isLive(_ run: VisitRun) -> Bool { run.next.title >= catalog.firstLiveTitle }
+
+  func crosses(_ link: Int) -> Bool { hops.contains { $0.link == link } }
+
   /// Whether segments from a source are slow or fail in this window.
   func hinders(_ source: Source) -> Bool { source.hops & shortHops != 0 || originFails && source.needsOrigin }
 
@@ -73,7 +87,7 @@ final class FetchRoute: @unchecked Sendable {
     let isBehind = standIn.isWhole ? !sample.isProbed(key) : standIn.segment < key.segment
     if !isBehind, !standIn.isWhole { end = standIn.segment + 1 }
     if key.segment < caches[0].servers.prefixSegments { end = min(end, caches[0].servers.prefixSegments) }
-    let missedTiers = isBehind && Int(last.file) == key.representation ? Int(last.tier) : 0
+    let missedTiers = isBehind && !caches[0].looksUpOwnKeys && Int(last.file) == key.representation ? Int(last.tier) : 0
     // The crowd of a premiere finds what its first viewers have fetched, unless these get nothing.
     var followsCrowd = key.title >= catalog.regularCount
     if followsCrowd, originFails {
@@ -84,17 +98,17 @@ final class FetchRoute: @unchecked Sendable {
     // While the origin answers, a vendor's hits are drawn request by request. A lookup draws by the segment alone, so
     // that a slowed visit finds the misses for which it was taken over.
     let vendor = caches[0].originOutages.contains { $0.contains(now) } ? nil : caches[0].providerContent
-    // The same holds for a request that spills over to another server, which is drawn by its time.
-    let maySpill = shortHops != 0 && caches[0].servers.count > 1
-    let lookupTime = maySpill ? windowStart + .nanoseconds(Int64(key.segment)) : now
-    if vendor != nil || maySpill { end = key.segment + 1 }
+    // The same holds for a request that spills over to another server or has a key of its own, which is drawn by its time.
+    let isDrawn = shortHops != 0 && (caches[0].servers.count > 1 || caches[0].controls.sessionKeyShare > 0)
+    let lookupTime = isDrawn ? windowStart + .nanoseconds(Int64(key.segment)) : now
+    if vendor != nil || isDrawn || caches[0].looksUpEachSegment { end = key.segment + 1 }
     var source = Source(end: Int32(clamping: end))
     if vendor?.hits(key, at: .distantFuture) == true { return source }
     var needsBytes = true
     for tier in caches.indices.dropFirst(vendor == nil ? 0 : 1) {
       let cache = caches[tier]
       guard tier == 0 || cache.isUp else { continue }
-      if needsBytes, tier > 0 { (source.tier, source.hops) = (UInt8(tier), source.hops | 1 << UInt8(tier - 1)) }
+      if needsBytes, tier > 0 { (source.tier, source.hops) = (UInt8(tier), source.hops | Self.bits(ofHop: tier - 1)) }
       let mayHold = tier >= missedTiers && cache.isUp(serverOf: standIn)
       switch mayHold ? CacheSource(cache.peek(key, standIn: standIn, at: lookupTime)) : .fetch {
       case .memory, .disk: return source
@@ -104,10 +118,15 @@ final class FetchRoute: @unchecked Sendable {
         needsBytes = false
       }
     }
-    if needsBytes { (source.tier, source.hops) = (UInt8(caches.count), source.hops | 1 << UInt8(caches.count - 1)) }
+    if needsBytes {
+      (source.tier, source.hops) = (UInt8(caches.count), source.hops | Self.bits(ofHop: caches.count - 1))
+    }
     source.needsOrigin = true
     return source
   }
+
+  /// Whatever crosses a hop also crosses the backhaul.
+  private static func bits(ofHop hop: Int) -> UInt8 { 1 << UInt8(hop) | 1 << UInt8(backhaulLane) }
 
   /// What some successive requests find at the last sample of their file; `nil` if they do not include it.
   func lastSample(from key: SegmentKey, count: Int, entersFile: Bool, at now: SimTime) -> LastSample? {

@@ -12,18 +12,20 @@ struct LoggedVisits: Sendable {
   private(set) var premieres = VisitRequests()
   private(set) var totals = VisitTotals()
   private(set) var deliveredSegments: Int64 = 0
+  private(set) var liveDelivered = Transfers()
   private(set) var codecBytes: [Int64]
   /// The live objects that no visit had requested here before.
   private(set) var newLiveObjects: [SegmentKey] = []
 
   init(
     _ batch: VisitBatch, in window: Range<SimTime>, for predictor: CachePredictor, live: LiveVisits?,
-    fetched: inout FetchedLiveObjects
+    fetched: inout SegmentRanges
   ) {
     var log = VisitLog(from: window.lowerBound, ends: [window.upperBound], predictor.sample, withSessions: false)
     if predictor.prefetchDepth > 0 { log.prefetch = (predictor.prefetchDepth, predictor.catalog) }
     let (firstPremiere, firstLiveTitle) = (predictor.firstPremiere, predictor.catalog.firstLiveTitle)
     var newObjects: [SegmentKey] = []
+    var liveDelivered = Transfers()
     var refused: [LoggedRequest] = []
     let steady = batch.steady.transfers
     var totals = VisitTotals(all: steady, regularBytes: steady.bytes, deliveredBytes: steady.bytes)
@@ -35,8 +37,12 @@ struct LoggedVisits: Sendable {
         var run: VisitRun { runs[index] }
         if run.next.title >= firstLiveTitle, let live {
           totals.add(Int64(run.count), ofLive: run, live)
-          let (first, perSegment) = live.objects(of: run)
-          fetched.request(run.count * perSegment, from: first) { newObjects += (0..<$1).map($0.advanced) }
+          if !run.isAbandoned {
+            liveDelivered.add(Transfers(segments: Int64(run.count) * Int64(run.weight), bytes: run.bytes))
+          }
+          live.forEachStretch(of: run) { first, count in
+            fetched.request(count, from: first) { newObjects += (0..<$1).map($0.advanced) }
+          }
         } else if run.isRefused {
           if predictor.sample.contains(run.next) {
             refused += [.awaitedDemand, .cancellation].map {
@@ -61,6 +67,7 @@ struct LoggedVisits: Sendable {
     self.premieres = premieres
     entries = log.entries
     self.refused = refused
+    self.liveDelivered = liveDelivered
     newLiveObjects = newObjects.sorted()
     deliveredSegments = Int64(delivered)
     codecBytes = predictor.catalog.codecRates.indices.map { bytesByCodec[$0] }

@@ -15,6 +15,7 @@ final class PlatformVisits {
   private var isDrawn = false
   /// Of the middle tiers, then of the origin.
   private var loads: [(counted: CountedLoad, link: CapacitySchedule)]
+  private var backhaulLoads: [(counted: CountedLoad, cache: CacheContent, capacity: BitRate)]
   /// The providers whose viewers the origin serves, over its own link.
   private let atOrigin: [EdgeSite]
   /// The bytes that the caches have fetched from the origin so far, and their recent rate in bit/s.
@@ -40,10 +41,13 @@ final class PlatformVisits {
       capacities: platform.upstreamLinks, playing: sample, jobs: options.jobs)
     let counted = CountedLoad(sampleRate: platform.caches.edges[0].sample.rate)
     loads = platform.upstreamLinks.map { (counted, $0) }
+    backhaulLoads = sites.compactMap { site in site.state.backhaul.map { (counted, site.state.node.cache, $0.capacity) }
+    }
     atOrigin = zip(platform.providers, platform.scenario.providerPoints).filter(\.1.isOrigin).map(\.0)
     // Otherwise windows, routes or start-ups may depend on the players.
     guard sample.sampledSites == platform.sites.count, platform.handover == nil, platform.scenario.detours.isEmpty,
       platform.scenario.faults(of: OriginLinkFailure.self).isEmpty,
+      LiveTrouble(platform.scenario, pattern: platform.plan.pattern).periods.isEmpty,
       let shared = platform.sharedVisits
     else { return }
     let conditions = SharedVisits.Conditions(
@@ -69,11 +73,12 @@ final class PlatformVisits {
   /// Begins a window.
   ///
   /// Where viewers move or may be slowed, the visits of all sites are drawn now; otherwise each site draws its own.
-  func begin(_ window: Range<SimTime>) {
+  func begin(_ window: Range<SimTime>, mode: WindowMode) {
     let (steering, now) = (platform.steering, window.lowerBound)
     upstream.watch(window)
-    if upstream.isActive, now > .zero {
-      for (place, site) in sites.enumerated() where upstream.watches(place) {
+    let followsLivePlayers = mode == .exact && platform.scenario.hasLiveViewers
+    if upstream.isActive && now > .zero || followsLivePlayers {
+      for (place, site) in sites.enumerated() where upstream.watches(place) || followsLivePlayers {
         guard site.state.visits?.replayed == nil else { return platform.needsOwnVisits = true }
         site.state.visits?.stopSharing()
       }
@@ -81,13 +86,14 @@ final class PlatformVisits {
     let failingOver = steering.placesInFailover(at: now)
     places = sites.indices.map { place in
       var schedule = sites[place].state.windows?.capacitySchedule
-      let mayBeCalm = steering.board == nil && !failingOver.contains(place) && !upstream.watches(place)
+      let mayBeCalm = steering.board == nil && !failingOver.contains(place) && !upstream.needsAllRuns(at: place)
       let capacity = mayBeCalm ? schedule?.leastCapacity(in: window) ?? 0 : 0
       let course = steering.board?.course(ofSite: place, madeAt: now)
       return PlaceState(
         isLost: steering.isLost(place, at: now), isLinkFull: sites[place].state.vacancies.isLinkFull,
         isCalm: sites[place].state.visits?.link.hasHeadroom(at: capacity) == true,
         leavingShare: sites[place].state.visits?.link.leavingShare ?? 0,
+        missingLiveShare: steering.isLost(place, at: now) ? nil : sites[place].state.visits?.missingLiveShare,
         course: course?.movingShare ?? 0 > 0 ? course : nil)
     }
     isDrawn = steering.movesViewers || upstream.isActive
@@ -130,6 +136,20 @@ final class PlatformVisits {
     }
   }
 
+  /// Lets the live visits of an exact window follow the players, whose fetches were not predicted.
+  func followLivePlayers(in window: Range<SimTime>) {
+    guard platform.scenario.hasLiveViewers else { return }
+    var all = LiveCensus()
+    let working = zip(sites, places).filter { !$1.isLost }.compactMap { site, _ in
+      site.state.visits.map { (visits: $0, players: $0.liveCensus(at: site.state)) }
+    }
+    for (visits, players) in working { all.add(players, times: visits.weights.current) }
+    let areMany = working.reduce(0) { $0 + $1.players.seats } >= Double(ViewerSample.leastPlayers)
+    for (visits, players) in working where all.seats > 0 {
+      visits.follow(live: players.pooled(with: all), areMany: areMany, in: window)
+    }
+  }
+
   /// Ends a window whose logs the caches have consumed.
   func end(_ window: Range<SimTime>) {
     for (site, place) in zip(sites, places) { site.state.visits?.follow(site.state.audience, isLost: place.isLost) }
@@ -144,6 +164,12 @@ final class PlatformVisits {
           at: window.upperBound, samples: tally.requests - tally[.unsent],
           bytes: Double(tally.requestedBytes - tally[.unsentBytes]) * rate, possibleBytes: possible))
     }
+    for (index, (_, cache, capacity)) in backhaulLoads.enumerated() {
+      backhaulLoads[index].counted.add(
+        CountedLoad.Totals(
+          at: window.upperBound, samples: cache.tally[.fetched], bytes: cache.upstreamBytes,
+          possibleBytes: capacity.bitsPerSecond / 8 * window.upperBound.seconds))
+    }
     let ofViewers = atOrigin.reduce(0) { $0 + Double($1.state.node.cache.tally[.fetchedBytes]) * rate }
     let bytes = loads[loads.count - 1].counted.totals.bytes - ofViewers
     let memory = min(Self.memoryS, window.lowerBound.seconds)
@@ -155,6 +181,7 @@ final class PlatformVisits {
     if upstream.fitsRates { return upstream.isOverrun }
     let slowsCaches = atOrigin.isEmpty || cacheFetches.rate > Self.mostCacheFetches * originCapacity
     return loads.dropLast(slowsCaches ? 0 : 1).contains(where: \.counted.isFull)
+      || backhaulLoads.contains(where: \.counted.isFull)
   }
 
   /// The reads of the origin's object store that the visits have caused in a window, in time order.

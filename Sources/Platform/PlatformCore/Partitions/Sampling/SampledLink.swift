@@ -12,6 +12,8 @@ struct SampledLink {
     /// The link's lowest capacity in bit/s, and the bytes that it can carry.
     let leastCapacity: Double
     let possibleBytes: Double
+    /// Whether the live visits follow their own players, so that only a full link says anything about the others.
+    var followsLivePlayers = false
   }
 
   /// The downloads that players have completed, and those that they have given up for a lower quality.
@@ -148,7 +150,8 @@ struct SampledLink {
     // On a small link, players are also held back at a lower utilisation; that shows once it exceeds chance.
     let chance = (rate / Double(max(1, demand.visits.present))).squareRoot()
     let isLimiting =
-      use.ofPart > Self.limitingFrom || liveShare > Self.burstyFrom || recent.played < (1 - chance) * recent.wanted
+      use.ofPart > Self.limitingFrom
+      || !demand.followsLivePlayers && (liveShare > Self.burstyFrom || recent.played < (1 - chance) * recent.wanted)
     if isLimiting, recent.wanted > 0, recent.possible > 0 {
       // The first holds while the demand rises, and the second while it falls.
       allowed = min(allowed, recent.played * max(wanted / recent.wanted, possible / recent.possible))

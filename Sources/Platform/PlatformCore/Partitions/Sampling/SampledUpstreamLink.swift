@@ -1,6 +1,6 @@
 import SimEngine
 
-/// The link of a regional cache, the shield or the origin in a run with visits: its load, and the rate of its fetches.
+/// A backhaul, or the link of a regional cache, the shield or the origin, in a run with visits: its load, and the rate of its fetches.
 ///
 /// Under max-min sharing all fetches on a full link have the same rate, which is steady while many are in flight.
 struct SampledUpstreamLink {
@@ -14,6 +14,12 @@ struct SampledUpstreamLink {
   /// What it can carry in this window, and what fills and premieres take of that.
   private(set) var possibleBytes = 0.0
   var fixedBytes = 0.0
+  /// What live segments take of it, and on a backhaul the rate that the fill wants, in bit/s.
+  private(set) var liveBytes = 0.0
+  var fillRate = 0.0
+  /// The live bytes that have crossed it so far, and their recent rate in bytes per second.
+  private var live = (total: 0.0, rate: 0.0)
+  private var seconds = 0.0
   /// The bytes that the caches count for each byte that lookups predict, which know nothing of shared fetches.
   private(set) var correction = 1.0
   private var countedBytes = 0.0
@@ -23,6 +29,8 @@ struct SampledUpstreamLink {
   /// The samples over which the correction is averaged, and the seconds over which the load is.
   private static let memory = (samples: 600.0, seconds: 20.0)
   private static let corrections = 0.05...4.0
+  /// Live fetches share a full link with the others, and so never take all of it.
+  private static let largestLiveShare = 0.8
   /// Nobody can watch at a lower rate, in bit/s.
   private static let lowestRate = 1e3
   /// The search for a rate: its first trial and step, the error in the bytes that ends it, and its most steps.
@@ -31,23 +39,33 @@ struct SampledUpstreamLink {
   init(_ schedule: CapacitySchedule, ampleRate: Double) { (self.schedule, self.ampleRate) = (schedule, ampleRate) }
 
   /// The load that the last windows suggest for the next, in bytes per second.
-  var expectedLoad: Double { load.mean + 2 * load.rise }
+  var expectedLoad: Double { load.mean + 2 * load.rise + live.rate }
 
   /// The predicted bytes of viewers that fit into this window.
-  var availableBytes: Double { max(0, possibleBytes - fixedBytes) / correction }
+  var availableBytes: Double { max(0, possibleBytes - fixedBytes - liveBytes) / correction }
+
+  /// The same for a fill that gets no more than any other fetch on the backhaul.
+  func fillBytes(at rate: Double) -> Double { min(fillRate, rate) / 8 * seconds / correction }
 
   mutating func begin(_ window: Range<SimTime>) {
     (possibleBytes, fixedBytes) = (schedule.possibleBytes(in: window), 0)
+    seconds = window.seconds
+    liveBytes = min(live.rate * seconds, Self.largestLiveShare * possibleBytes)
   }
 
   /// - Parameters:
   ///   - total: the bytes that the caches have counted on the link so far.
+  ///   - liveTotal: the same for live segments.
+  ///   - listed: the bytes of this window without a sampling error, if the caches below list their fetches.
   ///   - predicted: those of the viewers in this window, if they were looked up.
   ///   - sampleBytes: the bytes that one sample stands for.
-  mutating func end(_ window: Range<SimTime>, total: Double, predicted: Double?, sampleBytes: Double) {
-    let (bytes, memory) = (total - countedBytes, min(Self.memory.seconds, window.lowerBound.seconds))
+  mutating func end(
+    _ window: Range<SimTime>, total: Double, liveTotal: Double, listed: Double?, predicted: Double?, sampleBytes: Double
+  ) {
+    let (bytes, memory) = (listed ?? total - countedBytes, min(Self.memory.seconds, window.lowerBound.seconds))
     let mean = (bytes + load.mean * memory) / (window.seconds + memory)
     (countedBytes, load) = (total, (mean, memory > 0 ? max(0, mean - load.mean) : 0))
+    live = (liveTotal, (liveTotal - live.total + live.rate * memory) / (window.seconds + memory))
     guard let predicted else { return }
     correction += (bytes - fixedBytes - correction * predicted) / (predicted + Self.memory.samples * sampleBytes)
     correction = min(Self.corrections.upperBound, max(Self.corrections.lowerBound, correction))
@@ -62,7 +80,7 @@ struct SampledUpstreamLink {
     var above = below
     var factor = Self.search.firstFactor
     for _ in 0..<Self.search.steps {
-      let excess = DeterministicMath.log(max(1, bytesAt(rate)) / max(1, availableBytes))
+      let excess = DeterministicMath.log(max(1, bytesAt(rate) + fillBytes(at: rate)) / max(1, availableBytes))
       if excess <= 0, rate >= ampleRate { return nil }
       if abs(excess) <= Self.search.tolerance || excess > 0 && rate <= Self.lowestRate { break }
       if excess > 0 { above = (rate, excess) } else { below = (rate, excess) }

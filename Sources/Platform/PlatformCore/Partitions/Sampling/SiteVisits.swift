@@ -1,5 +1,6 @@
 import CDNModel
 import NetModel
+import PlayerModel
 import SimEngine
 
 /// The visits at a site or a provider at which a sample of the viewers is played, and what they have counted.
@@ -31,13 +32,24 @@ final class SiteVisits {
   var routes: [FetchRoute] = []
   /// The bytes of premieres that the cache has fetched for the visits of the last window.
   private(set) var premiereBytes = 0.0
+  /// The live part of the bytes that they got in it.
+  private(set) var liveBytes: Int64 = 0
+  /// The segments that they have requested in this window, while the cache lists its fetches.
+  var requested: [(first: SegmentKey, count: Int)] = []
   /// The windows of another run that take the place of its own, and the windows so far if they are kept for one.
   var replayed: ArraySlice<LoggedVisits>?
   var recorded: [LoggedVisits]?
   private(set) var link: SampledLink
   private let profile: PlayerProfile
   private let live: LiveVisits?
-  private var fetchedLive = FetchedLiveObjects()
+  private var fetchedLive = SegmentRanges()
+  /// If the last window was exact: its live players, whether they were many, and its length and its live visits.
+  private var followed: (players: LiveCensus, areMany: Bool, length: SimDuration, seats: Int)?
+  var missingLiveShare: Double? { followed?.players.vacantShare }
+  /// The present window if it is exact: what the live visits were counted for, and the totals at its start.
+  private var exactWindow: (logged: LoggedVisits, players: LiveCensus.Traffic, fetched: Transfers)?
+  /// The live players who have given up, and those among them whom only the live visits have followed.
+  private var liveDepartures = (all: Int64(0), followed: Int64(0))
   private var totals: Totals
   /// The totals at each snapshot of the site.
   private var snapshots: [Totals] = []
@@ -85,10 +97,11 @@ final class SiteVisits {
     guard var batch = drawn.popLast() ?? known?.batch, let windows = site.windows,
       var predictor = site.requests.predictor.take()
     else { preconditionFailure("visits are drawn for every window of fast mode") }
+    let isExact = site.audience.live?.isInExactWindow == true
     var schedule = windows.capacitySchedule
     let demand = SampledLink.Demand(
       seconds: window.seconds, visits: batch.audience, leastCapacity: windows.leastCapacity.bitsPerSecond,
-      possibleBytes: schedule.possibleBytes(in: window))
+      possibleBytes: schedule.possibleBytes(in: window), followsLivePlayers: isExact)
     let allowed = link.begin(demand, playersWeight: { site.audience.weight })
     if case let played = link.downloads, allowed != nil || played.live.abandoned > 0 {
       // Runs still sleep in the first window of a link that fills unforeseen. Their excess counts for the next one.
@@ -98,6 +111,12 @@ final class SiteVisits {
         &batch.runs, from: wanted, to: (allowed ?? all) * (wanted / all),
         abandonedShare: played.onDemand.abandonedShare,
         live: played.live)
+    }
+    if site.node.cache.fetchedSegments != nil {
+      requested = batch.runs.filter { !$0.isRefused }.map { run in
+        let left = profile.catalog.segments(ofTitle: run.next.title) - run.next.segment
+        return (run.next, min(left, run.count + predictor.prefetchDepth))
+      }
     }
     var logged = known ?? LoggedVisits(batch, in: window, for: predictor, live: live, fetched: &fetchedLive)
     let route = routes[site.index]
@@ -122,9 +141,55 @@ final class SiteVisits {
       batch.wanted, times: Double(logged.totals.deliveredBytes) / Double(max(1, batch.audience.wantedBytes)))
     totals.codecBytes.add(logged.codecBytes)
     totals.active = logged.batch.audience.active
+    liveBytes = logged.liveDelivered.bytes
+    followed = nil
+    exactWindow = isExact ? (logged, site.liveTraffic, totals.requests.liveFetches) : nil
     if recorded != nil {
       logged.compact()
       recorded?.append(logged)
+    }
+  }
+
+  var liveFetchedBytes: Int64 { totals.requests.liveFetches.bytes }
+
+  /// A live object that the visits have requested in an exact window has arrived.
+  func countLiveFetch(bytes: Int64) { totals.requests.liveFetches.add(Transfers(segments: 1, bytes: bytes)) }
+
+  /// The chance that any visit requests a segment in the file of a channel, to judge by the players of the last window.
+  func chanceOfRequest(in file: SegmentKey) -> Double {
+    guard let followed, followed.areMany, let segment = live?.programme.stream(ofTitle: file.title).segmentDuration,
+      followed.length >= segment
+    else { return 1 }
+    let requests = followed.players.requestsPerSeat(from: file, profile.catalog) * Double(followed.seats)
+    return 1 - DeterministicMath.exp(-requests * (segment / followed.length))
+  }
+
+  /// The live players of the exact window that ends.
+  func liveCensus(at site: borrowing EdgeSiteState) -> LiveCensus {
+    exactWindow.map { site.liveCensus(since: $0.players) } ?? LiveCensus()
+  }
+
+  /// Replaces the traffic that the live visits would have had in a calm window by that of the players.
+  func follow(live players: LiveCensus, areMany: Bool, in window: Range<SimTime>) {
+    guard let (logged, _, fetchedBefore) = exactWindow else { return }
+    followed = (players, areMany, window.upperBound - window.lowerBound, logged.batch.audience.liveSeats)
+    var traffic = players.traffic(ofSeats: logged.batch.audience.liveSeats)
+    let fetched = totals.requests.liveFetches - fetchedBefore
+    traffic.requested.segments = max(traffic.requested.segments, fetched.segments)
+    traffic.requested.bytes = max(traffic.requested.bytes, fetched.bytes)
+    let change = traffic - LiveCensus.Traffic(requested: logged.totals.live, delivered: logged.liveDelivered)
+    totals.requests.live.add(change.requested)
+    totals.deliveredSegments += change.delivered.segments
+    let bytes = change.delivered.bytes
+    totals.requests.deliveredBytes += bytes
+    if case let wanted = logged.batch.wanted, logged.totals.deliveredBytes > 0, wanted.total > 0 {
+      totals.delivered.add(wanted, times: Double(bytes) / wanted.total)
+    } else {
+      totals.delivered.add(bytes, home: logged.batch.place, at: logged.batch.place)
+    }
+    let all = Double(logged.codecBytes.reduce(0, +))
+    for (codec, own) in logged.codecBytes.enumerated() {
+      totals.codecBytes[codec] += all > 0 ? Int64(Double(bytes) * Double(own) / all) : codec == 0 ? bytes : 0
     }
   }
 
@@ -136,6 +201,8 @@ final class SiteVisits {
     abandoned = (own.abandonedBytes, abandonedByVisits(besides: own.abandonedBytes))
     weights.observe(homes: players.homes)
     link.rate = weights.current
+    if followed != nil { liveDepartures.followed += own.live.gaveUp - liveDepartures.all }
+    liveDepartures.all = own.live.gaveUp
     link.end(
       SampledLink.Players(
         carriedBytes: own.carriedBytes, deliveredBytes: own.segmentBytes,
@@ -145,7 +212,8 @@ final class SiteVisits {
         live: .init(
           completed: Double(own.live.segments), abandoned: Double(own.live.abandoned),
           abandonedBytes: Double(own.live.abandonedSegmentBytes)),
-        gaveUp: own.lostAtStartup + own.lostInStall + own.lostAfterJump, steeredAway: own.steeredAway),
+        gaveUp: own.lostAtStartup + own.lostInStall + own.lostAfterJump - liveDepartures.followed,
+        steeredAway: own.steeredAway),
       present: players.viewers.count, isLost: isLost)
   }
 
@@ -203,7 +271,7 @@ final class SiteVisits {
       all.requests = own.requests + visits.requests.all.segments + visits.requests.live.segments
       all.live.requests = own.live.requests + visits.requests.live.segments
       all.live.fetches = own.live.fetches + visits.requests.liveFetches.segments
-      all.live.manifestFetches = own.live.manifestFetches
+      all.live.manifestFetches = own.live.manifestFetches + scaled.live.personalManifests - own.live.personalManifests
       all.segments = own.segments + visits.deliveredSegments
       all.segmentBytes = own.segmentBytes + visits.requests.deliveredBytes
       all.carriedBytes = visits.carriedBytes

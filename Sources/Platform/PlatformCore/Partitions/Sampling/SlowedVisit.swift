@@ -66,6 +66,8 @@ struct SlowedVisit {
   private var orphan = (bytes: 0.0, source: FetchRoute.Source(), since: SimTime.zero)
   /// The request that would continue the last one.
   private var following: SegmentKey?
+  /// With prefetching: the last request, the requests before it in the same file, and how long ago its fetch began, in seconds.
+  private var prefetch = (at: SimTime.zero, requests: 0, leadS: 0.0)
   private var smallFiles = SmallFiles()
   private var failures = (errors: HTTPErrorCounts(), audio: 0, timeouts: 0)
   private var excluded: ExcludedRenditions?
@@ -169,12 +171,14 @@ struct SlowedVisit {
       (following, failures) = (key.advanced(by: 1), (HTTPErrorCounts(), 0, 0))
       requests.add(key, bytes: bytes, entersFile: entersFile, transferTime: transferTime, at: now)
       requests.started += source.crossed * Double(bytes)
+      if route.prefetchDepth > 0 { notePrefetch(depth: route.prefetchDepth, entersFile: entersFile) }
       if source.hops == 0 {
         smallFiles.markLoaded(ofQuality: quality)
         servedAt = next
         download(settings, title, &requests)
       } else {
         beginFetch(on: route, settings, title)
+        if prefetch.leadS > 0 { takePrefetched(on: route, &requests) }
       }
     }
   }
@@ -205,6 +209,22 @@ struct SlowedVisit {
     seen.receivedBytes = 0
     let from = max(seen.firstByteAt, player.buffer.dryTime.map { $0 - watchedLevel } ?? .zero)
     if let check = player.nextLook(at: seen, after: from, title: title) { checkAt = check - roundTrip }
+  }
+
+  /// The fetch of a segment began with the request for the one `depth` before it, or with the first one of its file.
+  private mutating func notePrefetch(depth: Int, entersFile: Bool) {
+    let kept = prefetch.requests < depth ? 1 : 1 - 1 / Double(depth)
+    prefetch =
+      entersFile ? (next, 0, 0) : (next, prefetch.requests + 1, prefetch.leadS * kept + (next - prefetch.at).seconds)
+  }
+
+  /// Counts what has arrived of the present fetch before its request.
+  private mutating func takePrefetched(on route: FetchRoute, _ requests: inout SlowedRequests) {
+    let load = source.crossed * Double(bytes)
+    // The last byte is left to `continueFetch`, which ends the fetch.
+    let share = min(1 - 1 / Double(max(1, bytes)), prefetch.leadS / max(1e-9, (load * route.secondsPerByte).max()))
+    requests.carried += load * share
+    unfetched = 1 - share
   }
 
   /// The player checks a segment that is still being fetched, and may abandon it.

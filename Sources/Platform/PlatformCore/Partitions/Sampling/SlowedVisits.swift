@@ -27,7 +27,7 @@ final class SlowedVisits: @unchecked Sendable {
   var places: [Int] { site.drawn.map(\.place) }
 
   private func count(_ bytes: ByHop, at place: Int) {
-    for (hop, link) in routes[place].links.enumerated() { fetchedBytes[link] += bytes[hop] * weight }
+    for (hop, link) in routes[place].hops { fetchedBytes[link] += bytes[hop] * weight }
   }
 
   /// Finds the drawn runs that miss at watched places, and where the slowed visits are served now.
@@ -37,7 +37,7 @@ final class SlowedVisits: @unchecked Sendable {
     for (index, batch) in site.drawn.enumerated() where routes[batch.place].isWatched {
       let route = routes[batch.place]
       var sum = ByHop.zero
-      for run in batch.runs {
+      for run in batch.runs where !route.isLive(run) {
         let (slot, end) = (Int(run.session.slot), run.next.segment + run.count)
         let time = max(now, run.time(ofSegment: 0))
         var segment = run.next.segment
@@ -80,7 +80,8 @@ final class SlowedVisits: @unchecked Sendable {
       // A viewer who hits can switch down into a rendition that misses, and may not come back from there.
       var dips: [Int: SegmentKey] = [:]
       for run in site.drawn[index].runs where route.shortHops != 0 && positions[Int(run.session.slot)] < 0 {
-        guard !run.isAbandoned, let dip = site.sessions.dip(in: run), route.hinders(route.source(of: dip, at: now))
+        guard !run.isAbandoned, !route.isLive(run), let dip = site.sessions.dip(in: run),
+          route.hinders(route.source(of: dip, at: now))
         else { continue }
         dips[Int(run.session.slot)] = dip
         positions[Int(run.session.slot)] = Int32(firstRuns.count)

@@ -1,3 +1,4 @@
+import CDNModel
 import SimEngine
 
 /// What visits add to the counters of a site or a provider, as running totals.
@@ -21,6 +22,8 @@ struct VisitAudience {
   var weight = 0.0
   /// Those among them who watch live.
   var live = 0
+  /// The live viewers at the end, with those who have given up and are not replaced yet.
+  var liveSeats = 0
   /// Of these, those who gave up as they would on an ample link, and those who are still there at the end.
   var gaveUp = 0
   var active = 0
@@ -35,6 +38,7 @@ struct VisitAudience {
     present += other.present
     weight += other.weight
     live += other.live
+    liveSeats += other.liveSeats
     gaveUp += other.gaveUp
     active += other.active
     displaced += other.displaced
@@ -57,6 +61,11 @@ struct VisitBatch {
   /// `audience.wantedBytes` by the home of the visits.
   var wanted = HomeBytes()
 
+  /// The part of the wanted bytes that is for the last titles of the catalog.
+  func wantedBytes(ofTitlesFrom first: Int) -> Int64 {
+    runs.reduce(0) { $0 + ($1.next.title >= first && !$1.isAbandoned ? $1.bytes : 0) }
+  }
+
   /// Adds the batch of another site for the same place.
   mutating func add(_ other: VisitBatch) {
     runs += other.runs
@@ -76,11 +85,13 @@ struct PlaceState {
   var isCalm = false
   /// The share of its visits that gives up now, because its players did in the last window.
   var leavingShare = 0.0
+  /// In and after an exact window: the share of its live visits that is missing, because that of the players is.
+  var missingLiveShare: Double?
   /// The steering plan that was just made, if it moves viewers who watch.
   var course: SteeringPlan.Course?
 
   /// Whether live viewers who give up here are not replaced yet.
   var keepsViewersAway: Bool { isLost || isLinkFull }
   /// Whether any of its viewers may have to move or give up.
-  var disturbsViewers: Bool { isLost || leavingShare > 0 || course != nil }
+  var disturbsViewers: Bool { isLost || leavingShare > 0 || missingLiveShare ?? 0 > 0 || course != nil }
 }

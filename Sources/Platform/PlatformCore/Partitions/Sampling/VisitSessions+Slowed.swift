@@ -52,7 +52,7 @@ extension VisitSessions {
   /// Keeps what the runs of a batch find at the last samples of their files.
   mutating func noteLastSamples(of batch: VisitBatch, on route: FetchRoute) {
     for run in batch.runs where !run.isAbandoned && (run.entersFile || run.next.segment + run.count > run.nextSample) {
-      guard
+      guard !route.isLive(run),
         let last = route.lastSample(from: run.next, count: run.count, entersFile: run.entersFile, at: window.lowerBound)
       else { continue }
       wishes[Int(run.session.slot)].lastSample = last

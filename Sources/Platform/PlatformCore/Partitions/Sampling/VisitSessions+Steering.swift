@@ -13,11 +13,17 @@ extension VisitSessions {
     let now = window.lowerBound
     for slot in sessions.indices where sessions[slot].serial != 0 && sessions[slot].leavesAt >= now {
       var session = sessions[slot]
-      if session.isVacant {
-        replaceViewer(in: slot)
+      let missingShare = isLive(session) ? places[Int(session.place)].missingLiveShare : nil
+      // The draw is the same in every window, so a rising share only adds to those who are missing.
+      if let missingShare, steering.draw(session, .givesUp, 1) < missingShare {
+        (sessions[slot].isVacant, sessions[slot].displacedFrom, hasVacancies) = (true, Viewer.stays, true)
         continue
       }
-      let leavingHere = places[Int(session.place)].leavingShare
+      if session.isVacant {
+        replaceViewer(in: slot, atOnce: missingShare != nil)
+        continue
+      }
+      let leavingHere = missingShare == nil ? places[Int(session.place)].leavingShare : 0
       var leaving = leavingHere
       if session.displacedFrom != Viewer.stays, places[Int(session.displacedFrom)].isLost {
         leaving += places[Int(session.displacedFrom)].leavingShare
@@ -56,9 +62,10 @@ extension VisitSessions {
   func isLive(_ session: Session) -> Bool { session.title >= profile.catalog.firstLiveTitle }
 
   /// Lets another viewer take over a vacant session, some time after its place has recovered.
-  private mutating func replaceViewer(in slot: Int) {
+  private mutating func replaceViewer(in slot: Int, atOnce: Bool) {
     var session = sessions[slot]
-    guard !places[Int(session.place)].keepsViewersAway, let arrival = arrivalOfReplacement(of: session) else {
+    let waits = places[Int(session.place)].keepsViewersAway
+    guard let arrival = atOnce ? window.lowerBound : waits ? nil : arrivalOfReplacement(of: session) else {
       return hasVacancies = true
     }
     session.isVacant = false

@@ -206,6 +206,13 @@ struct VisitSessions {
     for slot in others {
       let session = sessions[slot]
       if session.leavesAt < end, !session.awaitsEpisode { free(slot) }
+      if isLive(session), session.leavesAt >= end {
+        if session.place == home {
+          atHome.audience.liveSeats += Int(session.viewers)
+        } else {
+          batches[batch(for: Int(session.place))].audience.liveSeats += Int(session.viewers)
+        }
+      }
       guard session.leavesAt >= start, !session.isVacant else { continue }
       if session.place == home {
         count(session, in: &atHome.audience, &atHome.sessionNs)

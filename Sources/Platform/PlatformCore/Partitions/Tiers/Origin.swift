@@ -41,7 +41,7 @@ struct OriginTier: EgressTier, ~Copyable {
   private var liveSegments: Set<SegmentKey> = []
   /// Requests whose first byte has not been sent.
   private var fetchesWaiting = 0
-  /// Waits that the tiers below did not predict: a store over its rate, live segments slower than they play.
+  /// Waits that the tiers below did not predict: those for a store over its rate.
   private var mispredictions = Mispredictions()
   var mispredictedRequests: Int64 { mispredictions.requests + service.queueing.requests }
   var requests = OriginRequests()
@@ -161,14 +161,7 @@ struct OriginTier: EgressTier, ~Copyable {
       if let live, live.holds(fetch.key) {
         countLive(fetch.key, live)
         isSegment = !live.isManifest(fetch.key)
-        if isSegment {
-          let (stream, transfer) = (live.stream(ofTitle: fetch.key.title), egress.fetchRate.time(for: bytes))
-          leaves = max(found, stream.ready(segment: fetch.key.segment))
-          // Its viewers fall behind, and do not ask for the next segments when they are expected to.
-          if transfer > stream.segmentDuration {
-            mispredictions.add(requests: 1, wait: transfer - stream.segmentDuration)
-          }
-        }
+        if isSegment { leaves = max(found, live.stream(ofTitle: fetch.key.title).ready(segment: fetch.key.segment)) }
       }
       egress.sendPredicted(bytes: bytes, segments: isSegment ? 1 : 0, at: leaves, after: found - fetch.at)
     }

@@ -4,7 +4,10 @@ import Scenarios
 
 extension Topology {
   func sumSharedLinks(in row: inout [LinkTraffic]) {
-    for link in origin + 1..<links.count { row[link].sent = links[link].members.reduce(0) { $0 + row[$1].sent } }
+    for link in origin + 1..<backhauls.lowerBound {
+      row[link].sent = links[link].members.reduce(0) { $0 + row[$1].sent }
+    }
+    for link in backhauls { row[link].sent = row[links[link].number].fetched + row[links[link].number].filled }
   }
 
   /// The sites that send every playlist request to the origin.

@@ -58,11 +58,14 @@ extension CacheContent {
       if isBackground, isBypassable { servedStale[StaleRequest(entry)] = servers.expiry(of: key) }
       guard pending.isEmpty || !pending.join(key, on: server) else {
         guard !key.isWhole, !isBackground else { continue }
-        if controls.coalesces(revalidation: kind == .revalidation) {
+        if controls.coalesces(revalidation: kind == .revalidation), !outwaitsLock(entry) {
           tally[.coalesced] += count
           if entry.isVisit { ofVisits.coalesced += count }
         } else {
-          if entry.kind != .awaitedDemand { upstream.append(LoggedRequest(key, kind, at: entry.at)) }
+          if entry.kind != .awaitedDemand {
+            upstream.append(LoggedRequest(key, kind, at: entry.at, isVisit: entry.isVisit))
+          }
+          if entry.isVisit { ofVisits.upstreamRequests += count }
           if kind == .revalidation {
             tally[.revalidations] += count
             tally[.revalidated] += count
@@ -88,6 +91,12 @@ extension CacheContent {
     }
     if let end { completeFetches(through: end) }
     return upstream
+  }
+
+  /// Whether a request that finds a fetch in flight waits longer than `lock_timeout`, and so makes its own.
+  private func outwaitsLock(_ entry: LoggedRequest) -> Bool {
+    guard let timeout = controls.lockTimeout, let arrival = pending.arrival(of: entry.key) else { return false }
+    return arrival < .distantFuture && arrival - entry.at > timeout
   }
 
   /// Counts the fetch of a request with a cache key of its own, whose copy `lookup` has offered to the policy.

@@ -40,6 +40,14 @@ final class CacheContent: @unchecked Sendable {
   /// What a provider hits; its servers store nothing.
   @exclusivity(unchecked) var providerContent: ProviderContent?
   @exclusivity(unchecked) var fills = FillQueue()
+  /// The rate that the backhaul of a site leaves a fill, in bit/s.
+  var fillLimit = Double.infinity
+  /// `nil` except at a site with several servers and live viewers.
+  var liveServers: LiveServers?
+  /// What a sampled cache has fetched since it was empty, while that is known.
+  @exclusivity(unchecked) var fetchedSegments: FetchedSegments?
+  /// Whether lookups go by each segment's own key, because a miss costs a long wait in this window.
+  @exclusivity(unchecked) var isBehindTrouble = false
   @exclusivity(unchecked) var schedule = CacheSchedule()
   /// Its state at the start of the history, and at the end of each of its days.
   var history: [CacheMark] = []
@@ -164,6 +172,7 @@ final class CacheContent: @unchecked Sendable {
     if keyVariant(of: standIn, at: now) != nil, isUp { return .firstMiss }
     var answer = servers.peek(key, standIn: standIn, findsCause: findsCause, now: now.nanoseconds)
     if answer.isStale, revalidatesInBackground(standIn, at: now) { answer.isStale = false }
+    if looksUpOwnKeys { correct(&answer, for: key) }
     return answer
   }
 
@@ -238,6 +247,9 @@ final class CacheContent: @unchecked Sendable {
     fills.totals = FillTotals()
   }
 
+  /// The bytes that it has fetched on demand and filled, scaled from the sample.
+  var upstreamBytes: Double { Double(tally[.fetchedBytes]) * Double(sample.rate) + Double(fills.totals.bytes) }
+
   /// The broken invariant, if the cache holds more than its disk, or did at the end of a day of the history.
   var overfullDisk: String? {
     let most = history.reduce(servers.residentBytes) { max($0, $1.residentBytes) }
@@ -272,6 +284,7 @@ final class CacheContent: @unchecked Sendable {
     var observation = CacheObservation(residentBytes: servers.residentBytes)
     (observation.fills, observation.history) = (fills.totals + (planner?.totals(at: now) ?? FillTotals()), history)
     observation.hitsByRank = hitsByRank
+    observation.liveServers = liveServers
     observation.version = version
     observation.bypassed = bypassed * Int64(sample.rate)
     observation.keyZoneUse = servers.keyZoneUse

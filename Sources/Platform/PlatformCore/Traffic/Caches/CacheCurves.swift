@@ -16,13 +16,14 @@ struct CacheObservation: Sendable {
   var sent = (segments: Int64(0), bytes: Int64(0))
   /// Whether `counted` is not a count of what the links carried, as in fast mode.
   var isEstimated = false
-  /// Above the edge: the requests that went past it, and the bytes of the windows in which visits filled its link.
+  /// The requests that went past a tier, and the bytes of the windows in which visits filled its link or a backhaul.
   var bypassed: Int64 = 0
   var fullLinkBytes = 0.0
   var residentBytes: Int64 = 0
   var fills = FillTotals()
   /// Bytes asked of each server, where there are several.
   var serverBytes: [Int64] = []
+  var liveServers: LiveServers?
   var history: [CacheMark] = []
   /// Shared by all observations of a cache, and complete at the end of the run.
   var hitsByRank: RankedHits?

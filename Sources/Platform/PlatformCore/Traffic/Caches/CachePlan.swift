@@ -20,6 +20,7 @@ final class CachePlan: @unchecked Sendable {
   private lazy var placement = FileRanking(
     scenario: scenario, catalog: catalog, demand: ArrivalRates(scenario: scenario))
   private var regionalPlacements: [Int: FileRanking] = [:]
+  private lazy var liveFiles = LiveServers.expectedFiles(of: scenario, catalog: catalog)
   /// Only sampled caches need them: whole files fill the records of `SeenSegments` well.
   private lazy var sampleNumbers =
     sample.rate == 1
@@ -81,6 +82,13 @@ final class CachePlan: @unchecked Sendable {
       servers, settings, parent: parent, latency: scenario.backhaulLatency(ofSite: site),
       faults: CacheFaults(scenario: scenario, site: site))
     cache.fills.publications = world.publications
+    if let backhaul = world.backhaul(ofSite: site) {
+      cache.fillLimit = backhaul.bitsPerSecond
+      cache.path.limitFirstHop(to: backhaul)
+    }
+    if settings.servers > 1, scenario.hasLiveViewers {
+      cache.liveServers = LiveServers(liveFiles, on: cache.servers, settings: settings)
+    }
     cache.hitsByRank = RankedHits(world.ranks)
     cache.planner = filling.map(PeriodicPlacement.init)
     if placesDaily {

@@ -74,6 +74,11 @@ struct FetchPath: Sendable {
     originRate = all[caches]
   }
 
+  /// A backhaul lies in series with the link of the next tier.
+  mutating func limitFirstHop(to rate: BitRate) {
+    if caches > 0 { rates[0] = min(rates[0], rate) } else { originRate = min(originRate, rate) }
+  }
+
   /// From sending a fetch or a conditional request until its answer is complete.
   @inline(always)
   func time(_ source: CacheSource, _ key: SegmentKey, bytes: Int64, _ upstream: UpstreamAnswers) -> SimDuration {

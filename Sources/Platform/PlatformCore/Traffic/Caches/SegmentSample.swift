@@ -102,7 +102,7 @@ package struct SegmentSample: Sendable {
 
   private static func highestRate(scenario: Scenario, catalog: Catalog) -> Double {
     if scenario.runsCachesOnly { return highestRates.cachesOnly }
-    guard ViewerSample.rate(of: scenario) > 1, scenario.reasonToPlayEveryone == nil else {
+    guard ViewerSample.rate(of: scenario) > 1, scenario.runsFast else {
       return highestRates.fast
     }
     let requests = ViewerSample.expectedSessions(scenario) * scenario.regularSessionS / catalog.meanSegmentSeconds

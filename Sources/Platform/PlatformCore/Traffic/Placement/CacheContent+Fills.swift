@@ -55,7 +55,7 @@ struct FillTransfer {
 /// The files on their way to a site: one after another, in pieces, at the fill rate.
 ///
 /// They pause while their server or the origin is down, and what is left at the end of the window counts as missed.
-/// A full upstream link does not slow them down.
+/// They share the site's backhaul with its misses, but a full link further upstream does not slow them down.
 /// Room is kept for a title that is not yet published, and its fill begins at publication, even outside the window.
 struct FillQueue {
   fileprivate var files: ArraySlice<FileFill> = []
@@ -75,6 +75,9 @@ struct FillQueue {
   var totals = FillTotals()
   /// The pieces that the owner of the cache has yet to request upstream.
   var transfers: [FillTransfer] = []
+
+  /// The rate at which it wants to fill, in bit/s; 0 while it has nothing to do.
+  var wantedRate: Double { files.isEmpty ? 0 : bitsPerSecond }
 
   /// A server that loses its content needs its unfinished file from the start.
   mutating func discardPieces(on server: Int) {
@@ -196,7 +199,7 @@ extension CacheContent {
     let left = catalog.segments(ofTitle: key.title) - key.segment
     let count = min(left, sample.rate, Self.largestPiece)
     let bytes = count == left ? max(1, file.step.bytes - file.requested.bytes) : catalog.bytes(from: key, count: count)
-    let duration = SimDuration.seconds(min(1e8, Double(bytes) * 8 / fills.bitsPerSecond))
+    let duration = SimDuration.seconds(min(1e8, Double(bytes) * 8 / min(fills.bitsPerSecond, fillLimit)))
     fills.transfers.append(FillTransfer(key: key, count: count, bytes: bytes, at: now, duration: duration))
     fills.files[fills.files.startIndex].requested = (key.segment + count, file.requested.bytes + bytes)
     fills.totals.bytes += bytes

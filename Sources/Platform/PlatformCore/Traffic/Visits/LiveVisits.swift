@@ -39,11 +39,54 @@ final class LiveVisits: Sendable {
     return max(.zero, stream.firstChunkReady(ofSegment: plan.firstSegment) - time)
   }
 
+  /// Delays what the runs of a visit request after a failure of the encoder; returns by how much its end is later.
+  func delayBehindGaps(_ runs: inout [VisitRun], from first: Int) -> SimDuration {
+    guard first < runs.count else { return .zero }
+    let stream = programme.stream(ofTitle: runs[first].next.title)
+    func missing(_ segment: Int) -> SimDuration { stream.missing(before: stream.start(ofSegment: segment)) }
+    let joined = missing(runs[first].next.segment)
+    guard missing(stream.segmentCount - 1) > joined else { return .zero }
+    let whole = Array(runs[first...])
+    runs.removeLast(whole.count)
+    var longest = SimDuration.zero
+    for var run in whole {
+      while run.count > 0 {
+        let (start, delay) = (run.next.segment, missing(run.next.segment) - joined)
+        var part = run
+        part.count = min(
+          run.count, (programme.segmentsAfterGaps(of: run.next.title).first { $0 > start } ?? .max) - start)
+        (part.download.at, part.playback.at) = (run.download.at + delay, run.playback.at + delay)
+        runs.append(part)
+        run.advance(by: part.count)
+        longest = max(longest, delay)
+      }
+    }
+    return longest
+  }
+
   /// The first of the objects that a cache has of a run's segments, and how many there are of each segment.
-  func objects(of run: VisitRun) -> (first: SegmentKey, perSegment: Int) {
-    guard players[Int(run.player)]?.delivery == .parts else { return (run.next, 1) }
-    let part = programme.part(0, of: run.next)
-    return (part, part.title == run.next.title ? 1 : programme.stream(ofTitle: run.next.title).chunksPerSegment)
+  func objects(of run: VisitRun) -> (first: SegmentKey, perSegment: Int) { objects(of: run.next, player: run.player) }
+
+  private func objects(of key: SegmentKey, player: UInt8) -> (first: SegmentKey, perSegment: Int) {
+    guard players[Int(player)]?.delivery == .parts else { return (key, 1) }
+    let part = programme.part(0, of: key)
+    return (part, part.title == key.title ? 1 : programme.stream(ofTitle: key.title).chunksPerSegment)
+  }
+
+  /// Calls `body` with the successive objects that a run requests; in an ad break, each of its viewers has other films.
+  @inline(__always)
+  func forEachStretch(of run: VisitRun, _ body: (_ first: SegmentKey, _ count: Int) -> Void) {
+    guard programme.hasBreak(from: run.next, count: run.count) else {
+      let (first, perSegment) = objects(of: run)
+      return body(first, run.count * perSegment)
+    }
+    for key in (0..<run.count).map(run.next.advanced) {
+      for viewer in 0..<UInt64(run.weight) {
+        let film = programme.film(insteadOf: key, for: StreamKey.mixed(run.session.bits) &+ viewer)
+        let (first, count) = objects(of: film ?? key, player: run.player)
+        body(first, count)
+      }
+    }
   }
 
   /// The manifests or playlists that the player of a run loads for each segment.
@@ -55,34 +98,5 @@ final class LiveVisits: Sendable {
     case .blockingPlaylist: Double(stream.chunksPerSegment)
     case .clock: stream.segmentDuration / player.manifestInterval
     }
-  }
-}
-
-/// The live objects that the visits at a cache have requested, so that each is fetched once.
-struct FetchedLiveObjects: Sendable {
-  /// For each file, in the order of their keys, its requested objects, ascending and without touching.
-  private var files: [(file: SegmentKey, ranges: [Range<Int>])] = []
-
-  /// Older gaps are forgotten.
-  private static let mostRanges = 256
-
-  /// Notes a request for successive objects, and calls `body` with each stretch of them that is new.
-  mutating func request(_ count: Int, from key: SegmentKey, _ body: (_ first: SegmentKey, _ count: Int) -> Void) {
-    guard count > 0 else { return }
-    let file = files.partitioningIndex { $0.file.rawValue >= key.file.rawValue }
-    if file == files.count || files[file].file != key.file { files.insert((key.file, []), at: file) }
-    let wanted = key.segment..<key.segment + count
-    if let last = files[file].ranges.last, last.contains(wanted) { return }
-    let first = files[file].ranges.partitioningIndex { $0.upperBound >= wanted.lowerBound }
-    let end = files[file].ranges.partitioningIndex { $0.lowerBound > wanted.upperBound }
-    var (next, merged) = (wanted.lowerBound, wanted)
-    for known in files[file].ranges[first..<end] {
-      if known.lowerBound > next { body(key.at(next), known.lowerBound - next) }
-      next = max(next, known.upperBound)
-      merged = min(merged.lowerBound, known.lowerBound)..<max(merged.upperBound, known.upperBound)
-    }
-    if next < wanted.upperBound { body(key.at(next), wanted.upperBound - next) }
-    files[file].ranges.replaceSubrange(first..<end, with: CollectionOfOne(merged))
-    if files[file].ranges.count > Self.mostRanges { files[file].ranges.removeFirst() }
   }
 }

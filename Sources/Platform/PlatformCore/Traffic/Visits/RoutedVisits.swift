@@ -57,7 +57,7 @@ final class RoutedVisits: @unchecked Sendable {
   /// The sites whose visits are drawn, their streams, and the number of each site's stream.
   private let drawn: [Int]
   private var streams: [VisitStream] = []
-  private var fetchedLive: [FetchedLiveObjects]
+  private var fetchedLive: [SegmentRanges]
   private let streamOfSite: [Int]
   private var links: [CapacitySchedule]
   private var strandedFor: [SimDuration]
@@ -85,7 +85,7 @@ final class RoutedVisits: @unchecked Sendable {
     withSessions = hierarchies.contains { isHistory ? $0.edges[0].servers.readsVideo : $0.edges[0].countsSessions }
     streamOfSite = sources.compactMap { streamOfSource[$0] }
     links = plan.links(of: sites, inHistory: isHistory)
-    fetchedLive = drawn.map { _ in FetchedLiveObjects() }
+    fetchedLive = drawn.map { _ in SegmentRanges() }
     strandedFor = drawn.map { _ in .zero }
     totals = Array(repeating: Site(windows: windows.ends.count), count: sites.count)
   }
@@ -93,7 +93,7 @@ final class RoutedVisits: @unchecked Sendable {
   /// How far the visits of a site have come in a run without failures.
   struct Progress {
     fileprivate let stream: VisitStream
-    fileprivate let fetchedLive: FetchedLiveObjects
+    fileprivate let fetchedLive: SegmentRanges
   }
 
   /// By site; empty before the first step.

@@ -82,6 +82,7 @@ struct SiteGroups {
       twins[$0] == twins[$1] && !exchanging.contains($0) && !exchanging.contains($1)
         && scenario.cdn.edge.cache(ofSite: $0) == scenario.cdn.edge.cache(ofSite: $1)
         && scenario.edgeBitsPerSecond(ofSite: $0) == scenario.edgeBitsPerSecond(ofSite: $1)
+        && scenario.backhaulBitsPerSecond(ofSite: $0) == scenario.backhaulBitsPerSecond(ofSite: $1)
         && providers($0) == providers($1)
         && scenario.providerShares(ofSite: $0).elementsEqual(scenario.providerShares(ofSite: $1), by: ==)
     }

@@ -43,8 +43,8 @@ package struct ViewerSample: Sendable, Equatable {
     reasons = rates.map { _ in nil }
     groups = ExchangeGroups(sites: rates.count)
     guard nominalRate > 1, !rates.isEmpty else { return }
-    if let reason = scenario.reasonToPlayEveryone {
-      playEveryone(because: reason)
+    guard scenario.runsFast else {
+      playEveryone(because: .exactMode)
       return
     }
     let scenario = scenario.viewers.sampleRate == nil ? scenario.withFirstHourOfLiveEvents : scenario

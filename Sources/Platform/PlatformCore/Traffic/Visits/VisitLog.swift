@@ -83,7 +83,7 @@ struct VisitLog: VisitSink, Sendable {
   var firstPremiere = Int.max
   /// `nil` where nothing is live, and what the site has fetched of it so far.
   var live: LiveVisits?
-  var fetchedLive = FetchedLiveObjects()
+  var fetchedLive = SegmentRanges()
   /// How many segments the cache fetches ahead of a request, and the catalog that knows where files end.
   var prefetch: (depth: Int, catalog: Catalog)?
 

@@ -146,8 +146,10 @@ final class VisitModel: Sendable {
     admission.startsFromBeginning = false
     let first = runs.count
     defer { for index in first..<runs.count { runs[index].player = UInt8(plan.player) } }
-    return appendRuns(
+    var outcome = appendRuns(
       plan, variants, arrivedAt: arrivedAt, admission: admission, followsEverySwitch: false, &stream, into: &runs)
+    outcome.leavesAt = outcome.leavesAt + live.delayBehindGaps(&runs, from: first)
+    return outcome
   }
 
   /// One copy of `watch` for all callers that store the runs.

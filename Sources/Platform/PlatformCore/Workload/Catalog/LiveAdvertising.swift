@@ -36,6 +36,8 @@ struct LiveAdvertising: Sendable {
     }
   }
 
+  func interrupts(_ segments: Range<Int>) -> Bool { breaks.contains(where: segments.overlaps) }
+
   /// What a viewer gets in place of a segment; `nil` outside breaks.
   ///
   /// - Parameter firstTitle: the first of all live titles.

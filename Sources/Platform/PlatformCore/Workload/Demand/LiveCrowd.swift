@@ -84,7 +84,8 @@ final class LiveCrowd: Sendable {
         // A curve states the audience at each of its points, and a wave only its total.
         arrivals.quota = ArrivalQuota(
           rate, strataEndingAt: curve == nil ? [.infinity] : rate.knots.map(\.timeS), part: partOfSite,
-          key: identity.key(entity: "viewers/\(name)", purpose: "quota"))
+          key: identity.key(entity: "viewers/\(name)", purpose: "quota"),
+          isSmall: Double(wishes.viewers) < ArrivalQuota.smallAudiencePerSite * Double(shares.count))
         processes.append(SiteDemand(arrivals: arrivals, planner: planner))
       }
       if let curve {

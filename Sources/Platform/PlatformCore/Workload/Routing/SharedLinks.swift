@@ -17,7 +17,7 @@ struct SharedLinks: Sendable {
 
   init(scenario: Scenario) {
     let topology = Topology(scenario)
-    links = topology.links.dropFirst(topology.origin + 1).filter(\.capacity.isFinite).map {
+    links = topology.links[topology.origin + 1..<topology.backhauls.lowerBound].filter(\.capacity.isFinite).map {
       ($0.members, $0.capacity * $0.keptShare)
     }
   }

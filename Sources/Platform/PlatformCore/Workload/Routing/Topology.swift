@@ -8,6 +8,8 @@ package struct PlatformLink: Sendable {
     case edge, provider, regional, shield, origin, shared
     /// One of several contracts of a provider, or the origin where it serves viewers; it has no capacity of its own.
     case contract
+    /// The link that carries the misses and fills of one site, where it has a capacity.
+    case backhaul
   }
 
   package let kind: Kind
@@ -21,7 +23,7 @@ package struct PlatformLink: Sendable {
   /// The cache that sends over this link, and the link that carries its misses.
   package var cache: CacheSettings?
   package var parent: Int?
-  /// The simulated sites behind a shared link, or the places of a provider.
+  /// The simulated sites behind a shared link or a backhaul, or the places of a provider.
   package var members: [Int] = []
   /// The bytes that a provider fetches for each byte that it sends.
   var providerMissRatio: Double?
@@ -33,7 +35,7 @@ package struct PlatformLink: Sendable {
 /// The simulated sites, providers, tiers and links of a scenario, with the route from each to the origin.
 ///
 /// Links are numbered like the partitions that send over them, so each comes before its parent. Then come the links
-/// that are sums of others: shared links, and providers with several contracts.
+/// that are sums of others: shared links, providers with several contracts, and backhauls.
 package final class Topology: Sendable {
   package let links: [PlatformLink]
   package let sites: Range<Int>
@@ -41,6 +43,7 @@ package final class Topology: Sendable {
   package let regionals: Range<Int>
   package let origin: Int
   package let shared: Range<Int>
+  package let backhauls: Range<Int>
   /// For each of `cdn.providers`, the link that has its capacity.
   package let vendors: [Int]
   /// The viewers of each site, relative to those of one of equal sites.
@@ -130,8 +133,19 @@ package final class Topology: Sendable {
     shared = origin + 1..<links.count
     links += wholeProviders.filter { $0.members.count > 1 }
     vendors = wholeProviders.compactMap { provider in links.firstIndex(where: provider.isSame) }
+    let firstBackhaul = links.count
+    for site in sites {
+      guard let capacity = scenario.backhaulBitsPerSecond(ofSite: site) else { continue }
+      links.append(
+        PlatformLink(
+          kind: .backhaul, number: site, name: links[site].name + " backhaul", capacity: Double(capacity),
+          keptShare: scenario.scale.viewers, members: [site]))
+    }
+    backhauls = firstBackhaul..<links.count
     self.links = links
   }
+
+  func backhaul(ofSite site: Int) -> Int? { backhauls.first { links[$0].number == site } }
 
   /// The link whose capacity a provider's place uses; `nil` for the origin.
   package func vendor(of place: Int) -> Int? { vendors.first { links[$0].members.contains(place) } }

@@ -109,6 +109,7 @@ extension CacheRunAccounts: RunCounters {
       counters.requests += cache.requested.segments
       counters.cache.add(cache.tally)
       counters.fills.bytes += cache.filled.bytes
+      counters.backhaulBytes += cache.fetched.bytes + cache.filled.bytes
       counters.fills.segments += cache.filled.segments
       counters.segmentBytes += served.deliveredBytes
       counters.live.manifests += Int64(served.manifests)
@@ -158,7 +159,10 @@ extension CacheRunAccounts: RunCounters {
     let servers = last - first
     var counters = place(link, in: measuredPeriod)
     (counters.cache, counters.fills) = (inMeasuredPeriod(caches[link].totals), servers.fills)
-    counters.serverBytes = servers.serverBytes
+    var measured = states[states.count - 1]
+    measured.serverBytes = servers.serverBytes
+    let liveBytes = caches[link].windows[windowNumbers(in: measuredPeriod)].reduce(0) { $0 + $1.live.requested.bytes }
+    counters.serverBytes = measured.serverBytes(withLive: liveBytes)
     counters.playNs = own.measuredNs
     counters.playedScore = Double(own.measuredNs) / 1e9 * own.measuredScores / max(1, own.measuredMediaS)
     if topology.providers.contains(link) {

@@ -27,6 +27,14 @@ extension RunRecord {
       }
     }
     for (period, span) in grid.accounts.enumerated() { addManifests(of: span, to: &accounts.rows[period], topology) }
+    for link in topology.backhauls {
+      let snapshots = sites[topology.links[link].number].snapshots
+      for (period, span) in grid.accounts.enumerated() {
+        let earlier = span.start.map { snapshots[$0].totals.backhaulBytes } ?? 0
+        let bytes = Double(snapshots[span.end].totals.backhaulBytes - earlier)
+        accounts.rows[period][link].sent = min(bytes, accounts.rows[period][link].possible)
+      }
+    }
     for (link, place) in (sites + providers).enumerated() {
       for (period, span) in grid.accounts.enumerated() {
         var delivered = place.snapshots[span.end].delivered

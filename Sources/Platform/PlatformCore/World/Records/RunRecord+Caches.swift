@@ -54,7 +54,32 @@ extension RunRecord {
       shield = tier
     }
     origin.settle(curves, shapes?.shape(ofTier: origin.observations, requested: requested[topology.origin]))
+    for link in topology.links[topology.backhauls] {
+      sites[link.number].settleBackhaul(bitsPerSecond: link.capacity * link.keptShare, in: scenario)
+    }
+    if scenario.live.contains(where: { $0.advertising != nil }) { addPersonalManifestsOfVisits(topology) }
     estimateSamplingError()
+  }
+
+  /// Adds what the visits fetch of the manifests that no cache can share; only those of the players have crossed the links.
+  private mutating func addPersonalManifestsOfVisits(_ topology: Topology) {
+    for place in sites + providers where place.sampling.rate > 1 {
+      let share = 1 - 1 / Double(place.sampling.rate)
+      let above = topology.caches(above: [place.index])
+      for (index, snapshot) in place.snapshots.enumerated() {
+        let bytes = Int64(Double(snapshot.totals.live.personalManifestBytes) * share)
+        let added = EgressObservation(sent: 0, sentBytes: bytes, carriedBytes: bytes, possibleBytes: 0)
+        for link in above {
+          if topology.regionals.contains(link) {
+            regionals[link - topology.regionals.lowerBound].snapshots[index].totals.link.add(added)
+          } else {
+            shield?.snapshots[index].totals.link.add(added)
+          }
+        }
+        origin.snapshots[index].totals.link.add(added)
+        origin.snapshots[index].totals.manifestRequests += Int64(Double(snapshot.totals.live.personalManifests) * share)
+      }
+    }
   }
 
   /// Estimates the error of the edge's byte hit ratio in the measured period.
@@ -72,12 +97,30 @@ extension RunRecord {
 }
 
 extension SiteResults {
+  /// Counts the misses and fills on the backhaul, which has carried its capacity while visits filled it, and never more.
+  ///
+  /// Both limits apply to periods that do not depend on `output.interval`.
+  fileprivate mutating func settleBackhaul(bitsPerSecond: Double, in scenario: Scenario) {
+    var start = (carried: 0.0, wanted: 0.0, full: 0.0, at: SimTime.zero)
+    for (index, snapshot) in snapshots.enumerated() {
+      let (at, full) = (snapshot.at, observations[index].fullLinkBytes)
+      let wanted = Double(snapshot.totals.cache[.fetchedBytes] + snapshot.totals.fills.bytes)
+      let possible = bitsPerSecond / 8 * (at - start.at).seconds
+      let carried = start.carried + min(possible, max(wanted - start.wanted, full - start.full))
+      snapshots[index].totals.backhaulBytes = Int64(carried)
+      if at.nanoseconds.isMultiple(of: scenario.observationStep.nanoseconds) || at == .zero + scenario.warmup {
+        start = (carried, wanted, full, at)
+      }
+    }
+  }
+
   fileprivate mutating func settle(_ curves: CacheCurves, _ shape: CacheCurves.Shape?) {
     for (index, var tally) in curves.totals(observations, seesEveryRequest: true, shape: shape).enumerated() {
       let observation = observations[index]
       tally.add(observation.live)
       (snapshots[index].totals.cache, snapshots[index].totals.fills) = (tally, observation.fills)
-      snapshots[index].totals.serverBytes = observation.serverBytes.isEmpty ? [0] : observation.serverBytes
+      let serverBytes = observation.serverBytes(withLive: observation.live.requestedBytes)
+      snapshots[index].totals.serverBytes = serverBytes.isEmpty ? [0] : serverBytes
       snapshots[index].residentBytes = observation.residentBytes
     }
   }

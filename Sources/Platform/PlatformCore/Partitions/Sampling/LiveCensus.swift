@@ -1,0 +1,91 @@
+import CDNModel
+import SimEngine
+
+/// What the live players of one place, or of all, did in an exact window; the live visits do the same.
+///
+/// A seat is a viewer who watches, or one who has given up and is not replaced yet.
+struct LiveCensus {
+  /// The requests of live viewers, and what they got.
+  struct Traffic {
+    var requested = Transfers()
+    var delivered = Transfers()
+
+    static func - (later: Traffic, earlier: Traffic) -> Traffic {
+      Traffic(requested: later.requested - earlier.requested, delivered: later.delivered - earlier.delivered)
+    }
+
+    fileprivate var values: SIMD4<Double> {
+      SIMD4(Double(requested.segments), Double(requested.bytes), Double(delivered.segments), Double(delivered.bytes))
+    }
+  }
+
+  private(set) var seats = 0.0
+  private var vacantSeats = 0.0
+  private var traffic = SIMD4<Double>.zero
+
+  /// The requests for each file of a channel.
+  private var requests = SegmentTable<Double>()
+  /// A place with so many players counts as much for its own visits as all places together.
+  private static let evenlyWeightedSeats = 20.0
+
+  init() {}
+
+  init(watching: Int, vacant: Int, _ traffic: Traffic, requests: SegmentTable<Double>) {
+    self.requests = requests
+    seats = Double(watching + vacant)
+    vacantSeats = Double(vacant)
+    self.traffic = traffic.values
+  }
+
+  mutating func add(_ other: LiveCensus, times weight: Double) {
+    seats += other.seats * weight
+    vacantSeats += other.vacantSeats * weight
+    traffic += other.traffic * weight
+    other.requests.forEachEntry { requests.set((requests[$0] ?? 0) + $1 * weight, for: $0) }
+  }
+
+  /// The estimate for a place, which rests the more on all places the fewer players it has.
+  ///
+  /// - Precondition: `all` has seats.
+  func pooled(with all: LiveCensus) -> LiveCensus {
+    var pooled = self
+    pooled.add(all, times: Self.evenlyWeightedSeats / all.seats)
+    return pooled
+  }
+
+  var vacantShare: Double { vacantSeats / seats }
+
+  /// The requests of a seat for a file of a channel, and for the higher renditions in its codec.
+  func requestsPerSeat(from file: SegmentKey, _ catalog: Catalog) -> Double {
+    let end = (file.representation / catalog.renditionCount + 1) * catalog.renditionCount
+    return (file.representation..<end).reduce(0) { $0 + (requests[file.inFile(UInt8($1))] ?? 0) } / seats
+  }
+
+  /// The traffic of so many seats.
+  func traffic(ofSeats count: Int) -> Traffic {
+    let values = (traffic * (Double(count) / seats)).rounded(.toNearestOrEven)
+    return Traffic(
+      requested: Transfers(segments: Int64(values[0]), bytes: Int64(values[1])),
+      delivered: Transfers(segments: Int64(values[2]), bytes: Int64(values[3])))
+  }
+}
+
+extension EdgeSiteState {
+  /// The running totals of the live players.
+  var liveTraffic: LiveCensus.Traffic {
+    let live = audience.observer.totals.live
+    return LiveCensus.Traffic(
+      requested: Transfers(segments: liveTally.requests, bytes: liveTally.requestedBytes),
+      delivered: Transfers(segments: live.segments, bytes: live.segmentBytes))
+  }
+
+  /// The live players at the end of a window, with their traffic since some totals.
+  func liveCensus(since earlier: LiveCensus.Traffic) -> LiveCensus {
+    let waiting = scheduledEpisodes.occupied.map { scheduledEpisodes[$0] } + unscheduledEpisodes
+    let firstLiveTitle = audience.profile.catalog.firstLiveTitle
+    return LiveCensus(
+      watching: audience.viewers.present.count { audience.isLive($0) },
+      vacant: waiting.count { $0.plan.title >= firstLiveTitle }, liveTraffic - earlier,
+      requests: audience.live?.playedRequests ?? SegmentTable())
+  }
+}

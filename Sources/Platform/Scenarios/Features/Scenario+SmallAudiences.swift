@@ -1,0 +1,65 @@
+import BackendModel
+import SimEngine
+import ViewingData
+
+// Where a result depends on which viewer asks first, a sample of the viewers errs. Small audiences then run in exact mode.
+
+extension Scenario {
+  /// The most simultaneous viewers for whom exact mode takes only minutes.
+  private static let smallAudience = 40_000.0
+  /// Live players request one segment after the other, and fall behind if a fetch takes this share of a segment.
+  package static let slowLiveFetchShare = 0.5
+  /// The peak of a day's viewers over their mean.
+  private static let peakFactor = 2.0
+
+  /// Whether the simulated viewers are few enough for exact mode.
+  var hasSmallAudience: Bool {
+    let sessionsPerSecond =
+      viewers.recording.map { Double($0.count(ofSite: nil, before: .infinity)) / max(1, $0.totals.lastS) }
+      ?? Double(viewers.memberships) * viewers.sessionsPerDay / SimDuration.day.seconds
+    let crowds = premieres.map(\.settings.sessions) + live.map(\.audience.viewers)
+    let all = crowds.reduce(Self.peakFactor * sessionsPerSecond * regularSessionS) { $0 + Double($1) }
+    return all * keptShare(of: Array(0..<cdn.edge.sites)) <= Self.smallAudience
+  }
+
+  /// The first failure that cuts off the origin while the first viewers of a premiere are watching.
+  var originOutageOfPremiere: Int? {
+    failures.indices.first { number in
+      let kind = failures[number].kind
+      guard kind is OriginFailure || kind.cutsOffOrigin else { return false }
+      let start = moment(of: kind.span)
+      return start < .zero + duration
+        && premieres.contains { premiere in
+          let release = moment(of: premiere.settings, inTimeZone: premiere.timeZone)
+          return premiere.settings.sessions > 0 && release < start + kind.span.duration
+            && start < release + premiere.settings.length
+        }
+    }
+  }
+
+  /// The time to the first byte of a fetch from the origin, in seconds; the root mean square, as long waits do the harm.
+  package var originFirstByteS: Double {
+    let store = services?.objectStore?.firstByte
+    let cv = store?.cv ?? cdn.origin.serviceCV
+    return (store?.mean ?? cdn.origin.service).seconds * (1 + cv * cv).squareRoot()
+  }
+
+  /// The same at the furthest site, with the round trips.
+  package var edgeFirstByteS: Double {
+    let backhaul = cdn.edge.listed.compactMap(\.latency).reduce(network.backhaulLatency, max)
+    let above = (cdn.regional?.tier.originLatency ?? .zero) + (cdn.shield?.originLatency ?? .zero)
+    return originFirstByteS + 2 * (backhaul + above).seconds
+  }
+
+  /// The viewers of a channel who share a fetch from the origin; `nil` unless they wait long for its first byte.
+  package func crowdBehindSlowOrigin(of channel: LiveChannelSettings) -> Double? {
+    guard channel.audience.viewers > 0, edgeFirstByteS > Self.slowLiveFetchShare * channel.segment.seconds else {
+      return nil
+    }
+    let fetches = cdn.shield != nil ? 1 : regionalCount > 0 ? regionalCount : cdn.edge.sites
+    return Double(channel.audience.viewers) * scale.viewers / Double(fetches)
+  }
+
+  /// The first channel that does.
+  package var channelBehindSlowOrigin: Int? { live.firstIndex { crowdBehindSlowOrigin(of: $0) != nil } }
+}
