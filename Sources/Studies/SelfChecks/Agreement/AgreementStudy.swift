@@ -15,9 +15,10 @@ package struct AgreementStudy: Sendable {
 
   /// The commands that run the shortcut and the reference of a seed.
   package func commands(seed: Int) throws -> [String] {
-    let pair = ShortcutPair(seed: seed, on: PlayedEvening(seed: seed), around: file)
-    try pair.writeInputs()
-    return pair.commands
+    try ShortcutPair.all(seed: seed, on: PlayedEvening(seed: seed), around: file).flatMap { pair in
+      try pair.writeInputs()
+      return pair.commands
+    }
   }
 
   /// What a seed has found, in several lines.
@@ -26,7 +27,12 @@ package struct AgreementStudy: Sendable {
   }
 
   func finding(seed: Int, on platform: PlayedEvening) -> (text: String, hasFailed: Bool) {
-    var pair = ShortcutPair(seed: seed, on: platform, around: file)
+    let found = ShortcutPair.all(seed: seed, on: platform, around: file).map { finding(seed: seed, of: $0) }
+    return (found.map(\.text).joined(separator: "\n"), found.contains(where: \.hasFailed))
+  }
+
+  private func finding(seed: Int, of pair: ShortcutPair) -> (text: String, hasFailed: Bool) {
+    var pair = pair
     var values: [ComparedValue] = []
     var verdict: String
     var hasFailed = false

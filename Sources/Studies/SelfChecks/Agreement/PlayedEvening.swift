@@ -16,6 +16,8 @@ struct PlayedEvening {
   var longEvent: [String] = []
   /// Further values for a failing tier or a full link above the edge, and for viewers who come back.
   var upstream: [String] = []
+  /// Further values for a live channel in trouble, and for backhauls.
+  var liveTrouble: [String] = []
 }
 
 extension PlayedEvening {
@@ -60,6 +62,7 @@ extension PlayedEvening {
     }
     longEvent = keys.drawApart { $0.drawLongEvent() }
     upstream = keys.drawApart { $0.drawUpstream() }
+    liveTrouble = keys.drawApart { $0.drawLiveTrouble() }
   }
 }
 
@@ -138,7 +141,7 @@ extension OptionalKeys {
     }
     maybe("viewers.live_weight", "2")
     if length != nil { maybe("live.0.every", "7d", "2d", chance: 0.4) }
-    // Live channels beside failing caches need exact mode, and a cache run has no ad breaks.
+    // A cache run has no ad breaks, and nobody in it gives up; `drawLiveTrouble` has those.
     set("failures", "[]", "[]", #"[{"at":"20:12","duration":"6min","what":"edge-link","which":[2],"remaining":0.7}]"#)
   }
 

@@ -21,10 +21,14 @@ struct ShortcutPair {
     case sampledLive = "sampled live viewers against everyone played"
     case liveCacheRun = "a cache run with live viewers against everyone played"
     case longEvent = "the bill of a run that an event outlasts against a week's"
+    case liveTrouble = "sampled viewers with a live channel in trouble and backhauls against exact mode"
+
+    /// Those that successive seeds take in turn.
+    fileprivate static let rotating = allCases.filter { $0 != .liveTrouble }
 
     fileprivate var excuses: [Excuse] {
       switch self {
-      case .sampledViewers, .sampledUnderLoad, .sampledLive, .headroom: Excuse.ofVisits
+      case .sampledViewers, .sampledUnderLoad, .sampledLive, .liveTrouble, .headroom: Excuse.ofVisits
       case .cacheRun, .liveCacheRun, .shadow: Excuse.ofCacheRuns
       case .slice: Excuse.ofSlices
       case .bill, .longEvent: Excuse.ofBills
@@ -58,15 +62,22 @@ struct ShortcutPair {
     ("steered_sessions", .steeredViewers, false),
   ]
 
-  /// Successive seeds take the kinds in turn.
-  init(seed: Int, on platform: PlayedEvening, around base: ScenarioFile) {
+  /// Successive seeds take the kinds in turn, and two in five also check live trouble.
+  static func all(seed: Int, on platform: PlayedEvening, around base: ScenarioFile) -> [ShortcutPair] {
+    let hasTrouble = !platform.liveTrouble.isEmpty && seed % 5 >= 3
+    return ([Kind.rotating[(seed - 1) % Kind.rotating.count]] + (hasTrouble ? [.liveTrouble] : [])).map {
+      ShortcutPair($0, seed: seed, on: platform, around: base)
+    }
+  }
+
+  private init(_ kind: Kind, seed: Int, on platform: PlayedEvening, around base: ScenarioFile) {
     self.seed = seed
     self.base = base
-    kind = Kind.allCases[(seed - 1) % Kind.allCases.count]
+    self.kind = kind
     common = platform.settings
     common += SwarmMedia.overrides(around: base, seed: seed).map { "\($0.path)=\($0.value)" }
     // The table covers only the time of the run, which the other kinds leave.
-    if ![.bill, .headroom, .longEvent].contains(kind) { record = OrdinaryRecord(seed: seed) }
+    if ![.bill, .headroom, .longEvent, .liveTrouble].contains(kind) { record = OrdinaryRecord(seed: seed) }
     if let record { common = record.settings(replacing: common) }
     switch kind {
     case .sampledViewers:
@@ -80,6 +91,10 @@ struct ShortcutPair {
     case .sampledLive:
       common += platform.channel
       shortcut = ["viewers.sample_rate=10"]
+    case .liveTrouble:
+      common += platform.liveTrouble
+      shortcut = ["viewers.sample_rate=10"]
+      reference = ["fidelity=exact"]
     case .liveCacheRun:
       // A cache run does not see that the bursts of live viewers lower their bit rates on a link with headroom.
       common += platform.channel + ["network.edge_link_factor=4", "network.shared_links=[]"]
@@ -183,7 +198,7 @@ struct ShortcutPair {
     let study = try HeadroomStudy(own, on: RunScheduler(jobs: 1))
     let raised = study.headroom.links.filter { $0.cause != nil }
     guard !raised.isEmpty else { throw InputError(InputPlace(source: own.path), "no failure raises any peak") }
-    let chosen = raised.first { $0.link.name == checkedLink } ?? raised[seed / Kind.allCases.count % raised.count]
+    let chosen = raised.first { $0.link.name == checkedLink } ?? raised[seed / Kind.rotating.count % raised.count]
     let settings = Self.settings(playing: chosen, of: study)
     if checkedLink == nil { reference = settings }
     checkedLink = checkedLink ?? chosen.link.name

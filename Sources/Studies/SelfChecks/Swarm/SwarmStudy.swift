@@ -78,6 +78,10 @@ package struct SwarmStudy: Sendable {
       + (kind.map { [ScenarioOverride(path: "kind", value: $0.rawValue, origin: "--set kind=\($0.rawValue)")] } ?? [])
     if drawn.contains(where: { $0.path == "catalog.titles" }) {
       drawn += SwarmMedia.overrides(around: file, seed: seed)
+      if seed.isMultiple(of: 3) {
+        let rate = ["2Mbit/s", "50Mbit/s", "5Gbit/s"][seed / 3 % 3]
+        drawn.append(ScenarioOverride(setting: "network.backhaul_link=\(rate)"))
+      }
     }
     return drawn + ((try? file.with(drawn)).map { SwarmKeys.overrides(of: $0, seed: seed) } ?? [])
   }
