@@ -21,6 +21,8 @@ package enum AnswerTopic: String, Sendable {
   case ownOrVendor, codecChoice, ladderChoice
   /// What becomes of played viewers who have to move.
   case steering
+  /// An overload or a purchase that follows from the failure of a site.
+  case failoverLoad
 }
 
 /// What a scenario must have for a default to matter.
@@ -37,6 +39,8 @@ package enum DefaultCondition: String, Sendable {
   case rentedDisks
   /// A played failure or a live crowd that moves viewers, or a played failure that could move them to another site.
   case steeredViewers, noFailover
+  /// More sites that could take over from a failed one than `cdn.steering.candidates` lets.
+  case spareSites
   /// A simulated session cluster in which a node restarts.
   case clusterRestart
 }
@@ -119,6 +123,7 @@ extension Scenario {
         || playsSiteFailure && (cdn.steering != nil || cdn.overflow != nil)
         || hasLiveEvent && (cdn.steering?.above != nil || cdn.edge.ownsSites && cdn.overflow != nil)
     case .noFailover: playsSiteFailure && cdn.overflow == nil
+    case .spareSites: cdn.edge.ownsSites && cdn.edge.sites - 1 > cdn.steering?.candidates ?? .max
     case .clusterRestart: !runsCachesOnly && cluster?.restartsNodes == true
     }
   }

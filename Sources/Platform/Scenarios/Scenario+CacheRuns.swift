@@ -20,16 +20,21 @@ extension Scenario {
     runsCachesOnly ? observationStep * Int64((output.interval / observationStep).rounded(.up)) : output.interval
   }
 
-  /// The scenario without what a run of the caches leaves out.
-  package var withoutOmissions: Scenario {
+  /// The scenario with its live channels as a cache run has them: those without a length are watched from the start.
+  var withChannelsOnAir: Scenario {
     var kept = withoutIdleChannels
-    kept.failures.removeAll { $0.kind is EncoderFailure }
     for (number, channel) in kept.live.enumerated() {
-      kept.live[number].advertising = nil
-      // An event comes on the last day, and any other channel is watched from the start.
       kept.live[number].start = channel.isEvent ? channel.start ?? start.nanoseconds : nil
       if !channel.isEvent { (kept.live[number].audience.at, kept.live[number].audience.halfTime) = (nil, nil) }
     }
+    return kept
+  }
+
+  /// The scenario without what a run of the caches leaves out.
+  package var withoutOmissions: Scenario {
+    var kept = withChannelsOnAir
+    kept.failures.removeAll { $0.kind is EncoderFailure }
+    for number in kept.live.indices { kept.live[number].advertising = nil }
     kept.services = nil
     kept.cluster = nil
     if !publishesIntoCatalog { kept.ingest = nil }

@@ -44,6 +44,12 @@ package struct UnusedKeys {
     addDemand()
   }
 
+  /// Whether a key is one of them, or lies in one of their groups.
+  package func contains(_ key: String) -> Bool {
+    let steps = key.split(whereSeparator: ".[]".contains)
+    return all.contains { steps.starts(with: $0.key.split(whereSeparator: ".[]".contains)) }
+  }
+
   private mutating func add(_ keys: [String], in group: String = "", _ reason: String, if isUnused: Bool = true) {
     guard isUnused else { return }
     for key in keys.map({ group.isEmpty ? $0 : "\(group).\($0)" }) {

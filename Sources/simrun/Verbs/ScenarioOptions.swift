@@ -120,12 +120,13 @@ enum ScenarioOptions {
     }
   }
 
-  static func warnOfUnusedOverrides(in configurations: [ScenarioFile], except used: [String] = []) {
+  /// - Parameter checksKeys: `false` if the study reports the unused keys itself, once it knows its runs.
+  static func warnOfUnusedOverrides(in configurations: [ScenarioFile], except used: [String] = [], checksKeys: Bool = true) {
     if let note = ScenarioFile.noteOfExtension(in: configurations) {
       complain(SummaryOption.wrapped("simrun: \(note)"))
     }
     if let note = configurations.first?.noteOfLaterEvents { complain(SummaryOption.wrapped("simrun: \(note)")) }
-    for warning in ScenarioFile.warningsOfUnusedOverrides(in: configurations)
+    for warning in ScenarioFile.warningsOfUnusedOverrides(in: checksKeys ? configurations : [])
     where !used.contains(where: { warning.hasPrefix($0 + " ") }) {
       WarningLog.post(RunWarning("unused-key", warning))
     }

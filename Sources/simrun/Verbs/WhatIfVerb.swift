@@ -28,23 +28,25 @@ enum WhatIfVerb {
     .repeated(
       "outage", "NAME[:...]",
       "A failure of a site, a vendor, a regional cache, the shield or the origin, such as south:at=20:30,for=30min; "
-        + "1 h by default. With south:server=0, only that server fails."),
+        + "1 h by default. With south:server=0, only that server fails. The name all stands for every own site, so "
+        + "all:for=10s is a restart with empty caches."),
   ]
 
   static let verb = Verb(
     "what-if", "Show today beside a change: growth, an event, an outage, a codec or a vendor.",
     discussion: """
       Options can be combined. Both sides are cache runs with the same viewers and days. An event or an outage happens \
-      once a month, by default at the busiest time of the platform or of what fails. Players are simulated for the worst \
-      hour of an event, an outage, a full upstream link or a changed live channel. Writes difference.csv, the scenarios \
-      today.json and changed.json, the tables of both runs, and report.html, in which prices can be edited.
+      once a month, by default at the busiest time of the platform or of what fails. Players are simulated through an \
+      event, an outage or a full upstream link until it is over, and for a changed live channel, failover or back end. \
+      Writes difference.csv, the scenarios today.json and changed.json, the tables of both runs, the runs with players \
+      in played/, and report.html, in which prices can be edited.
       """,
     operands: [
       Operand("SCENARIO", "Today's scenario, and optionally a changed one.", count: 1...2, completion: .file)
     ],
     options: questions + ScenarioOptions.options.filter { !["until", "exact"].contains($0.name) }
       + PluginOptions.options + [
-        .flag("play", "Simulate the players of the worst hour for any change, however long that takes."),
+        .flag("play", "Simulate the players for any change, however long that takes."),
         .value("out", "DIR", short: "o", completion: .folder, "Output folder; reports/NAME-what-if by default."),
         ForceOption.folder, .flag("no-html", "No report.html and no chart."),
         .flag("quiet", short: "q", "No progress and no summary."), SummaryOption.verbose,
@@ -92,7 +94,7 @@ enum WhatIfVerb {
         study.playCommand = ArgumentLine.text(["simrun"] + CommandLine.arguments.dropFirst() + ["--play"])
       }
       try PluginOptions.checkUse(invocation, by: study.sides.flatMap(\.scenario.cachePolicies))
-      ScenarioOptions.warnOfUnusedOverrides(in: study.sides)
+      ScenarioOptions.warnOfUnusedOverrides(in: study.sides, checksKeys: false)
       return try study.run(on: scheduler, writer: writer)
     }
     guard let (answer, folder, _) = finished else { return .interrupted }

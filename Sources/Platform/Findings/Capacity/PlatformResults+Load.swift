@@ -6,10 +6,10 @@ extension TableSchema {
   package static let load = TableSchema(
     "load", "the traffic of the month's busiest day, against the capacities",
     notes: "Written by cache runs, for the whole platform. The day may lie after the run. what-if lists over a week, "
-      + "and adds each site, each cache above the sites, and the origin.",
+      + "and adds each site, each shared link, each cache above the sites, and the origin.",
     fields: [
       .number("start_s", "The start of the period, since the start of the run."), .number("end_s", "Its end."),
-      .text("kind", "platform, edge, provider, regional, shield or origin."),
+      .text("kind", "platform, edge, provider, shared, regional, shield or origin."),
       .text("entity", "Its name, or all."),
       .number(
         "demand_gbps",
@@ -17,13 +17,14 @@ extension TableSchema {
           + "A cache above the sites has their misses, and the origin also all live traffic."),
       .number("weekly_demand_gbps", "The same with a recurring event only once on each weekday that always has it."),
       .number("capacity_gbps", "What a site or vendor can carry then; empty if that is unlimited."),
+      .number("utilisation", "The load of a single link: above 1 it is overloaded. Empty if it has no capacity then."),
     ])
 }
 
 extension PlatformResults {
   /// A week and a day, so that each evening is whole once.
   private static let listedTime = SimDuration.day * 8
-  /// With more sites than these, each has a row for every half hour only.
+  /// With more sites than these, each has a row for every half hour only, unless its link fills.
   private static let mostDetailedSites = 20
 
   /// load.csv.
@@ -32,7 +33,8 @@ extension PlatformResults {
     var (busiest, weekly) = monthOnTimeline
     var parts: [(kind: PlatformLink.Kind?, name: String, links: [Int])] = [(nil, "all", Array(topology.places))]
     if !ownSites.isEmpty { parts.append((.edge, "all", Array(sites))) }
-    for kind: PlatformLink.Kind in purpose.listsWeek ? [.provider, .edge, .regional, .shield, .origin] : [.provider] {
+    let canFail: [PlatformLink.Kind] = [.provider, .edge, .shared, .regional, .shield, .origin]
+    for kind in purpose.listsWeek ? canFail : [.provider] {
       parts += links(of: kind).map { (kind, topology.links[$0].name, [$0]) }
     }
     if !purpose.listsWeek {
@@ -48,11 +50,16 @@ extension PlatformResults {
         limited ? links.reduce(0) { $0 + row[$1].possible } * 8 / period.seconds : .nan
       }
       let columns = [busiest, weekly].map { demand(at: links, of: kind, isSite: isSite, in: $0) } + [capacities]
-      let step = isSite && sites.count > Self.mostDetailedSites ? 6 : 1
+      let uses = name == "all" ? nil : utilisations(of: links[0], in: busiest)
+      let isCoarse = isSite && sites.count > Self.mostDetailedSites && !(uses ?? []).contains { $0 >= ResourceUse.full }
+      let step = isCoarse ? 6 : 1
       for first in stride(from: 0, to: capacities.count, by: step) {
         let span = first..<min(first + step, capacities.count)
         let times = [busiest.periods[first].lowerBound, busiest.periods[span.upperBound - 1].upperBound]
-        let rates = columns.map { (step == 1 ? $0[first] : $0[span].reduce(0, +) / Double(span.count)) / unit }
+        func mean(_ values: [Double]) -> Double {
+          step == 1 ? values[first] : values[span].reduce(0, +) / Double(span.count)
+        }
+        let rates = columns.map { mean($0) / unit } + [uses.map(mean) ?? .nan]
         let key: [ComponentTable.Field] = [
           .number(times[0].seconds), .number(times[1].seconds), .text(kind?.rawValue ?? "platform"), .text(name),
         ]
@@ -67,11 +74,21 @@ extension PlatformResults {
     let loads = (Array(ownSites) + topology.vendors).map { (use: month.peakLoad(of: $0).use, link: $0) }
     var series = month.series(.demand, of: Array(topology.places))
     if let worst = loads.max(by: <), worst.use >= ResourceUse.full {
-      let wanted = month.rates(.wanted, of: carriers(of: [worst.link]))
-      let uses = zip(wanted, month.rows).map { $1[worst.link].possible > 0 ? $0 / $1[worst.link].possible : 0 }
-      series = RateSeries(periods: month.periods, rates: zip(uses, month.periods).map { $0 * $1.seconds })
+      series = RateSeries(
+        periods: month.periods, rates: utilisations(of: worst.link, in: month).map { $0.isNaN ? 0 : $0 })
     }
     return series.busiestWindow(of: RateSeries.instant).map { month.periods[$0.lowerBound].lowerBound } ?? .zero
+  }
+
+  /// The demand over the capacity; NaN where there is none.
+  private func utilisations(of link: Int, in month: TrafficAccounts) -> [Double] {
+    let isUpstream = topology.middle.contains(link) || link == topology.origin
+    let wanted = isUpstream ? month.rates(.sent, of: [link]) : month.rates(.wanted, of: carriers(of: [link]))
+    let isLimited = topology.links[link].capacity.isFinite
+    return wanted.indices.map { index in
+      let possible = month.rows[index][link].possible
+      return isLimited && possible > 0 ? wanted[index] / 8 * month.periods[index].seconds / possible : .nan
+    }
   }
 
   private func carriers(of links: [Int]) -> [Int] {
@@ -81,7 +98,7 @@ extension PlatformResults {
   private func demand(at links: [Int], of kind: PlatformLink.Kind?, isSite: Bool, in month: TrafficAccounts) -> [Double]
   {
     guard let kind else { return month.rates(.demand, of: links) }
-    guard kind == .edge || kind == .provider else {
+    guard kind == .edge || kind == .provider || kind == .shared else {
       // Nobody waits for a fill, but every live viewer depends on the origin.
       let misses = month.rates(.fetched, of: topology.links.indices.filter { topology.links[$0].parent == links[0] })
       return kind == .origin ? zip(misses, month.rates(.live, of: Array(topology.places))).map(+) : misses

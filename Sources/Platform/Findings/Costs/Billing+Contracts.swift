@@ -113,27 +113,31 @@ extension Billing {
     return charges + [fees]
   }
 
-  /// The traffic that no price applies to.
+  /// The traffic that no price applies to; a stated price of 0 is a price.
   var unpriced: [(words: String, gigabytes: Double)] {
     let (prices, links) = (scenario.cdn.prices, topology.links)
+    func isOmitted(_ key: String) -> Bool { prices.owned != nil && prices.keysWithDependentDefaults.contains(key) }
     func paysUpstream(_ link: Int) -> Bool {
       (links[link].kind == .edge || topology.shieldedProviders.contains(link))
-        && prices.owned?.backbone?.hasPrice == true
-        || links[link].parent == topology.origin && prices.owned?.transit?.hasPrice == true
+        && prices.owned?.backbone != nil
+        || links[link].parent == topology.origin && prices.owned?.transit != nil
     }
-    let shared = scenario.simulatedLinks.filter { $0.settings.contract?.hasPrice == true }.flatMap(\.members)
+    let shared = scenario.simulatedLinks.filter { $0.settings.contract != nil }.flatMap(\.members)
     var traffic: [(words: String, flow: TrafficAccounts.Flow, links: [Int])] = []
     for (entry, sites) in siteGroups(by: \.peering)
-    where prices.egressPerGB == 0 && peering(of: entry)?.hasPrice != true {
+    where isOmitted("egress_per_gb") && peering(of: entry) == nil {
       let free = Set(sites.filter(topology.sites.contains)).subtracting(shared).sorted()
       traffic.append(("delivery by \(entry == nil ? "own sites" : ownedName("", entry: entry).owner)", .sent, free))
     }
     let points = Array(zip(topology.providers, scenario.providerPoints))
-    for (link, point) in points where !point.contract.hasPrice && !(point.isOrigin && paysUpstream(link)) {
+    for (link, point) in points
+    where point.isOrigin
+      ? !point.contract.hasPrice && point.contract.perGB.isEmpty && !paysUpstream(link) : point.provider.contracts.isEmpty
+    {
       traffic.append(("delivery by \(point.isOrigin ? "the origin" : "provider \(point.name)")", .sent, [link]))
     }
     let misses = (topology.caches + topology.shieldedProviders).filter {
-      prices.midgressPerGB == 0 && !paysUpstream($0)
+      isOmitted("midgress_per_gb") && !paysUpstream($0)
     }
     let vendors = points.filter { link, point in
       !point.isOrigin && point.provider.originPerGB == nil && links[link].parent == topology.origin
@@ -142,7 +146,7 @@ extension Billing {
     traffic += [
       ("traffic between the tiers", .fetched, misses.filter { links[$0].parent != topology.origin }),
       ("traffic from the origin", .fetched, vendors + misses.filter { links[$0].parent == topology.origin }),
-      ("pre-positioning", .filled, topology.sites.filter { prices.fillPerGB == 0 && !paysUpstream($0) }),
+      ("pre-positioning", .filled, topology.sites.filter { isOmitted("fill_per_gb") && !paysUpstream($0) }),
     ]
     return traffic.map { ($0.words, gigabytes($0.flow, of: $0.links)) }.filter { $0.1 > 0 }
   }

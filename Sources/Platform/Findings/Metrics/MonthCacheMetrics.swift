@@ -4,6 +4,7 @@ import Scenarios
 /// What the caches do in the month of the bill.
 package struct MonthCaches: Sendable {
   let byteHitRatio: Double
+  let originBytes: Double
   /// `nil` if no cache is prefilled.
   let prefill: [PrefillUse]?
 }
@@ -14,6 +15,9 @@ package struct MonthCacheMetrics: MetricGroup {
   package let byteHitRatio = Measure<MonthCaches>(
     "month_byte_hit_ratio", "edge byte hit ratio of the month", better: .more
   ) { $0.byteHitRatio }
+  package let originBytes = Measure<MonthCaches>(
+    "month_origin_bytes", "origin traffic of the month, on the whole platform", unit: "bytes", better: .less
+  ) { $0.originBytes }
   package let prefillShare = Measure<MonthCaches>(
     "prefill_hit_share", "largest share of a tier's upstream traffic that hits on its prefill save on the billed days",
     when: { $0.prefill != nil }
@@ -33,7 +37,9 @@ extension PlatformResults {
   var monthCacheRows: [MetricRow] {
     let isPrefilled = scenario.cdn.tiers.contains { $0.cache.prefill == .popular }
     let caches = MonthCaches(
-      byteHitRatio: month.byteHitRatio, prefill: isPrefilled ? month.prefillUse(in: scenario) : nil)
+      byteHitRatio: month.byteHitRatio,
+      originBytes: (month.traffic(.sent, of: [topology.origin]).gigabytes * 1e9 / scale.keptShare).rounded(),
+      prefill: isPrefilled ? month.prefillUse(in: scenario) : nil)
     return Metrics.monthCaches.rows(of: caches, in: .summary)
   }
 }

@@ -1,4 +1,4 @@
-import PlatformCore
+package import PlatformCore
 import Scenarios
 import SimEngine
 
@@ -6,7 +6,7 @@ import SimEngine
 package enum MonthPeakMetrics {
   /// Those of one kind of link.
   package struct Link: Sendable {
-    fileprivate let kind: PlatformLink.Kind
+    package let kind: PlatformLink.Kind
     fileprivate let traffic: Metric
     package let use: Metric
     package let demand: Metric

@@ -20,7 +20,7 @@ package struct ServiceUseMetrics: MetricGroup {
   }
   package let lostViewers = Measure<SiteSpan>(
     "service_lost_viewers", "viewers who ran out of retries or patience while waiting for the services", better: .less
-  ) { Double($0.totals.lostIn[...Int(StartupPart.resume.rawValue)].reduce(0, +)) }
+  ) { Double($0.totals.people.lostAtBackEnd) }
   package let wait = Measure<SiteSpan>(
     "service_wait_mean_s", "mean wait for the services at the start of a session, retries included", unit: "s",
     better: .less

@@ -89,14 +89,13 @@ package struct ViewerMetrics: MetricGroup {
     when: { $0.hasReturns }, value: { Double($0.totals.returns) })
   package let returnedViewers = Measure<SiteSpan>(
     "viewers_returned", "viewers who gave up, came back, and did not leave for good",
-    when: { $0.hasReturns },
-    value: { Double(max(0, min($0.totals.firstReturns, $0.totals.firstLosses - $0.totals.lostForGood))) })
+    when: { $0.hasReturns }, value: { Double($0.totals.returnedPeople) })
   package let leftForGood = Measure<SiteSpan>(
     "left_for_good", "viewers who gave up and do not try again", better: .less, .comparison, .samplingError,
-    when: { $0.hasReturns }, value: { Double($0.totals.lostForGood) })
+    when: { $0.hasReturns }, value: { Double($0.totals.people.lost) })
   package let leftAtStartupForGood = Measure<SiteSpan>(
     "left_at_startup_for_good", "viewers who gave up for good, and whose video never started", better: .less,
-    when: { $0.hasReturns }, value: { Double($0.totals.neverPlayed) })
+    when: { $0.hasReturns }, value: { Double($0.totals.people.neverPlayed) })
   package let returning = Measure<SiteSpan>(
     "returns_per_s", "arrival rate of viewers who try again", unit: "1/s", in: .series,
     .chart(.arrivals, as: "returning"),
@@ -240,9 +239,4 @@ extension SiteSpan {
   var missForecast: ForecastSpan {
     ForecastSpan(forecastNs: totals.missForecastNs, downloadNs: totals.missDownloadNs)
   }
-}
-
-extension SiteCounters {
-  /// The viewers who gave up and do not try again, each of whom counts once.
-  var lostForGood: Int64 { lostAtStartup + lostInStall + lostAfterJump - willReturn }
 }

@@ -27,7 +27,7 @@ package struct ViewerSampleMetrics: MetricGroup {
   ) { $0.count { $0.rate > 1 } }
   package let denserSites = Measure<ViewerSampleSpan>(
     "viewer_denser_sites", "sampled sites with a lower sampling rate than the others",
-    .line(.played, "more at {} site{s} near busy links or with back-end calls"), when: { $0.denserRates.count > 0 }
+    .line(.played, "more at {} site{s} near busy links"), when: { $0.denserRates.count > 0 }
   ) { Double($0.denserRates.count) }
   package let lowestRate = Measure<ViewerSampleSpan>(
     "viewer_sample_rate_lowest", "lowest viewer sampling rate of those sites", .line(.played, "up to 1 in {}"),
@@ -80,7 +80,7 @@ package struct SamplingErrorMetrics: MetricGroup {
 
   /// The metrics that have one.
   package static let metrics = [
-    Metrics.viewers.all, Metrics.startupDelays.all, Metrics.playback.all, Metrics.player.all,
+    Metrics.viewers.all, Metrics.people.all, Metrics.startupDelays.all, Metrics.playback.all, Metrics.player.all,
   ]
   .joined().filter { $0.shown.contains(.samplingError) }
 

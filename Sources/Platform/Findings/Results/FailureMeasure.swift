@@ -71,11 +71,11 @@ package struct FailureMeasure: Sendable {
     unsavedPositions, missedPositions, finalLosses, firstLosses, arrivalPeak, originPeak,
   ]
 
-  /// The counts that add up to the lost viewers.
+  /// The counts that add up to the attempts that were given up.
   static let losses = [exits, abandonment]
   package var isLoss: Bool { isOne(of: Self.losses) }
 
-  /// Where viewers come back, `losses` count attempts, and these count people.
+  /// These count people.
   package static let ofPeople = [finalLosses, firstLosses]
   /// Each is measured in its highest window after the failure.
   package static let ofRecovery = [arrivalPeak, originPeak]
@@ -167,8 +167,8 @@ package struct FailureMeasure: Sendable {
     return Sample(sum: lost, base: $0.totals.sessionNs / 1e9, units: lost / $0.weight)
   }
 
-  package static let finalLosses = people("left_for_good", "viewers left for good") { $0.lostForGood }
-  package static let firstLosses = people("left_at_least_once", "viewers gave up") { $0.firstLosses }
+  package static let finalLosses = people("left_for_good", "viewers left for good") { $0.people.lost }
+  package static let firstLosses = people("left_at_least_once", "viewers gave up") { $0.people.gaveUp }
 
   private static func people(_ name: String, _ words: String, _ count: @escaping @Sendable (SiteCounters) -> Int64)
     -> FailureMeasure

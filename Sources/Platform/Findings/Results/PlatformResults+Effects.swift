@@ -16,8 +16,12 @@ extension PlatformResults {
 
   /// effects.csv: what each failure changed, and whether that exceeds the noise.
   func effectTable(_ incidents: [Incident]) -> ComponentTable {
-    let rows = incidents.flatMap { effectRows(of: $0, among: incidents) + unservedRows(of: $0, among: incidents) }
-    return ComponentTable(.effects, rows: rows + ingestEffects)
+    let rows = incidents.flatMap { incident in
+      (effectRows(of: incident, among: incidents) + unservedRows(of: incident, among: incidents)).map {
+        $0 + [.number(scenario.platformFactor(of: incident.kind))]
+      }
+    }
+    return ComponentTable(.effects, rows: rows + ingestEffects.map { $0 + [.number(1)] })
   }
 
   /// Some sites in some windows, and the vendors with them or in their place.
@@ -44,6 +48,7 @@ extension PlatformResults {
     let end = incident.span.upperBound
     let following = windows.filter { $0.seconds > 0 && $0.from >= end && $0.from < end + Self.patience }
     let hasReturns = scenario.viewers.patience.returnShare > 0 && !isCachesOnly
+    let people: [FailureMeasure] = hasReturns ? FailureMeasure.ofPeople : [.finalLosses]
     let includesVendors = incident.kind is ProviderFailure || incident.affected.count == sites.count
     func rows(
       _ group: String, _ members: [Int], _ phase: String, _ phaseWindows: [ObservedWindow], _ measures: [FailureMeasure]
@@ -51,17 +56,18 @@ extension PlatformResults {
       guard !members.isEmpty, !phaseWindows.isEmpty else { return [] }
       // Vendors may have had no viewers before, so their reference includes the sites that the viewers come from.
       let isVendors = group == "third-party"
-      let withProviders = isVendors || includesVendors && group == "affected"
-      let phases = [reference, phaseWindows, following]
+      let isEveryone = group == "all"
+      let withProviders = isVendors || isEveryone || includesVendors && group == "affected"
+      let phases = [reference, phaseWindows, isEveryone ? [] : following]
       let own = phases.enumerated().map {
         sampled($1, members, withProviders: withProviders, withSites: !isVendors || $0 == 0)
       }
       let others = phases.map { sampled($0, incident.others, withProviders: false) }
       let watching = viewers(at: isVendors ? [] : members, withProviders: withProviders, before: incident)
-      let arrivals = own[1].reduce(0) { $0 + Double(max(0, $1.totals.arrivals - $1.totals.returns)) }
+      let arrivals = own[1].reduce(0) { $0 + Double(max(0, $1.totals.arrivals - $1.totals.furtherAttempts)) }
       let windowS: Double = phaseWindows.reduce(0) { max($0, $1.seconds) }
-      let people = hasReturns && measures.contains(where: \.isLoss) ? FailureMeasure.ofPeople : []
-      return (measures + people).filter { !isCachesOnly || !$0.concernsViewers }.compactMap { measure in
+      let measures = measures + (measures.contains(where: \.isLoss) ? people : [])
+      return measures.filter { !isCachesOnly || !$0.concernsViewers }.compactMap { measure in
         func windows(_ parts: [[FailureMeasure.Window]]) -> FailureEffect.Windows {
           var before = parts[0]
           // The traffic that a site loses is that of its last window, and the rise up to it is no noise.
@@ -77,7 +83,7 @@ extension PlatformResults {
           return .init(before: before, during: parts[1] + (measure.isCount ? parts[2] : []))
         }
         let hasControl =
-          !incident.others.isEmpty && !measure.name.hasPrefix("origin_")
+          !incident.others.isEmpty && !isEveryone && !measure.name.hasPrefix("origin_")
           && !measure.isOne(of: FailureMeasure.ofRecovery)
         return FailureEffect(measure, of: windows(own), control: hasControl ? windows(others) : nil).map { effect in
           incident.fields + [group, phase, measure.name, measure.unit].map { .text($0) }
@@ -99,6 +105,22 @@ extension PlatformResults {
       + rows("receiving", incident.receiving, "during", incident.during, FailureMeasure.ofReceivers)
       + rows("third-party", incident.affected, "during", movesToVendors ? incident.during : [], FailureMeasure.losses)
       + rows("affected", incident.affected, "after", coldReturn, [.byteHits]) + peaks
+      + rows("all", Array(sites), "after", isCachesOnly ? [] : overloadedWindows(after: incident, among: all), people)
+  }
+
+  /// The windows in which links stay full after a failure, as when empty caches refill; they end at the next failure.
+  ///
+  /// The first minute counts with the failure itself.
+  private func overloadedWindows(after incident: Incident, among all: [Incident]) -> [ObservedWindow] {
+    let (start, end) = (incident.span.lowerBound, incident.span.upperBound)
+    guard incident.kind?.changesDelivery == true else { return [] }
+    let before = wholeRun.periods.lastIndex { $0.upperBound <= start }.map { wholeRun.rows[$0] }
+    let links = topology.links.indices.filter { before?[$0].utilisation ?? 0 < ResourceUse.full }
+    let later = zip(wholeRun.periods, wholeRun.rows).drop { $0.0.lowerBound < end }
+    let full = later.prefix { _, row in links.contains { row[$0].utilisation >= ResourceUse.full } }
+    guard let last = full.map(\.0.upperBound).max() else { return [] }
+    let stop = all.filter { $0.span.upperBound > end && $0.kind != nil }.map(\.span.lowerBound).reduce(last, min)
+    return windows.filter { $0.seconds > 0 && $0.from >= end + Self.patience && $0.to <= stop }
   }
 
   /// The demand that went unserved during a failure: its share of that of all simulated viewers, and its rate.

@@ -84,7 +84,8 @@ extension PlatformResults {
       var span = SiteSpan(subsample.totals, seconds: observed.seconds)
       span.hasReturns = scenario.viewers.patience.returnShare > 0
       span.startupDelays = subsample.startupDelays
-      return Metrics.viewers.rows(of: span, in: .summary) + Metrics.startupDelays.rows(of: span, in: .summary)
+      let people = Metrics.people.rows(of: PeopleSpan(totals: span.totals, keptShare: scale.keptShare), in: .summary)
+      return Metrics.viewers.rows(of: span, in: .summary) + people + Metrics.startupDelays.rows(of: span, in: .summary)
         + Metrics.playback.rows(of: span.totals.playback, in: .summary) + Metrics.player.rows(of: span, in: .summary)
     }
     return SamplingErrorMetrics.metrics.compactMap { metric in

@@ -25,7 +25,7 @@ extension PlatformResults {
     var edge = whole
     edge.totals = observed.total
     var rows = Metrics.arrivals.rows(of: total.playback, in: .summary)
-    rows += Metrics.viewers.rows(of: whole, in: .summary)
+    rows += Metrics.viewers.rows(of: whole, in: .summary) + peopleRows
     if hasServices { rows += BackEndScale(scale).scaled(Metrics.serviceUse.rows(of: whole, in: .summary)) }
     rows += startupRows(total, in: .eachSummary)
     rows += Metrics.startupDelays.rows(of: whole, in: .summary)

@@ -53,7 +53,7 @@ extension TableSchema {
     .text("what", "The kind of failure."),
     .number("start_s", "Its start, since the start of the run."),
     .number("end_s", "Its end, since the start of the run."),
-    .text("group", "The affected sites, those receiving their viewers, the other sites, or third-party for vendors."),
+    .text("group", "The affected sites, those receiving their viewers, the other sites, third-party for vendors, or all."),
   ]
 
   private static let ofIncident: [Field] = [
@@ -71,7 +71,7 @@ extension TableSchema {
     fields: failure + ofIncident + ViewerColumn.all.map(\.field))
 
   private static let ofEffect: [Field] = [
-    .text("phase", "during, or after for a site that returns with an empty disk."),
+    .text("phase", "during, or after: for a site that returns with an empty disk, and while links stay full."),
     .text("metric", "What is tested for an effect."),
     .text("unit", "The unit of expected, observed and noise."),
     .number(
@@ -96,6 +96,9 @@ extension TableSchema {
       "sampling_half_width_95",
       "For a count of viewers or positions: half the width of the 95 % interval of observed minus expected, as far as it "
         + "comes from sampling the viewers. It is 0 if everyone was played."),
+    .number(
+      "platform_factor",
+      "The factor from these counts of viewers to those of the whole platform. It is 1 unless `scale` makes a slice."),
   ]
 
   package static let effects = TableSchema(

@@ -8,7 +8,7 @@ import SimEngine
 /// Builds the partitions of a played run from its plan, each with the addresses of the others.
 struct PartitionFactory {
   let plan: WorldPlan
-  /// The start-ups that sites copy when only some sites call the services.
+  /// The start-ups that viewers copy in fast mode.
   let board: SampledStartups?
 
   var scenario: Scenario { plan.scenario }

@@ -41,8 +41,9 @@ public struct PlatformScale: Sendable, Equatable {
   /// Edge sites of the whole platform.
   public let allSites: Int
 
-  /// Simulated sites whose viewers the services hear of: all, or so many where viewers run ahead of the clock; those of
-  /// the others wait for the services as these do.
+  /// The back end gets the calls of so many average sites: of all simulated ones, or in fast mode of at most eight.
+  ///
+  /// Every site contributes the same share of its sessions.
   public let toldSites: Int
 
   /// Share of the platform's viewers who are simulated: the factor on the rates of every shared tier.
@@ -58,29 +59,15 @@ public struct PlatformScale: Sendable, Equatable {
     keptSites = scenario.simulatedEdgeSites
     toldSites = scenario.runsFast && scenario.hasBackEnd ? min(keptSites, Self.mostToldAhead) : keptSites
     let shares = scenario.cdn.edge.relativeShares
-    guard !shares.isEmpty else {
-      keptShare = Double(keptSites) / Double(allSites) * scenario.scale.viewers
-      toldShare = Double(toldSites) / Double(allSites) * scenario.scale.viewers
-      return
-    }
-    let (kept, told) = (keptSites, toldSites)
-    keptShare = shares.prefix(kept).reduce(0, +) / Double(allSites) * scenario.scale.viewers
-    toldShare =
-      shares.indices.prefix(kept).reduce(0) { $0 + (Self.asksServices($1, told, of: kept) ? shares[$1] : 0) }
-      / Double(allSites) * scenario.scale.viewers
+    let kept = shares.isEmpty ? Double(keptSites) : shares.prefix(keptSites).reduce(0, +)
+    keptShare = kept / Double(allSites) * scenario.scale.viewers
+    toldShare = keptShare * (Double(toldSites) / Double(keptSites))
   }
 
-  /// Whether the services hear of a site's viewers; these sites are spread evenly over the simulated ones, and behind
-  /// them come providers, which only send on what others began.
-  func asksServices(_ site: Int) -> Bool {
-    site < keptSites ? Self.asksServices(site, toldSites, of: keptSites) : toldSites == keptSites
-  }
+  /// The share of each site's sessions that calls the back end.
+  var callingShare: Double { Double(toldSites) / Double(keptSites) }
 
-  private static func asksServices(_ site: Int, _ told: Int, of kept: Int) -> Bool {
-    ((site + 1) * told - 1) / kept * kept / told == site
-  }
-
-  /// Place of a site among those, or of the last one before it.
+  /// Which of the `toldSites` ranges of members the callers of a site have.
   func place(ofTold site: Int) -> Int { ((site + 1) * toldSites - 1) / keptSites }
 }
 

@@ -51,6 +51,7 @@ public struct SteeringSettings: SettingsGroup, Equatable {
         "Round-trip time added by the other site; sites with coordinates use their distance instead."
       )
       .integer("candidates", \.candidates, 1...1_000, "Nearest working sites over which the viewers are spread.")
+      .assumed("failover to the {} nearest sites", under: .failoverLoad, if: .spareSites)
       .value(
         "above", \.above, .optional(.fraction(0...10), initial: 0.8),
         "Link utilisation above which viewers are steered to nearby sites; if omitted, only failures steer."

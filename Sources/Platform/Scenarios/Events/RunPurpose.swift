@@ -8,8 +8,6 @@ package struct RunPurpose: Sendable, Equatable {
   package var needsOnlyDemand = false
   /// It is the cache run that stands for a played run in `compare --shadow`.
   package var isShadow = false
-  /// It is a `crowdRun`, which a bill may already have simulated.
-  package var isCrowd = false
   /// Its load.csv has a whole week of everything that can fail, and not only the busiest day.
   package var listsWeek = false
   /// The period that was asked for, if events have extended or moved it; it has the ordinary days of the bill.

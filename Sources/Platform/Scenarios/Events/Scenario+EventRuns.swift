@@ -9,7 +9,7 @@ package struct EventRun: Sendable {
 
 extension Scenario {
   /// A played live event begins no later than this after a failure or a premiere that overlaps it.
-  private static var longestLead: SimDuration { .seconds(6 * 3_600) }
+  package static var longestLead: SimDuration { .seconds(6 * 3_600) }
   private static var step: SimDuration { .seconds(300) }
 
   /// The viewers of one live event and nobody else, as a cache run.
@@ -18,7 +18,7 @@ extension Scenario {
     alone.viewers.removeRecording()
     var run = alone.eventRun(
       of: occurrence.span.lowerBound..<occurrence.span.upperBound + Self.step, with: [occurrence])
-    run.scenario = run.scenario.withDefaultCaches.withoutPrices
+    run.scenario = run.scenario.withoutOmissions.withDefaultCaches.withoutPrices
     run.scenario.mode = .caches
     run.scenario.live.removeAll { !$0.isEvent }
     run.scenario.viewers.memberships = 0
@@ -29,41 +29,50 @@ extension Scenario {
     return run
   }
 
-  /// A period in fast mode, for the bill and for `what-if`.
+  /// A period as an ordinary run in fast mode, for `what-if`; its caches are as old as in this run.
   ///
-  /// - Parameters:
-  ///   - occurrences: those that overlap the period, at most one of each event; a failure may lack its beginning.
-  ///   - hasHistory: whether the caches are as old as in this run. Otherwise they are prefilled, and the upstream links
-  ///     are ample, because such caches do not load them as they would.
-  package func playedRun(of period: Range<SimTime>, with occurrences: [Occurrence], hasHistory: Bool = false)
-    -> EventRun
-  {
+  /// - Parameter occurrences: those that it has, at most one of each event; a failure may lack its beginning.
+  package func playedRun(of period: Range<SimTime>, with occurrences: [Occurrence]) -> EventRun {
     var played = eventRun(of: period, with: occurrences)
     var run = played.scenario
-    run.viewers.earlier = min(.seconds(3 * 3_600), viewers.recording == nil ? .day : run.recordOffset)
-    if hasHistory {
-      run.cdn.history = cdn.history + played.start.sinceStart
-    } else {
-      let ample: Int64 = 1_000_000_000_000_000
-      if originProvider == nil { run.network.originBitsPerSecond = ample }
-      run.cdn.regional?.tier.linkBitsPerSecond = ample
-      run.cdn.shield?.linkBitsPerSecond = ample
-      run.setPrefill(.popular)
+    run.cdn.history = cdn.history + min(played.start.sinceStart, duration)
+    run.output = output
+    run.output.interval = OutputSettings().interval
+    run.failures.removeAll { $0.kind is WorkersFailure }
+    (run.ingest, run.today) = (nil, nil)
+    let hasScript = occurrences.contains { $0.event.isClusterScript && $0.span.lowerBound >= played.start }
+    let script = (cluster?.events ?? []).filter { hasScript && $0.moment(after: run.start) < .zero + run.duration }
+    run.cluster?.events = script
+    for (number, channel) in run.live.enumerated() where !channel.isEvent && channel.audience.days?.skipped ?? 0 != 0 {
+      // No key selects a later week of a table, so the run states the part of the curve that it has.
+      let knots = (AudienceCurve(of: channel, in: run)?.knots ?? []).filter { $0.viewers > 0 || $0.timeS > 0 }
+      let points = knots.map { AudiencePoint(at: run.calendar.timeOfDay(at: .seconds($0.timeS)), viewers: $0.viewers) }
+      run.live[number].audience.size = AudienceSize()
+      run.live[number].audience.table = ""
+      run.live[number].audience.curve = points.prefix(1).map { AudiencePoint(at: run.start, viewers: $0.viewers) } + points
     }
     played.scenario = run
     return played
   }
 
-  /// The `playedRun` of a crowd in the bill; no price or cache setting changes it, so designs share it.
+  /// A crowd for the bill; no price or cache setting changes it, so designs share it.
   ///
+  /// Its caches are prefilled, and its upstream links are ample, because such caches do not load them as they would.
   /// - Returns: `nil` if its viewers cannot be sampled.
   package func crowdRun(of period: Range<SimTime>, with occurrences: [Occurrence]) -> EventRun? {
     guard occurrences.allSatisfy({ period.lowerBound - $0.span.lowerBound <= Self.longestLead }) else { return nil }
-    var run = playedRun(of: period, with: occurrences)
-    run.scenario = run.scenario.withDefaultCaches.withoutPrices
-    run.scenario.today = nil
-    if viewers.recording == nil, liveCycleDays == 1 { run.scenario.weekday = run.scenario.firstEqualWeekday }
-    return run.scenario.reasonToPlayEveryone == nil ? run : nil
+    var played = eventRun(of: period, with: occurrences)
+    var run = played.scenario.withoutOmissions
+    let ample: Int64 = 1_000_000_000_000_000
+    if originProvider == nil { run.network.originBitsPerSecond = ample }
+    run.cdn.regional?.tier.linkBitsPerSecond = ample
+    run.cdn.shield?.linkBitsPerSecond = ample
+    run.setPrefill(.popular)
+    run = run.withDefaultCaches.withoutPrices
+    run.today = nil
+    if viewers.recording == nil, liveCycleDays == 1 { run.weekday = run.firstEqualWeekday }
+    played.scenario = run
+    return run.reasonToPlayEveryone == nil ? played : nil
   }
 
   package mutating func setPrefill(_ prefill: CacheSettings.Prefill) {
@@ -81,16 +90,19 @@ extension Scenario {
     let start = SimTime.zero + offset - weeks
     var run = starting(earlierBy: .zero - offset)
     run.mode = .fast
-    for occurrence in occurrences { run.place(occurrence.later(by: .zero - start.sinceStart)) }
+    for occurrence in occurrences where !occurrence.event.isClusterScript { run.place(occurrence.later(by: .zero - start.sinceStart)) }
     func has(_ kind: ScenarioEvent.Kind, _ number: Int?) -> Bool {
       occurrences.contains { $0.event.kind == kind && $0.event.number == number }
     }
     run.failures = failures.indices.filter { has(.failure, $0) }.map { run.failures[$0] }
-    run.live = live.indices.filter { !live[$0].isEvent || has(.live, $0) }.map { run.live[$0] }
-    for number in run.live.indices { run.live[number].every = nil }
+    for number in live.indices {
+      run.live[number].every = nil
+      if live[number].isEvent, !has(.live, number) { run.live[number].audience.viewers = 0 }
+    }
     if !has(.premiere, nil) { run.viewers.premiere = nil }
     for region in regions.indices where !has(.premiere, region) { run.regions[region].premiere = nil }
-    run = run.withoutOmissions
+    run = run.withChannelsOnAir
+    run.viewers.earlier = min(.seconds(3 * 3_600), viewers.recording == nil ? .day : run.recordOffset)
     run.duration = period.upperBound - start
     run.warmup = .zero
     run.output = OutputSettings()

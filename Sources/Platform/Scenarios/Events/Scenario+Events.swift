@@ -26,6 +26,9 @@ package struct ScenarioEvent: Sendable {
   var countedLength: SimDuration { kind == .failure ? min(length, Scenario.longestBilledFailure) : length }
   var hasNumberedDay: Bool { if case .number? = day { true } else { false } }
 
+  /// Whether it stands for all of `cluster.events`.
+  package var isClusterScript: Bool { kind == .failure && number == nil }
+
   package func isSame(as other: ScenarioEvent) -> Bool { kind == other.kind && number == other.number }
 }
 
@@ -71,15 +74,7 @@ extension Scenario {
 
   /// All events: failures, then premieres, then live events.
   package var events: [ScenarioEvent] {
-    let leftOut = failuresLeftOut
-    var events: [ScenarioEvent] = []
-    for (number, failure) in failures.enumerated() where failure.kind.changesDelivery && !leftOut.contains(number) {
-      let span = failure.kind.span
-      events.append(
-        ScenarioEvent(
-          kind: .failure, number: number, key: "failures[\(number)]", timeOfDay: span.at, day: span.day,
-          length: span.duration + failure.kind.loss.ramp))
-    }
+    var events = failureEvents { $0.changesDelivery }
     for (key, region, premiere, timeZone) in premieres where premiere.sessions > 0 {
       events.append(
         ScenarioEvent(
@@ -97,6 +92,28 @@ extension Scenario {
       events.append(event)
     }
     return events
+  }
+
+  private func failureEvents(where isIncluded: (any FailureKind) -> Bool) -> [ScenarioEvent] {
+    let leftOut = failuresLeftOut
+    return failures.enumerated().filter { isIncluded($1.kind) && !leftOut.contains($0) }.map { number, failure in
+      ScenarioEvent(
+        kind: .failure, number: number, key: "failures[\(number)]", timeOfDay: failure.kind.span.at,
+        day: failure.kind.span.day, length: failure.kind.span.duration + failure.kind.loss.ramp)
+    }
+  }
+
+  /// What only players notice: the failures of encoders and of the back end, and the events of the cluster as one.
+  package var playedFailures: [Occurrence] {
+    var events = failureEvents { !$0.changesDelivery && !($0 is WorkersFailure) }
+    let script = (cluster?.events ?? []).map { (from: $0.moment(after: start), length: $0.lasting) }
+    if let first = script.map(\.from).min(), let last = script.map({ $0.from + $0.length }).max() {
+      events.append(
+        ScenarioEvent(
+          kind: .failure, number: nil, key: "cluster.events", timeOfDay: calendar.timeOfDay(at: first), day: nil,
+          length: max(.seconds(1), last - first)))
+    }
+    return events.map { Occurrence(event: $0, span: span(of: $0)) }
   }
 
   /// The first occurrence of each event.

@@ -88,13 +88,6 @@ struct Assessment {
     return all.filter(\.isWorse) + all.filter { !$0.isWorse }
   }
 
-  /// The viewers whom some counts have beyond today's share; `nil` unless one of these is a harm.
-  func lostViewers(in counts: [Metric]) -> Double? {
-    guard counts.contains(where: isHarmed) else { return nil }
-    let growth = results.audience(of: design) / results.audience(of: results.baseline)
-    return counts.map(means).reduce(0) { $0 + max(0, $1.design - $1.today * growth) }
-  }
-
   /// 0 where a side lacks the metric.
   func means(_ metric: Metric) -> Sides<Double> { (runs.today.mean(metric), runs.design.mean(metric)) }
 }

@@ -33,13 +33,13 @@ extension ComparisonResults {
   }
 
   /// The design with the best mean of the first of some metrics that is known.
-  private func best(by metrics: [Metric], among designs: [Int]) -> Int? {
+  func best(by metrics: [Metric], among designs: [Int]) -> Int? {
     let others = Set(configurations.indices).subtracting(designs)
     return metrics.lazy.compactMap { Ranking($0, of: self, excluding: others).subset?.ranked.first?.alternative }.first
   }
 
   /// A design without failures or live events lacks the metrics of their losses, and loses nothing.
-  private func harmValues(of metric: Metric) -> [[Double]] {
+  func harmValues(of metric: Metric) -> [[Double]] {
     let isOfEvents = Metrics.unserved.all.contains(metric) || metric == Metrics.liveAudience.mostMissing && !hasShadows
     return values(of: metric).map { $0.map { $0.isNaN && isOfEvents ? 0 : $0 } }
   }
@@ -133,47 +133,8 @@ extension ComparisonResults {
   private var throttledViewers: Harm {
     harm(.viewers, in: Metrics.unserved.throttledShare) { shares in
       guard ViewerHarm.isHigher(shares, beyond: .throttling) else { return nil }
-      return "\(Self.percent(shares.other)) of an event's traffic throttled"
+      return "\(Self.percent(shares.other)) of the traffic throttled at the worst time"
     }
-  }
-
-  /// The services exist to start sessions, so their designs must match the best one, and have no relative tolerance.
-  private var lostAtStart: Harm {
-    let metric = Metrics.viewers.leftAtStartup
-    var harm = lostViewers(metric, "before the start", isStrict: variesServices)
-    if variesServices { harm.standard = { best(by: [metric], among: $0) } }
-    return harm
-  }
-
-  private var lostInPlayback: Harm { lostViewers(Metrics.viewers.leftInStall, "while rebuffering") }
-
-  /// Live viewers who give up are usually replaced, but not in a failure or on a full link.
-  private var missingLive: Harm { lostViewers(Metrics.liveAudience.mostMissing, "from the live audience") }
-
-  /// The sessions that begin or are under way.
-  func audience(of design: Int) -> Double {
-    max(
-      1,
-      [Metrics.arrivals.sessions, Metrics.viewers.earlierSessions].map(configurations[design].replications.mean).reduce(
-        0, +))
-  }
-
-  private func lostViewers(_ metric: Metric, _ when: String, isStrict: Bool = false) -> Harm {
-    let lost = harmValues(of: metric)
-    let audiences = configurations.indices.map(audience)
-    let sessions = Ranking(Metrics.arrivals.sessions, of: self).means
-    let sampleRate = values(of: Metrics.viewerSample.rate).joined().filter(\.isFinite).max() ?? 1
-    return Harm(
-      kind: .viewers, metric: metric,
-      excess: { design, standard in
-        // Scenario files may have different audiences.
-        let expected = lost[standard].map { $0 * audiences[design] / audiences[standard] }
-        let usualShare = isStrict ? 0 : Estimate(known: expected).mean / sessions[design]
-        let more = ViewerHarm.moreLostViewers(
-          (expected, lost[design]), weight: sampleRate / Double(replications),
-          beyond: sessions[design] * Tolerance.failedShare.amount(at: usualShare))
-        return more.map { "\(DisplayNumber.count($0.rounded(.up))) more viewers lost \(when)" }
-      })
   }
 
   private var lostPlays: Harm {

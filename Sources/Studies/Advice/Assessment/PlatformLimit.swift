@@ -195,13 +195,16 @@ package struct PlatformLimit {
     }
   }
 
-  /// The part of a start-up during which most viewers gave up.
   private var lostAtStart: String? {
-    guard let worst = figures.parts(Metrics.startupParts.lostShare).first, let share = notable(worst.value) else {
-      return nil
+    guard let worst = Self.worstStartupPart(in: figures), let share = notable(worst.share) else { return nil }
+    return "\(share) of sessions were abandoned while waiting for \(worst.words)"
+  }
+
+  /// The part of a start-up during which most viewers gave up.
+  static func worstStartupPart(in figures: MetricSummary) -> (words: String, share: Double)? {
+    figures.parts(Metrics.startupParts.lostShare).first.map {
+      (parts[$0.entity] ?? $0.entity.replacing("_", with: " "), $0.value)
     }
-    let part = Self.parts[worst.entity] ?? worst.entity.replacing("_", with: " ")
-    return "\(share) of sessions were abandoned while waiting for \(part)"
   }
 
   private static let parts = [

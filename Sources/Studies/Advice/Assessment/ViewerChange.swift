@@ -51,7 +51,7 @@ extension Assessment {
   var pictureHarms: [ViewerChange] {
     [
       (Metrics.playback.pictureQuality, "estimated video quality", Tolerance(absolute: results.toleratedQualityLoss)),
-      (Metrics.unserved.throttledShare, "the throttled share of an event's traffic", .throttling),
+      (Metrics.unserved.throttledShare, "the throttled share of the traffic", .throttling),
     ].filter { isHarmed(in: $0.0) }.map {
       ViewerChange(metric: $0, words: $1, today: means($0).today, design: means($0).design, tolerance: $2)
     }

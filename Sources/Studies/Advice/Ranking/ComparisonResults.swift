@@ -21,8 +21,10 @@ package struct ComparisonResults: Sendable {
   package var redrawsTitles = false
   /// Whether a slice leaves out sites that are unlike the simulated ones, so that no interval holds for the platform.
   package var hasUnlikeSites = false
-  /// Whether a release before 0.10 stored them; a new page must then have the unscaled bills and the winner of its tables.
+  /// Whether a release before 0.10 stored them; a new page must then have the mean bills and the winner of its tables.
   var hasEarlierRanking = false
+  /// The bills in the tables of release 0.10, by configuration; it scaled those of the repetitions.
+  var storedBills: [String: Double] = [:]
   /// The configurations that were left out because a plug-in failed, each with the reason.
   package private(set) var failures: [RunWarning] = []
   package var replications: Int { configurations[baseline].replications.count }

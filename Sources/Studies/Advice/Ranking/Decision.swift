@@ -25,7 +25,7 @@ package struct Decision {
   package let members: [Int]
   package let settings: VariedSettings
   let criterion: Criterion
-  /// The first runs of each candidate, and then its repetitions with other catalogs, at the level of today's bill.
+  /// The first runs of each candidate, and then its repetitions with other catalogs.
   package let runs: [[Replication]]
   let assessments: [Assessment]
   /// Why a candidate is not eligible.
@@ -93,6 +93,7 @@ package struct Decision {
       candidates.redrawsTitles = results.redrawsTitles
       candidates.hasUnlikeSites = results.hasUnlikeSites
       candidates.hasEarlierRanking = results.hasEarlierRanking
+      candidates.storedBills = results.storedBills
       let assumed = roles.part(.assumption, of: configurations[0].settings)
       return Decision(candidates, members: members, assumptions: assumed, by: criterion)
     }
@@ -116,8 +117,7 @@ package struct Decision {
     objections = rule.objections
     upgrades = assessments.reduce(into: [:]) { $0[$1.design] = $1.upgrades.design }
     isRepeated = repeated.contains(candidates.baseline) && repeated.contains { rule.objections[$0] == nil }
-    let isScaled = isRepeated && !candidates.hasEarlierRanking
-    self.runs = isScaled ? runs.map(BillLevel(today: runs[candidates.baseline]).applied) : runs
+    self.runs = runs
     let surcharges = criterion.metric == Metrics.monthlyCost.total ? upgrades.mapValues(\.monthly) : [:]
     firstRanking = Ranking(criterion.metric, of: candidates, excluding: Set(objections.keys), surcharges: surcharges)
     pickWinner()
@@ -205,9 +205,21 @@ package struct Decision {
       ?? lesser.first { $0 != reference }
   }
 
+  /// Whether a metric is taken from the first run, so that the repetitions give only its interval.
+  ///
+  /// That holds for the bill, because other catalogs have other traffic, which nobody has matched to the service.
+  func isFromFirstRun(_ metric: Metric) -> Bool {
+    isRepeated && !candidates.hasEarlierRanking && metric.name.hasPrefix(Metrics.monthlyCost.total.name)
+  }
+
+  private func firstValue(_ metric: Metric, of candidate: Int) -> Double {
+    let stored = metric == Metrics.monthlyCost.total ? candidates.storedBills[name(candidate)] : nil
+    return stored ?? runs[candidate][0].value(metric) ?? runs[candidate][0].absentValue(of: metric.name)
+  }
+
   /// The one figure of each candidate that is shown everywhere; NaN where a run lacks the metric.
   ///
-  /// The criterion and the monthly cost are means over the repetitions, and on recorded demand the cost is that of the whole
+  /// A criterion other than the bill is the mean over the repetitions, and on recorded demand the cost is that of the whole
   /// record. A candidate without these runs keeps its place between those that have them.
   package func figures(of metric: Metric) -> [Double] {
     func mean(_ runs: [Replication]) -> Double {
@@ -216,7 +228,9 @@ package struct Decision {
     }
     let isCost = metric == Metrics.monthlyCost.total
     var figures = candidates.configurations.map { mean($0.replications) }
-    if isRepeated, isCost || metric == criterion.metric {
+    if isFromFirstRun(metric) {
+      figures = runs.indices.map { firstValue(metric, of: $0) }
+    } else if isRepeated, isCost || metric == criterion.metric {
       figures = Self.placed(figures, among: runs.map { $0.count == runs[reference].count ? mean($0) : .nan })
     }
     guard isCost, let (new, old) = recordedSaving?.bills else { return figures }
@@ -261,6 +275,10 @@ package struct Decision {
         $0.count == runs[reference].count ? $0.map { $0.value(metric) ?? $0.absentValue(of: metric.name) } : []
       }
     }
+    for (candidate, own) in values.enumerated() where isFromFirstRun(metric) && !own.isEmpty {
+      let offset = firstValue(metric, of: candidate) - Estimate(known: own).mean
+      values[candidate] = own.map { $0 + offset }
+    }
     guard metric == Metrics.monthlyCost.total else { return values }
     return values.enumerated().map { index, bills in bills.map { $0 + upgradeCost(of: index) } }
   }
@@ -283,11 +301,13 @@ package struct Decision {
     }
   }
 
-  /// The bills of two candidates, over the replications that both have.
+  /// The bills of two candidates, as the ranking has them.
   package func bills(_ one: Int, _ other: Int) -> (PricedBill, PricedBill) {
     if one == winner, other == reference, let recorded = recordedSaving { return recorded.bills }
-    guard runs[one].count == runs[other].count else {
-      return (assessments[one].bills.design, assessments[other].bills.design)
+    guard runs[one].count == runs[other].count, !isFromFirstRun(Metrics.monthlyCost.total) else {
+      var bills = (assessments[one].bills.design, assessments[other].bills.design)
+      if isRepeated { (bills.0.stored, bills.1.stored) = (candidates.storedBills[name(one)], candidates.storedBills[name(other)]) }
+      return bills
     }
     return (PricedBill(runs[one][...], with: upgrades[one]), PricedBill(runs[other][...], with: upgrades[other]))
   }

@@ -25,6 +25,8 @@ package struct PricedBill {
   private var purchases: [String: Double] = [:]
   private let runs: ArraySlice<Replication>
   let upgrade: Upgrade?
+  /// The amount in the ranking of a stored folder, where that differs from the runs.
+  var stored: Double?
   /// The part of the upgrade's monthly cost that writes off its purchase.
   private var upgradeWriteOff = 0.0
 
@@ -55,7 +57,7 @@ package struct PricedBill {
   /// NaN where the runs lack the metric.
   package func mean(_ metric: Metric) -> Double { Estimate(known: runs.compactMap { $0.value(metric) }).mean }
   /// Without the upgrade, and with it.
-  package var billed: Double { mean(Metrics.monthlyCost.total) }
+  package var billed: Double { stored ?? mean(Metrics.monthlyCost.total) }
   package var total: Double { billed + upgradeCost }
   package var upgradeCost: Double { upgrade?.monthly ?? 0 }
   /// The total for each delivered GB.

@@ -49,6 +49,12 @@ package struct RankedChoices {
   /// Columns that explain the others.
   static let hitRatios = [Metrics.edge.byteHitRatio, Metrics.regional.byteHitRatio]
 
+  /// What a table that ranks by the month shows in place of the metrics of the measured period.
+  static let ofMonth = [
+    (measured: Metrics.edge.byteHitRatio, month: Metrics.monthCaches.byteHitRatio),
+    (measured: Metrics.origin.bytes, month: Metrics.monthCaches.originBytes),
+  ]
+
   /// Ranks the configurations.
   ///
   /// - Parameters:
@@ -60,6 +66,11 @@ package struct RankedChoices {
     var columns = fileColumns
     if metrics.isEmpty, let first = (asked == nil ? ofParts : nil) ?? columns.first {
       columns = ([first] + results.outcomeColumns + results.playerOutcomes + columns).withoutRepeats
+    }
+    // Bounds are known only for the measured period.
+    for pair in Self.ofMonth.dropFirst(results.hasBounds ? 1 : 0)
+    where metrics.isEmpty && columns.first == Metrics.monthlyCost.total && results.contains(pair.month) {
+      if let place = columns.firstIndex(of: pair.measured) { columns.insert(pair.month, at: place) }
     }
     let showsBill = ofParts == nil || (metrics + columns.prefix(1)).contains { $0.unit.hasPrefix("$") }
     self.showsBill = showsBill

@@ -17,8 +17,8 @@ extension RankedChoices {
     func field(_ metric: Metric) -> TableSchema.Field {
       .number(Metrics.all.count { $0.name == metric.name } > 1 ? metric.fullName : metric.name, metric.phrase)
     }
-    // The outcomes of players are in compare.csv; here they would move the columns of the settings.
-    let outcomes = columns.filter { !(fileColumns + results.playerOutcomes).contains($0) }
+    // The outcomes of players and of the month are in compare.csv; here they would move the columns of the settings.
+    let outcomes = columns.filter { !(fileColumns + results.playerOutcomes + Self.ofMonth.map(\.month)).contains($0) }
     var fields = TableSchema.ranking.fields + outcomes.map(field)
     fields.insert(
       contentsOf: fileColumns.map(field), at: TableSchema.ranking.names.firstIndex(of: "cure_per_month") ?? 0)
@@ -95,10 +95,18 @@ extension ComparisonResults {
     let described = names.map { ResultFiles.Configuration(named: $0, in: folder.manifest) }
     guard var results = try ComparisonResults(folder, configurations: described, baseline: baseline) else { return nil }
     results.own = ranking.first { $0["is_scenario"] == "1" }.flatMap { names.firstIndex(of: $0["configuration"]) }
-    results.unchanged = try folder.records(AdviceFiles.recommendation).filter { $0["reference_is_scenario"] == "1" }
+    let advice = try folder.records(AdviceFiles.recommendation)
+    results.unchanged = advice.filter { $0["reference_is_scenario"] == "1" }
       .map { ResultFiles.Configuration(named: $0["reference"], in: folder.manifest) }
     results.extra = try ExtraRuns(folder)
     results.hasEarlierRanking = folder.manifest?["tool_version"]?.plainText.starts(with: #/0\.[0-9]\./#) ?? true
+    if folder.manifest?["tool_version"]?.plainText.hasPrefix("0.10.") == true {
+      for row in advice { results.storedBills[row["reference"]] = row.number("reference_cost_per_month") }
+      for row in ranking {
+        let ranked = row.number("ranked_cost_per_month")
+        results.storedBills[row["configuration"]] = ranked.map { $0 - (row.number("cure_per_month") ?? 0) }
+      }
+    }
     results.backTest = try RecordBackTest(storedIn: folder)
     results.takeScope(
       scenario: folder.manifest?["scenario"], warnings: RunWarning.list(folder.manifest?["warnings"]) ?? [])

@@ -10,10 +10,10 @@ package struct Assumptions {
   struct Design {
     var name = ""
     let figures: MetricSummary
-    let defaults: [AssumedDefault]
+    var defaults: [AssumedDefault]
   }
 
-  let designs: [Design]
+  var designs: [Design]
   /// What the question adds to the topics that the figures show.
   package var topics: Set<AnswerTopic>
   var hasBill = true
@@ -189,6 +189,11 @@ package struct Assumptions {
       (
         .steering,
         [Metrics.startupDelays.median, Metrics.monthlyCost.playedProviderPeak].contains { figures.mean($0) != nil }
+      ),
+      // A link that is too busy only while something fails.
+      (
+        .failoverLoad,
+        figures.mean(Metrics.unserved.shareInOutages) != nil && figures.mean(Metrics.edgeLinks.peakUse) ?? 0 > target
       ),
       (.serverCost, isOwned), (.portCost, isOwned), (.diskCost, isOwned),
       (.writeOff, figures.mean(Metrics.investment.writeOff) ?? 0 > 4 * notableShare * bill.total),

@@ -69,6 +69,7 @@ extension RankedChoices {
   /// A comparison of parts without a price shows only the results of these parts.
   private func isShown(_ metric: Metric) -> Bool {
     if hasOwnColumns { return true }
+    if Self.ofMonth.contains(where: { $0.measured == metric && columns.contains($0.month) }) { return false }
     if JudgedPart.gatewayMetrics.contains(metric) { return !results.contains(Metrics.serviceUse.wait) }
     return showsBill || JudgedPart.heading(metric) != nil
       || (results.outcomeColumns + Metrics.earlyPlays.all).contains(metric)
@@ -90,7 +91,7 @@ extension RankedChoices {
     if !hasOwnColumns, JudgedPart.heading(metric) != nil { return results.outcomeColumns.contains(metric) ? 5 : 4 }
     if hasOwnColumns || [Metrics.monthlyCost.total, Metrics.playback.pictureQuality].contains(metric) { return 3 }
     if [Metrics.regional.byteHitRatio, Metrics.upstream.bytes].contains(metric) { return 0 }
-    return metric.shown.contains(.ranked(.origin)) ? 1 : 2
+    return metric.shown.contains(.ranked(.origin)) || metric == Metrics.monthCaches.originBytes ? 1 : 2
   }
 
   /// Writes the values of a column with three digits and their unit.
@@ -113,8 +114,10 @@ extension RankedChoices {
 
   /// What stands above a metric's values: `cost a month` or `cost of 4 h`, because money is for a time.
   package func heading(_ metric: Metric) -> String {
+    if metric == Metrics.monthCaches.originBytes { return "origin a month" }
     let names = [
-      Metrics.monthlyCost.total: "cost a month", Metrics.edge.byteHitRatio: "byte hit ratio",
+      Metrics.monthlyCost.total: "cost a month", Metrics.monthCaches.byteHitRatio: "byte hit ratio",
+      Metrics.edge.byteHitRatio: "byte hit ratio",
       Metrics.regional.byteHitRatio: "regional hits", Metrics.bounds.closedShare: "gap closed",
       Metrics.origin.bytes: "origin", Metrics.upstream.bytes: "upstream", Metrics.playback.opinion: "MOS",
       Metrics.playback.rebufferRatio: "rebuffering", Metrics.playback.pictureQuality: "est. quality",

@@ -3,14 +3,38 @@ import Reporting
 import Runs
 
 extension DifferenceAnswer {
+  private static let mostWords = 40
+
   /// What is overloaded or lost, the largest change for viewers, and then the money.
+  ///
+  /// What does not fit into the first sentence follows in a second.
   package var sentence: String {
+    let (items, subject) = (items, isSubjectTooLong ? "the changes below" : subject)
+    let count = (leastItems...items.count).last { Self.fits(first(subject, items.prefix($0))) } ?? leastItems
+    let rest = Array(items.dropFirst(count))
+    return first(subject, items.prefix(count)) + (rest.isEmpty ? "" : " In addition, \(Purchase.list(rest)).")
+  }
+
+  /// Whether the words for the change leave no room for the overload and the viewers who give up.
+  var isSubjectTooLong: Bool { !Self.fits(first(subject, items.prefix(leastItems))) }
+
+  private var leastItems: Int { overload == nil || loss != nil ? 1 : 0 }
+
+  private static func fits(_ sentence: String) -> Bool { sentence.split(separator: " ").count <= mostWords }
+
+  private func first(_ subject: String, _ items: ArraySlice<String>) -> String {
+    let clauses = [overload, items.isEmpty ? nil : Purchase.list(Array(items))]
+    return "With \(subject), \(clauses.compactMap(\.self).joined(separator: "; "))."
+  }
+
+  private var items: [String] {
     var effects = losses + namedChanges.map(words)
-    if effects.isEmpty, overload == nil, assessment.harms.isEmpty, let played, played.hasLikeAudiences {
+    if effects.isEmpty, overload == nil, assessment.harms.isEmpty, let played, played.extent.hasLikeAudiences,
+      played.extent.hasWholeChange
+    {
       effects = ["viewers see no difference\(played.scope)"]
     }
-    let clauses = [overload, Purchase.list(effects + [month.priceSheet.clause]) + doubt]
-    return "With \(subject), \(clauses.compactMap(\.self).joined(separator: "; "))."
+    return effects + [month.priceSheet.clause + doubt]
   }
 
   /// The harms of the month that the sentence has.
@@ -22,13 +46,14 @@ extension DifferenceAnswer {
       return month.today.loads.first(where: \.isOverloaded).map { "\($0.name) is no longer overloaded" }
     }
     let others = all.count > 1 ? " (one of \(all.count) overloads)" : ""
-    return "\(load.name) is \(isWorse ? "" : "still ")overloaded: it needs \(load.need)\(others)"
+    let length = namedOverload.map { " for \(DisplayNumber.duration($0.seconds))" } ?? ""
+    return "\(load.name) is \(isWorse ? "" : "still ")overloaded\(length): it needs \(load.need)\(others)"
   }
 
   private var losses: [String] {
     var losses: [String] = []
-    if let played, let lost = played.lostViewers(inOutage: addsOutage) {
-      let count = DisplayNumber.count(lost.rounded(.up).rounded(toDigits: 2))
+    if let played, let loss {
+      let count = ViewerLoss.count(loss.gaveUp)
       losses.append("about \(count) \(count == "1" ? "viewer gives" : "viewers give") up\(played.scope)")
     }
     if assessment.isHarmed(in: Metrics.unserved.share) {

@@ -3,13 +3,18 @@ package import Reporting
 package import Runs
 import ScenarioFiles
 import Scenarios
-import SimEngine
+package import SimEngine
 package import TextFormats
 
 /// An assessment as the answer to a what-if question: a sentence, the table "today, with it", what to buy and what was assumed.
 package struct DifferenceAnswer {
   package let month: RunDifference
-  package var played: PlayedDifference?
+  /// The overloads of links that the change causes or adds to, the highest first.
+  package private(set) var overloads: [Overload] = []
+  package var played: PlayedDifference? { didSet { loss = played.flatMap(ViewerLoss.init) } }
+  private(set) var loss: ViewerLoss?
+  /// When the played trouble was over, in the time of the cache runs; or else when the players stopped.
+  package var playedRecovery: (at: SimTime, isOver: Bool)?
   /// The command that simulates players, if that would have taken too long.
   package var playCommand: String?
   package var remarks: [String] = []
@@ -35,6 +40,7 @@ package struct DifferenceAnswer {
       remarks.append(Recommendation.oracleDoubt(of: sides[0].isOracle ? "Today's design" : "The new design"))
     }
     remarks += [BillText.doubts(month.today)].compactMap(\.self)
+    if overloadsLink { overloads = MonthLoad(sides[1].replications[0]).overloads(beyond: MonthLoad(sides[0].replications[0])) }
   }
 
   var assessment: Assessment { month.assessment }
@@ -45,6 +51,25 @@ package struct DifferenceAnswer {
   /// Whether the change overloads a link, or adds to its overload; players do not feel the ratings of hardware.
   package var overloadsLink: Bool {
     assessment.overloads.contains { $0.isWorse && !Metrics.hardware.all.contains($0.load.metric) }
+  }
+
+  /// That of the resource which the sentence names.
+  var namedOverload: Overload? {
+    guard let (load, isWorse) = assessment.overloads.first, isWorse else { return nil }
+    return overloads.first { $0.isOf(load) }
+  }
+
+  /// When the platform is normal again; `nil` unless a link is overloaded or viewers give up.
+  private var recovery: String? {
+    let named = namedOverload?.span
+    let ends = overloads.filter { named?.overlaps($0.span) == true }.map(\.span.upperBound)
+    let ofPlayers = loss != nil || named != nil ? playedRecovery : nil
+    guard let calendar = sides[1].calendar, let end = (ends + [ofPlayers?.at].compactMap(\.self)).max() else {
+      return nil
+    }
+    let clock = calendar.dayAndTime(atSeconds: end.seconds).time.prefix(5)
+    if let ofPlayers, !ofPlayers.isOver, ofPlayers.at == end { return "not yet at \(clock), when the players stop" }
+    return "normal again at \(clock) on \(calendar.weekday(at: end).rawValue.capitalisedFirst)"
   }
 
   /// - Parameter limit: the rows to keep, besides essential ones.
@@ -73,7 +98,10 @@ package struct DifferenceAnswer {
     let investment = new.investment(from: old)
     let payback = new.paybackMonths(from: old).map { "; paid back in \(Recommendation.months($0))" } ?? ""
     let harms = assessment.harms.filter { !namedHarms.contains($0.harm.metric) }.map(\.text)
+    let purchases = purchases
+    let advice = loss?.advice(isStranded: assessment.isHarmed(in: Metrics.unserved.share), hasPurchase: purchases != nil)
     let facts: [(String, String?)] = [
+      ("Changes", isSubjectTooLong ? subject : nil), ("Cause", loss?.text), ("Advice", advice), ("Recovery", recovery),
       (bill.label, bill.differs() ? nil : bill.text(bill.today)), ("Harm", harms.isEmpty ? nil : Purchase.list(harms)),
       ("Investment", investment > 0 ? "\(bill.text(investment)), written off in the bill\(payback)" : nil),
       ("To buy", purchases),
@@ -100,7 +128,16 @@ package struct DifferenceAnswer {
 
   private var assumptions: Assumptions {
     var assumptions = Assumptions.ofChoice(among: sides) { $0 == [sides[0].name] ? "today's design" : "the new design" }
-    if played != nil { assumptions.topics.insert(.steering) }
+    guard let played else { return assumptions }
+    assumptions.topics.insert(.steering)
+    for (side, run) in played.runs.assessment.results.configurations.enumerated() {
+      let known = assumptions.designs[side].defaults.map(\.key)
+      // Only the changed side may have the failure that a default applies to.
+      let defaults = run.defaults + played.runs.assessment.results.configurations[1].defaults.filter {
+        $0.topics.contains(.steering)
+      }
+      assumptions.designs[side].defaults += defaults.filter { !known.contains($0.key) }
+    }
     return assumptions
   }
 

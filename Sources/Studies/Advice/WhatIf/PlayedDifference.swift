@@ -3,37 +3,44 @@ import Runs
 
 /// What simulated players see of a change in one period.
 package struct PlayedDifference {
+  /// What the two runs cover.
+  package struct Extent {
+    /// `20:30 to 21:35`.
+    package var time = ""
+    /// Words such as "in its busiest hour"; `nil` if the trouble was played whole.
+    package var part: String?
+    /// Live viewers start, stall and leave differently on any platform, so means over unlike audiences are not compared.
+    package var hasLikeAudiences = true
+    /// The viewers on demand with the change, over today's.
+    package var growthOnDemand = 1.0
+    /// Below 1 for the failure of a named site in a slice, which the other slices do not have.
+    package var shareOfPlatform = 1.0
+    /// Whether a site or a vendor fails, so that viewers could go elsewhere.
+    package var failsOver = false
+    /// Whether the runs model all that has changed.
+    package var hasWholeChange = true
+
+    package init() {}
+  }
+
   package let runs: RunDifference
-  private let time: String
-  /// Follows a result that covers only a part of the change; otherwise empty.
-  let scope: String
-  /// Live viewers start, stall and leave differently on any platform, so means over unlike audiences are not compared.
-  let hasLikeAudiences: Bool
+  let extent: Extent
 
-  /// - Parameter part: words such as "in its busiest hour"; `nil` if the change was played whole.
-  package init(_ runs: RunDifference, time: String, part: String?, hasLikeAudiences: Bool) {
+  package init(_ runs: RunDifference, extent: Extent) {
     self.runs = runs
-    self.time = time
-    scope = part.map { " \($0)" } ?? ""
-    self.hasLikeAudiences = hasLikeAudiences
+    self.extent = extent
   }
 
-  var changes: [ViewerChange] { hasLikeAudiences ? runs.assessment.viewerChanges : [] }
-
-  /// Of a new live audience, only those count who are missing because of a full link.
-  func lostViewers(inOutage: Bool) -> Double? {
-    let exits = [Metrics.viewers.leftAtStartup, Metrics.viewers.leftInStall, Metrics.viewers.leftAfterJump]
-    return [[Metrics.liveAudience.mostMissing], hasLikeAudiences || inOutage ? exits : []].compactMap(
-      runs.assessment.lostViewers
-    ).max()
-  }
+  /// Follows a result that covers only a part of the change; otherwise empty.
+  var scope: String { extent.part.map { " \($0)" } ?? "" }
+  var changes: [ViewerChange] { extent.hasLikeAudiences ? runs.assessment.viewerChanges : [] }
 
   /// The changes, or for unlike audiences what the viewers of the changed side get.
   var rows: [RunDifference.Row] {
     let changed = changes.map(\.metric)
     return ViewerChange.measures.compactMap { measure in
-      let row = runs.row("\(measure.words.capitalisedFirst), \(time)", measure.metric, .essential)
-      guard !hasLikeAudiences else { return changed.contains(measure.metric) ? row : nil }
+      let row = runs.row("\(measure.words.capitalisedFirst), \(extent.time)", measure.metric, .essential)
+      guard !extent.hasLikeAudiences else { return changed.contains(measure.metric) ? row : nil }
       return .init(label: row.label, today: .nan, changed: row.changed, importance: .detail, text: row.text)
     }.filter { $0.differs() }
   }

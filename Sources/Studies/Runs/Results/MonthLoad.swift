@@ -17,6 +17,7 @@ package struct MonthLoad {
     case demand = "demand_gbps"
     case weeklyDemand = "weekly_demand_gbps"
     case capacity = "capacity_gbps"
+    case utilisation
   }
 
   package private(set) var parts: [Part] = []
@@ -43,7 +44,7 @@ package struct MonthLoad {
     self.init(run.tables.first { $0.name == TableSchema.load.name }?.rows.records ?? [])
   }
 
-  /// In Gbit/s, and NaN where the column is empty.
+  /// NaN where the column is empty.
   package func series(_ column: Column = .weeklyDemand, of part: Part = Part()) -> RateSeries {
     var (periods, rates) = ([Range<SimTime>](), [Double]())
     for row in parts.firstIndex(of: part).map({ rows[$0] }) ?? [] {
@@ -62,9 +63,10 @@ package struct MonthLoad {
   ///
   /// - Parameter start: the time in a period at which the window may start, if there is one.
   package func busiestStart(
-    of part: Part = Part(), for length: SimDuration, start: (Range<SimTime>) -> SimTime? = { $0.lowerBound }
+    of part: Part = Part(), in column: Column = .weeklyDemand, for length: SimDuration,
+    start: (Range<SimTime>) -> SimTime? = { $0.lowerBound }
   ) -> SimTime? {
-    let (own, platform) = (series(of: part), series())
+    let (own, platform) = (series(column, of: part), series(column))
     let window = own.busiestWindow(
       of: length, tolerance: Self.tolerance, rank: { platform.meanRate(from: $0, for: length) },
       canStart: { start(own.periods[$0]) != nil })

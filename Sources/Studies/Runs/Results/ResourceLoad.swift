@@ -13,7 +13,7 @@ package struct ResourceLoad {
   package let demandGbps: Double?
 
   /// A smaller excess is rounded away.
-  private static let leastOverload = 1.005
+  static let leastOverload = 1.005
 
   package var isOverloaded: Bool { use > Self.leastOverload }
   package var isFull: Bool { use >= ResourceUse.full }

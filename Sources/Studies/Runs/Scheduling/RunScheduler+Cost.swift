@@ -35,8 +35,6 @@ extension RunScheduler {
       let stored = Dictionary(grouping: store?.runs(of: request) ?? [], by: \.source)
       let leaders = Set(request.groups.map(\.[0]))
       for (index, source) in request.sources.enumerated() {
-        // The time of a crowd was announced with its bill.
-        if source.file.purpose.isCrowd { continue }
         let runs = times * (request.numbers.count - stored[index, default: []].count)
         let played = request.played?.source == index ? request.played?.file : nil
         total += runs

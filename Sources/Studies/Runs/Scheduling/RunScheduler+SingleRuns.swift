@@ -110,13 +110,6 @@ extension RunScheduler {
         }
         return !Interruption.requested
       }
-      if file.purpose.isCrowd,
-        let record = CrowdRun.record(
-          of: file.scenario, pattern: file.pattern, edgeTrace: file.edgeTrace, identity: identity, jobs: options.jobs,
-          keepsGoing: keepsGoing)
-      {
-        return record
-      }
       let shared = try history.map { try $0.batch.take($0.index) { !Interruption.requested } }
       let world =
         try shared

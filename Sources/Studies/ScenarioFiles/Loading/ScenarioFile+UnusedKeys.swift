@@ -3,7 +3,9 @@ import TextFormats
 
 extension ScenarioFile {
   /// A warning for each overridden or contradicted key that has no effect in any of the configurations.
-  package static func warningsOfUnusedOverrides(in configurations: [ScenarioFile]) -> [String] {
+  ///
+  /// - Parameter played: runs that were derived from them, whose keys also have an effect.
+  package static func warningsOfUnusedOverrides(in configurations: [ScenarioFile], besides played: [ScenarioFile] = []) -> [String] {
     let unused = configurations.map { file in
       let keys = UnusedKeys(file.scenario)
       let overridden = keys.all.compactMap { key, reason in
@@ -32,6 +34,7 @@ extension ScenarioFile {
         unused.allSatisfy({ $0.contains { contains($0.key, key) } })
           || isTyped && withoutEffect.allSatisfy({ $0.all.contains { contains($0.key, key) } })
       else { continue }
+      guard played.allSatisfy({ UnusedKeys($0.scenario).contains(key) }) else { continue }
       warnings.append((key, "\(key) (\(option)) has no effect: \(reason)"))
     }
     return warnings.map(\.text)

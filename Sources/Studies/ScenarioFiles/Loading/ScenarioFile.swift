@@ -86,6 +86,9 @@ package struct ScenarioFile: Sendable {
     return shortened
   }
 
+  /// Another scenario in the same folder, which does not read the same tables and media again.
+  func reading(_ text: JSONText) throws -> ScenarioFile { try ScenarioFile(text, overrides: [], inputs: inputCache) }
+
   private static func load(
     _ text: JSONText, _ overrides: [ScenarioOverride], variantOf base: ScenarioFile?, inputs: InputCache
   ) throws -> ScenarioFile {

@@ -171,9 +171,13 @@ package struct HeadroomReport {
       case .disk: [.purchase, .diskCost]
       }
     }
+    let plan = study.growth?.study.plan ?? study.plan
+    let buysForFailover = study.headroom.links.contains { need in
+      need.link.kind == .edge && need.cause != nil && plan.orders.contains { $0.link.name == need.link.name }
+    }
     return .ofPlan(
       study.figures, defaults: study.defaults,
-      topics: Set(costs + [.peak, .week, .serverLoad, .originLink]), hasBill: study.growth != nil)
+      topics: Set(costs + (buysForFailover ? [.failoverLoad] : []) + [.peak, .week, .serverLoad, .originLink]), hasBill: study.growth != nil)
   }
 
   private var method: [String] {

@@ -30,7 +30,6 @@ package struct DataPackage: Sendable {
       .summary, .timeseries, .bill, .clusterEvents, .ingest, CacheTable.schema, SessionTables.sessions, .audience,
       .incidents, .effects, .popularity, .sites, .hotTitles, SessionTables.requests, .frames, .frameStages,
       .serviceEvents, .subsamples, .load, .clusterSlots, .clusterReplies, .sessionTrace, .incidentSeries,
-      WhatIfStudy.playedSeries,
     ]
     let others: [TableSchema] = [
       Deployment.schema, .placement, .breakEven, .stress, .extraRuns, .baseline, .against, .againstSeries,

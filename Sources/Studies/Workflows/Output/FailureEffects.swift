@@ -36,7 +36,8 @@ struct FailureEffects {
 
   /// When and what, and what it meant for titles and viewers.
   func headline(of failure: FailureOutcome) -> String {
-    let size = failure.size ?? (failure.isUnnoticed ? "viewers did not notice" : nil)
+    let scope = failure.isScaled && failure.lost + failure.returned >= 0.5 ? "on the whole platform, " : ""
+    let size = failure.size.map { scope + $0 } ?? (failure.isUnnoticed ? "viewers did not notice" : nil)
     let clauses = [failure.lateTitles, size].compactMap(\.self).joined(separator: "; ")
     return "At \(failure.start), \(failure.event)" + (clauses.isEmpty ? "" : ": \(clauses)")
   }

@@ -64,6 +64,8 @@ struct FailureOutcome {
   /// The sites that it hit, and those that took their viewers.
   let sites: Sites?
   let receivers: Sites?
+  /// Whether its counts were scaled from a slice to the whole platform.
+  let isScaled: Bool
   /// Whether providers carried viewers meanwhile.
   let hasProviders: Bool
   /// The share of the capacity that it left; `nil` for none.
@@ -92,15 +94,18 @@ struct FailureOutcome {
     effects = Self.significant(
       among: measured.filter { !$0.measure.isOne(of: FailureMeasure.ofPeople + FailureMeasure.ofRecovery) })
     let finalLosses = rowsOf([.finalLosses])
-    let losses = Self.beyondNoise(finalLosses.isEmpty ? measured.filter(\.measure.isLoss) : finalLosses)
+    let attempts = measured.filter(\.measure.isLoss)
+    // The results of earlier releases count people only where viewers come back.
+    let losses = Self.beyondNoise(finalLosses.isEmpty ? attempts : finalLosses, besides: attempts)
     self.losses = losses
-    let gaveUp: Double = Self.beyondNoise(rowsOf([.firstLosses])).reduce(0) { $0 + $1.excess }
+    let gaveUp: Double = Self.beyondNoise(rowsOf([.firstLosses]), besides: attempts).reduce(0) { $0 + $1.excess }
     returned = max(0, losses.reduce(gaveUp) { $0 - $1.excess })
     recovery = returned > 0 ? rowsOf(FailureMeasure.ofRecovery) : []
     // Workers reach the viewers only through their titles, which are compared in every mode.
     let isOfIngestAlone = groups.isEmpty && rows.contains { $0["metric"] == FailureMeasure.lateTitles.name }
     let isCacheRun = figures.mean(Metrics.cacheRuns.cachesOnly) != nil
     obstacle = isOfIngestAlone ? nil : isCacheRun ? .noPlayers : Self.obstacle(in: rows, period)
+    isScaled = Self.platformFactor(rows) > 1.001
     self.sites = sites("affected")
     receivers = sites("receiving")
     hasProviders = sites("third-party") != nil
@@ -116,27 +121,30 @@ struct FailureOutcome {
     return tested.mean("window_s") > max(60, period.upperBound - period.lowerBound) ? .longWindows : nil
   }
 
+  private static func platformFactor(_ rows: [TableRecord]) -> Double { rows[0].number("platform_factor") ?? 1 }
+
   private static func effects(in rows: [TableRecord]) -> [Effect] {
     rows.grouped(by: "group", "phase", "metric").compactMap { rows in
       FailureMeasure.all.first { $0.name == rows[0]["metric"] }.map {
-        Effect(
+        let (whole, factor) = (platformFactor(rows), $0.isCount ? platformFactor(rows) : 1)
+        return Effect(
           measure: $0, isAtReceivers: rows[0]["group"] != "affected", isAfter: rows[0]["phase"] == "after",
-          expected: rows.mean("expected"), observed: rows.mean("observed"),
-          viewers: Double.maximum(0, rows.mean("viewers")),
-          halfWidth: Double.maximum(0, rows.mean("sampling_half_width_95")) / Double(rows.count).squareRoot(),
-          noise: rows.mean("noise"), isSignificant: rows.mean("is_significant") > 0.5)
+          expected: factor * rows.mean("expected"), observed: factor * rows.mean("observed"),
+          viewers: whole * Double.maximum(0, rows.mean("viewers")),
+          halfWidth: factor * Double.maximum(0, rows.mean("sampling_half_width_95")) / Double(rows.count).squareRoot(),
+          noise: factor * rows.mean("noise"), isSignificant: rows.mean("is_significant") > 0.5)
       }
     }
   }
 
   /// All counts are added up before they are tested, so that a noisy one does not count as zero.
   ///
-  /// A loss that one group shows beyond doubt is not hidden by the noise of the others.
-  private static func beyondNoise(_ counts: [Effect]) -> [Effect] {
+  /// A loss that one group, or one kind of attempt, shows beyond doubt is not hidden by the noise of the others.
+  private static func beyondNoise(_ counts: [Effect], besides attempts: [Effect]) -> [Effect] {
     let sum: Double = counts.reduce(0) { $0 + $1.excess }
     let variance: Double = counts.reduce(0) { $0 + $1.noise * $1.noise }
     let least: Double = counts.reduce(0) { $0 + $1.measure.leastChange(from: $1.expected) }
-    return sum > (counts.contains(where: \.isSignificant) ? 0 : max(variance.squareRoot(), least)) ? counts : []
+    return sum > ((counts + attempts).contains(where: \.isSignificant) ? 0 : max(variance.squareRoot(), least)) ? counts : []
   }
 
   private static func significant(among measured: [Effect]) -> [Effect] {
@@ -170,8 +178,8 @@ struct FailureOutcome {
       let (starts, others) = (own.filter(\.measure.concernsStart), own.filter { !$0.measure.concernsStart })
       let watching = others.map(\.viewers).max() ?? 0
       var turnedAway = starts.filter(\.measure.isLoss).reduce(0) { $0 + $1.excess }
-      // Someone who returns may be turned away several times.
-      if returned > 0 { turnedAway = min(turnedAway, starts.map(\.viewers).max() ?? 0) }
+      // Someone who returns or is replaced may be turned away several times.
+      turnedAway = min(turnedAway, starts.map(\.viewers).max() ?? 0)
       return sum + (watching > 0 ? watching + turnedAway : starts.map(\.viewers).max() ?? 0)
     }
     return sum > 0 ? max(sum, lost + returned) : nil

@@ -109,20 +109,11 @@ struct RunSummary {
   }
 
   private var losses: String? {
-    // A viewer who comes back counts once, by how the last attempt ends.
-    let metrics = Metrics.viewers
-    let new = (figures.mean(Metrics.arrivals.sessions) ?? 0) - (figures.mean(metrics.returns) ?? 0)
-    guard new > 0, playback != nil,
-      let unplayed = figures.mean(metrics.leftAtStartupForGood) ?? figures.mean(metrics.leftAtStartup)
-    else { return nil }
-    let attempts: Double = [metrics.leftInStall, metrics.leftAfterJump].reduce(0) { $0 + (figures.mean($1) ?? 0) }
-    let left = figures.mean(metrics.leftForGood).map { $0 - unplayed } ?? attempts
-    let returned = figures.mean(metrics.returnedViewers) ?? 0
-    guard unplayed + left + returned > 0 else { return nil }
-    let all = new + (figures.mean(Metrics.viewers.earlierSessions) ?? 0)
-    return "\(DisplayNumber.percent(unplayed / new, digits: 2)) never played, "
-      + "\(DisplayNumber.percent(left / all, digits: 2)) left while waiting"
-      + (returned > 0 ? "; \(DisplayNumber.count(returned.rounded(toDigits: 3))) returned after giving up" : "")
+    guard playback != nil, let people = People(figures), people.lost + people.returned > 0 else { return nil }
+    return "\(DisplayNumber.percent(people.neverPlayedShare, digits: 2)) never played, "
+      + "\(DisplayNumber.percent(people.leftShare, digits: 2)) left while waiting"
+      + (people.returned > 0
+        ? "; \(DisplayNumber.count(people.returned.rounded(toDigits: 3))) returned after giving up" : "")
   }
 
   /// The live viewers whom failures and full links kept away.

@@ -78,11 +78,10 @@ struct ComparisonPictures {
     let columns = table.columns.indices.dropFirst().filter { column in
       let heading = table.columns[column]
       return heading.kind == .number && !heading.name.hasPrefix("against ")
-        && (!isUnlike || ["cost a month", "with upgrade"].contains(heading.name))
+        && (!isUnlike || ["cost a month", "with upgrade", "byte hit ratio", "origin a month"].contains(heading.name))
         && Set(designs.map { table.rows[$0.row.place][column].text }).count > 1
     }.prefix(Self.mostColumns)
-    let monthHits = isUnlike ? means(Metrics.monthCaches.byteHitRatio, of: designs.map(\.row.configuration)) : nil
-    let rows = designs.enumerated().map { index, design in
+    let rows = designs.map { design in
       let (row, cells) = (design.row, table.rows[design.row.place])
       var drawn = ForestChart.Row(
         design.name, row.amount * factor,
@@ -92,9 +91,6 @@ struct ComparisonPictures {
         amount(row.amount) + (row.halfWidth.map { " ± \(amount($0, digits: 2))" } ?? "")
         + (isMoney || unit.name.isEmpty ? "" : " \(unit.name)")
       drawn.cells = [row.isReference ? "" : saving] + columns.map { cells[$0].text }
-      if let hits = monthHits?[index] {
-        drawn.cells.append(hits.isFinite ? DisplayNumber.percent(hits, decimals: 1) : "")
-      }
       (drawn.isMarked, drawn.note) = (
         row.isWinner, cells.last.map { $0.text.isEmpty ? "" : "\(design.name): \($0.text)" } ?? ""
       )
@@ -104,8 +100,7 @@ struct ComparisonPictures {
     let what = savings.isMoney ? "saving a year" : "\(change) in \(savings.words)"
     let chart = ForestChart(
       "", axis: ChartAxis(what, unit: isMoney ? currency.symbol : unit.name), rows: rows,
-      columns: [savings.isMoney ? "saving" : change] + columns.map { table.columns[$0].name }
-        + (isUnlike ? ["byte hits, month"] : []))
+      columns: [savings.isMoney ? "saving" : change] + columns.map { table.columns[$0].name })
     let intervals = designs.map(\.row).filter { $0.halfWidth != nil }
     let single = intervals.filter { $0.runs == 1 }
     let notes = [

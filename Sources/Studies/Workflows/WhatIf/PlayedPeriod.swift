@@ -7,65 +7,96 @@ import Scenarios
 import SimEngine
 import TextFormats
 
-/// The worst time of a what-if question, as a short run with simulated players.
+/// The time of a what-if question for which players are simulated: the trouble, until it is over.
 struct PlayedPeriod {
   let measured: Range<SimTime>
-  /// `20:30 to 21:35`.
-  let time: String
-  /// Which part of the new events or of the month it is, in words for a sentence; `nil` if it has the events whole.
-  let part: String?
-  let remarks: [String]
-  /// Both sides start before this, and before the events that are under way.
-  private let start: SimTime
-  /// The new failures that began earlier; they are played from the measured period on, so that their start counts.
+  /// The events or failures that it is about; empty for an overload or the busiest hour.
+  let trouble: [Occurrence]
+  private let overloads: [Overload]
+  /// The failures among `trouble` that began earlier; they are played from the measured period on, so that their start counts.
   private let postponed: [Occurrence]
+  private let sides: [Scenario]
 
-  private static let hour = SimDuration.seconds(3_600)
+  static let (hour, longest) = (SimDuration.seconds(3_600), SimDuration.seconds(3 * 3_600))
   private static let margin = SimDuration.seconds(300)
-  /// The run reaches this far for other new events.
-  private static let reach = SimDuration.seconds(10 * 3_600)
   /// A crowd is played up to its first hour that is within this share of the busiest.
   private static let plateau = 0.1
 
   /// - Parameters:
-  ///   - events: those that the change adds; without any, the month's busiest hour is played.
-  ///   - changed: the cache run with the change.
-  init(of events: [Occurrence], sides: [Scenario], changed: Replication) {
-    let load = MonthLoad(changed)
+  ///   - events: those to play; without any, the worst overload is played, or else the month's busiest hour.
+  ///   - overloads: those that the change causes, the worst first.
+  ///   - load: that of the cache run with the change.
+  init(of events: [Occurrence], overloads: [Overload], sides: [Scenario], load: MonthLoad, atMost limit: SimDuration) {
     let demand = load.series()
-    func clock(_ time: SimTime) -> Substring { Self.clock(time, in: sides[1]) }
-    let spans = events.map { Self.playedSpan(of: $0, in: sides[1], load) }
-    let peak = load.busiestStart(for: Self.hour) ?? .zero + sides[1].warmup
-    let worst = spans.max { Self.peak(of: demand, in: $0) < Self.peak(of: demand, in: $1) } ?? peak..<peak + Self.hour
-    let measured = spans.filter { abs(($0.lowerBound - worst.lowerBound) / Self.reach) < 1 }.reduce(worst) {
-      min($0.lowerBound, $1.lowerBound)..<max($0.upperBound, $1.upperBound)
+    let spans = events.map { (isFailure: $0.event.kind == .failure, span: Self.playedSpan(of: $0, in: sides[1], load, limit)) }
+    func rank(_ index: Int) -> (Int, Double) { (spans[index].isFailure ? 1 : 0, Self.peak(of: demand, in: spans[index].span)) }
+    var measured: Range<SimTime>
+    if let worst = spans.indices.max(by: { rank($0) < rank($1) }) {
+      measured = spans.reduce(spans[worst].span) { span, other in
+        let both = min(span.lowerBound, other.span.lowerBound)..<max(span.upperBound, other.span.upperBound)
+        return both.seconds <= (limit + Self.margin * 2).seconds ? both : span
+      }
+    } else if let worst = overloads.first {
+      let start = max(worst.span.lowerBound, min(worst.peak.at - limit / 2, worst.span.upperBound - limit))
+      measured = start..<start + Self.margin
+    } else {
+      let start = load.busiestStart(for: Self.hour) ?? .zero + sides[1].warmup
+      measured = start..<start + Self.hour
     }
+    let reach = measured.lowerBound..<measured.lowerBound + Self.longest
+    self.overloads = overloads.filter { $0.span.overlaps(reach) }
+    let end = self.overloads.map { $0.span.upperBound + Self.margin }.reduce(measured.upperBound, max)
+    measured = measured.lowerBound..<min(end, measured.lowerBound + limit)
     postponed = events.filter {
-      $0.event.kind == .failure && $0.span.overlaps(measured) && $0.span.lowerBound < measured.lowerBound
+      $0.event.kind == .failure && !$0.event.isClusterScript && $0.span.overlaps(measured)
+        && $0.span.lowerBound < measured.lowerBound
     }
-    remarks = postponed.isEmpty ? [] : ["Players see the outage as if it began at \(clock(measured.lowerBound))."]
-    let crowds = sides.flatMap { Self.occurrences(of: $0, in: measured) }.filter { $0.event.kind != .failure }
-    start = max(.zero, crowds.map(\.span.lowerBound).reduce(measured.lowerBound, min) - Self.margin)
-    self.measured = measured
-    time = "\(clock(measured.lowerBound)) to \(clock(measured.upperBound))"
-    let isWhole = !events.isEmpty && events.allSatisfy { $0.span.clamped(to: measured) == $0.span }
-    let isHour = measured.seconds <= (Self.hour + Self.margin).seconds
-    part = isWhole ? nil : isHour ? "in \(events.count == 1 ? "its" : "the") busiest hour" : "from \(time)"
+    (self.measured, trouble, self.sides) = (measured, events, sides)
   }
 
   /// The hours and minutes of a time.
-  static func clock(_ time: SimTime, in scenario: Scenario) -> Substring {
-    scenario.calendar.dayAndTime(atSeconds: time.seconds).time.prefix(5)
+  func clock(_ time: SimTime) -> Substring { sides[1].calendar.dayAndTime(atSeconds: time.seconds).time.prefix(5) }
+
+  var time: String { "\(clock(measured.lowerBound)) to \(clock(measured.upperBound))" }
+
+  private func covers(_ span: Range<SimTime>) -> Bool {
+    span.lowerBound >= measured.lowerBound && span.upperBound <= measured.upperBound + Self.margin
+  }
+
+  /// Whether an overload goes on after the players have stopped.
+  private var isCutShort: Bool { overloads.contains { $0.span.upperBound > measured.upperBound + Self.margin } }
+
+  /// Which part of the trouble or of the month it is, in words for a sentence; `nil` if it has new events whole.
+  func part(areEventsNew: Bool) -> String? {
+    if areEventsNew, !isCutShort, trouble.allSatisfy({ covers($0.span) }) { return nil }
+    let isBusiestHour = overloads.isEmpty && measured.seconds <= (Self.hour + Self.margin).seconds
+    if trouble.isEmpty, isBusiestHour { return "in the busiest hour" }
+    return areEventsNew && trouble.count == 1 && isBusiestHour && !covers(trouble[0].span)
+      ? "in its busiest hour" : "from \(time)"
+  }
+
+  var remarks: [String] {
+    (postponed.isEmpty ? [] : ["Players see the outage as if it began at \(clock(measured.lowerBound))."])
+      + (isCutShort ? ["The played run was cut short at \(clock(measured.upperBound)), before the overload ends."] : [])
+  }
+
+  /// The end of the failures that are played; `nil` without any.
+  var endOfFailures: SimTime? {
+    trouble.filter { $0.event.kind == .failure && $0.span.overlaps(measured) }.map(\.span.upperBound).max()
   }
 
   private static func peak(of demand: RateSeries, in span: Range<SimTime>) -> Double {
     zip(demand.periods, demand.rates).reduce(0) { $1.0.overlaps(span) ? max($0, $1.1) : $0 }
   }
 
-  /// All of a short event, the busiest hour of an outage, or a crowd from its arrival through its busiest hour.
-  private static func playedSpan(of event: Occurrence, in scenario: Scenario, _ load: MonthLoad) -> Range<SimTime> {
+  /// All of an event that fits, the busiest hour of an outage, or a crowd from its arrival through its busiest hour.
+  private static func playedSpan(of event: Occurrence, in scenario: Scenario, _ load: MonthLoad, _ limit: SimDuration)
+    -> Range<SimTime>
+  {
     let span = event.span
-    guard span.seconds > (hour + margin).seconds else { return span.lowerBound..<span.upperBound + margin }
+    guard span.seconds > (limit + margin).seconds, !event.event.isClusterScript else {
+      return span.lowerBound..<span.upperBound + margin
+    }
     func start(in period: Range<SimTime>) -> SimTime? {
       let start = max(period.lowerBound, span.lowerBound)
       return period.contains(start) && start + hour <= span.upperBound ? start : nil
@@ -74,7 +105,8 @@ struct PlayedPeriod {
       let demand = load.series()
       let window = demand.busiestWindow(
         of: hour, tolerance: plateau, canStart: { start(in: demand.periods[$0]) != nil })
-      return span.lowerBound..<(window.flatMap { start(in: demand.periods[$0.lowerBound]) } ?? span.lowerBound) + hour
+      let end = (window.flatMap { start(in: demand.periods[$0.lowerBound]) } ?? span.lowerBound) + hour
+      return (end - span.lowerBound <= limit ? span.lowerBound : end - hour)..<end
     }
     // Only a site is still listed with its viewers while it is down.
     let site = load.parts.first { $0.kind == .edge && scenario.failures[number].kind.which == [.name($0.name)] }
@@ -83,41 +115,50 @@ struct PlayedPeriod {
   }
 
   /// The events of a side in a period, each once.
-  static func occurrences(of scenario: Scenario, in period: Range<SimTime>) -> [Occurrence] {
-    (scenario.occurrences + scenario.regularOccurrences(in: period)).reduce(into: []) { found, next in
+  static func occurrences(of scenario: Scenario, in period: Range<SimTime>, inAnyWeek: Bool = false) -> [Occurrence] {
+    let all = scenario.occurrences + scenario.playedFailures + scenario.regularOccurrences(in: period, inAnyWeek: inAnyWeek)
+    return all.reduce(into: []) { found, next in
       if next.span.overlaps(period), !found.contains(where: { $0.event.isSame(as: next.event) }) { found.append(next) }
     }
   }
 
-  /// The short run of one side, without its back end; it has values that its text does not.
-  ///
-  /// - Parameters:
-  ///   - run: a cache run, which gives the size of the audience.
-  ///   - players: about how many are simulated at once; many sites get more.
-  ///   - hasHistory: whether the caches are as old as in the cache run, instead of prefilled.
-  func scenario(of file: ScenarioFile, after run: Replication, players: Double, hasHistory: Bool = false)
-    -> ScenarioFile
-  {
-    let scenario = file.scenario
-    var events = Self.occurrences(of: scenario, in: measured)
+  /// The events of a side, with the recent failures whose caches may still be empty.
+  private func occurrences(of scenario: Scenario) -> [Occurrence] {
+    let lead = measured.lowerBound - Scenario.longestLead..<measured.lowerBound
+    let recent = scenario.occurrences.filter { past in
+      guard past.event.kind == .failure, let kind = past.event.number.map({ scenario.failures[$0].kind }) else {
+        return false
+      }
+      let losesContent = kind is EdgeCacheFailure || (kind as? any OutageKind)?.keepsContent == false
+      return losesContent && lead.contains(past.span.upperBound - .nanoseconds(1))
+    }
+    // An overload may be that of a recurring event.
+    return Self.occurrences(of: scenario, in: measured, inAnyWeek: trouble.isEmpty && !overloads.isEmpty) + recent
+  }
+
+  /// The run of one side.
+  func run(of scenario: Scenario) -> EventRun {
+    // Both sides start before the crowds that are under way, and before the end of those failures.
+    let firsts = sides.flatMap(occurrences).map {
+      $0.event.kind == .failure && !$0.event.isClusterScript ? $0.span.upperBound : $0.span.lowerBound
+    }
+    let start = max(.zero, firsts.reduce(measured.lowerBound, min) - Self.margin)
+    var events = occurrences(of: scenario)
     for (index, event) in events.enumerated() where event.event.kind == .failure {
       let isPostponed = postponed.contains { $0.event.isSame(as: event.event) && $0.span == event.span }
       events[index].span = event.span.clamped(to: (isPostponed ? measured.lowerBound : start)..<SimTime.distantFuture)
     }
-    let short = scenario.playedRun(of: start..<measured.upperBound, with: events, hasHistory: hasHistory)
-    var played = file.changed {
-      $0 = short.scenario
-      $0.warmup = measured.lowerBound - short.start
-      $0.viewers.chosenSampleRate = .number(sampleRate(of: scenario, after: run, players: players))
-      $0.output.interval = OutputSettings().interval
-      ($0.ingest, $0.today) = (nil, nil)
-    }
-    played.purpose = RunPurpose(isCutShort: true)
-    return played
+    var run = scenario.playedRun(of: start..<measured.upperBound, with: events)
+    run.scenario.warmup = measured.lowerBound - run.start
+    return run
   }
 
-  private func sampleRate(of scenario: Scenario, after run: Replication, players: Double) -> Int {
-    let demand = MonthLoad(run).series()
+  /// The viewer sampling rate of a side.
+  ///
+  /// - Parameters:
+  ///   - run: its cache run, which gives the size of the audience.
+  ///   - players: about how many are simulated at once; many sites get more.
+  func sampleRate(of scenario: Scenario, after run: Replication, demand: RateSeries, players: Double) -> Int {
     // A side without the new event may not list its day.
     let listed = demand.periods.contains(where: measured.overlaps) ? measured : .zero..<SimTime.distantFuture
     let gbps = Self.peak(of: demand, in: listed) * PlatformScale(scenario: scenario).keptShare

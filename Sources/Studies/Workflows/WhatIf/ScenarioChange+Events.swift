@@ -43,21 +43,26 @@ extension ScenarioChange {
         (name: kind.victims.name?(scenario, $0) ?? kind.name, kind: kind, link: link, number: $0)
       }
     }
-    guard let target = targets.first(where: { $0.name == name }) else {
+    let isAll = name == "all" && !targets.contains { $0.name == name }
+    guard !isAll || scenario.cdn.edge.ownsSites else {
+      throw error("'all' stands for the own sites, and the scenario has none", "name a vendor or the origin")
+    }
+    guard let target = isAll ? targets.first : targets.first(where: { $0.name == name }) else {
       throw unknown("site, vendor or cache", name, among: targets.map(\.name))
     }
     guard target.number < target.kind.victims.simulated?(scenario) ?? .max else {
       throw error("scale.fraction leaves \(name) out", "--set scale.fraction=1")
     }
-    let isNamed = target.kind.victims.name != nil
+    let isNamed = target.kind.victims.name != nil && !isAll
     var failure: JSONValue = ["what": .text(server == nil ? target.kind.name : EdgeServerFailure.name)]
     if isNamed { failure["which"] = [.text(name)] }
-    var words = "\(isNamed ? "" : "the ")\(name) down"
+    var words = isAll ? "all sites down" : "\(isNamed ? "" : "the ")\(name) down"
     if let server {
       guard target.link == .edge else { throw error("only the servers of a site can fail one by one") }
-      let count = scenario.cdn.edge.cache(ofSite: target.number).servers
+      let sites = isAll ? 0..<scenario.cdn.edge.sites : target.number..<target.number + 1
+      let count = sites.map { scenario.cdn.edge.cache(ofSite: $0).servers }.min() ?? 0
       guard (0..<count).contains(server) else {
-        throw error("\(name) has no server \(server)", "it has \(count), numbered from 0")
+        throw error("\(isAll ? "some site" : name) has no server \(server)", "it has \(count), numbered from 0")
       }
       failure["servers"] = [.integer(Int64(server))]
       words = "server \(server) of \(words)"
@@ -86,7 +91,9 @@ extension ScenarioChange {
     _ = try file.with(edits(at: time.at ?? lastMinute, on: time.day ?? .name("monday")).overrides(from: origin))
 
     let calendar = scenario.calendar
-    let start = try start(of: time, atPeakOf: part, today: today)
+    let meetsRepeats = path.hasPrefix("failures") && (time.at == nil || time.day == nil)
+    let start = try start(of: time, atPeakOf: part, in: meetsRepeats ? .demand : .weeklyDemand, today: today)
+    if meetsRepeats { try moveRecurringEvents(into: start..<start + time.length, today: today.file.scenario) }
     let (clock, weekday) = (calendar.timeOfDay(at: start), calendar.weekday(at: start).rawValue)
     let number = calendar.dayAndTime(atSeconds: start.seconds).day
     // The most general day that moves neither this event nor another, so that the scenario suits other periods too.
@@ -104,8 +111,31 @@ extension ScenarioChange {
       "\(words) for \(DisplayNumber.duration(time.length.seconds)) from \(when)")
   }
 
+  /// Makes the occurrences that a period has only in some weeks the first ones, because a failure meets only these.
+  private mutating func moveRecurringEvents(into period: Range<SimTime>, today: Scenario) throws {
+    let met = PlayedPeriod.occurrences(of: scenario, in: period)
+    var edits = ScenarioEdits()
+    for later in scenario.regularOccurrences(in: period, inAnyWeek: true)
+    where later.span.lowerBound >= .zero && !met.contains(where: { $0.event.isSame(as: later.event) }) {
+      guard let number = later.event.number else { continue }
+      let day = scenario.calendar.dayAndTime(atSeconds: later.span.lowerBound.seconds).day
+      func move(_ number: Int, in edits: inout ScenarioEdits) {
+        edits.set("live.\(number).start", later.event.timeOfDay.nanoseconds, .clockTime)
+        edits.set("live.\(number).day", .integer(Int64(day)))
+      }
+      move(number, in: &edits)
+      let own = today.events.first { event in
+        event.kind == .live && event.number.map { today.live[$0].name } == scenario.live[number].name
+      }
+      if let own, let same = own.number, own.timeOfDay == later.event.timeOfDay, own.every == later.event.every {
+        move(same, in: &sharedEdits)
+      }
+    }
+    file = try file.with(edits.overrides(from: origin))
+  }
+
   /// The busiest time of a resource, as far as the day and the time of day are left open.
-  private func start(of time: EventTime, atPeakOf part: MonthLoad.Part, today: Today) throws -> SimTime {
+  private func start(of time: EventTime, atPeakOf part: MonthLoad.Part, in column: MonthLoad.Column, today: Today) throws -> SimTime {
     let calendar = scenario.calendar
     let measuredFrom = SimTime.zero + scenario.warmup
     if let at = time.at, let day = time.day {
@@ -115,7 +145,7 @@ extension ScenarioChange {
     }
     let load = try WhatIfStudy.load(of: self, beside: today.file, on: today.scheduler)
     guard let day = time.day else {
-      let start = load.busiestStart(of: part, for: time.length) { period in
+      let start = load.busiestStart(of: part, in: column, for: time.length) { period in
         let wait = time.at.map { ($0 - calendar.timeOfDay(at: period.lowerBound)).remainder(of: .day) } ?? .zero
         return period.contains(period.lowerBound + wait) ? period.lowerBound + wait : nil
       }
@@ -124,7 +154,7 @@ extension ScenarioChange {
     let midnight = calendar.moment(.zero, on: day)
     // A numbered day that is not listed is like the same weekday of another week.
     let isListed = load.series().periods.contains { $0.contains(midnight + .day / 2) }
-    let start = load.busiestStart(of: part, for: time.length) { period in
+    let start = load.busiestStart(of: part, in: column, for: time.length) { period in
       let clock = (period.lowerBound - midnight).remainder(of: .week)
       guard clock < .day else { return nil }
       guard case .number = day else { return period.lowerBound }

@@ -12,6 +12,8 @@ package struct ScenarioChange {
   private(set) var phrases: [String]
   /// What a change has left as it was, in sentences.
   var remarks: [String] = []
+  /// Edits that today's side gets too, and that leave its month as it is.
+  var sharedEdits = ScenarioEdits()
   /// The option that is being applied, for messages.
   package var origin = ""
 

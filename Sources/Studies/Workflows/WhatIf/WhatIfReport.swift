@@ -24,7 +24,10 @@ struct WhatIfReport {
     let body: [ReportPage.Item] = table.rows.isEmpty ? notes : [.sideBySide([.markedTable(table)], notes)]
     let chart = try chart()
     let day: [ReportPage.Item] = chart.map { [.wide($0)] } ?? []
-    let scenarios = [("changed.json", "the scenario with the change"), ("today.json", "the same without it")]
+    var scenarios = [("changed.json", "the scenario with the change"), ("today.json", "the same without it")]
+    if answer.played != nil {
+      scenarios.append(("\(WhatIfStudy.playedFolder)/changed.json", "its run with players, beside the tables of that run"))
+    }
     let sections: [ReportPage.Section] = [
       .init("", [.lead(answer.sentence)] + (incident.map { [.picture($0)] } ?? []) + body + day),
       .init("The monthly bill", [.prices(answer.month.priceSheet)]),

@@ -17,12 +17,16 @@ package struct WhatIfStudy {
   private let change: ScenarioChange
 
   static let names = ["today", "changed"]
+  /// The subfolder with the scenarios and the tables of the runs with players.
+  static let playedFolder = "played"
   package static let scenarioNames = names.map { "\($0).json" }
 
   package init(today: ScenarioFile, change: ScenarioChange) throws {
     // The month has the events after the run, so only one in the warm-up gives both sides another period.
     let period = try Self.file(change.file, over: today.scenario, like: today.scenario).scenario
-    let files = try Self.sharingViewers([today, change.file]).map {
+    let shared = change.sharedEdits.overrides(from: "the events of both sides")
+    let first = shared.isEmpty ? today : try Self.file(today, over: period, like: today.scenario).with(shared)
+    let files = try Self.sharingViewers([first, change.file]).map {
       try Self.file($0, over: period, like: today.scenario)
     }
     sides = try CompareStudy.sharingRates(files.map { Configuration([], file: $0) }).map { side in
@@ -74,8 +78,8 @@ package struct WhatIfStudy {
   }
 
   private static func newEvents(of changed: Scenario, beside today: Scenario) -> [Occurrence] {
-    let known = today.events
-    return changed.occurrences.filter { new in
+    let known = today.events + today.playedFailures.map(\.event)
+    return (changed.occurrences + changed.playedFailures).filter { new in
       !known.contains {
         $0.isSame(as: new.event) && $0.timeOfDay == new.event.timeOfDay && $0.length == new.event.length
       }
@@ -107,51 +111,61 @@ package struct WhatIfStudy {
     try writer.check(for: sides[0].scenario, sources: sources)
     let runs = try Self.run(sources, on: scheduler)
     let results = results(of: runs)
-    let keys = sides[0].scenario.keys(thatDifferFrom: sides[1].scenario)
+    let keys = ChangedKeys(from: sides[0].scenario, to: sides[1].scenario)
     let events = Self.newEvents(of: sides[1].scenario, beside: sides[0].scenario)
     var answer = DifferenceAnswer(
-      Purchase.list(change.phrases), self.results(of: runs, differingIn: keys),
+      Purchase.list(change.phrases), self.results(of: runs, differingIn: keys.keys),
       addsOutage: events.contains { $0.event.kind == .failure })
     answer.remarks += change.remarks
     if sides[0].scenario.cdn.edge.sites != sides[1].scenario.cdn.edge.sites, sides[0].scenario.has(.drawnViewers) {
       answer.remarks.append("Other sites draw other viewers, so small differences are chance.")
     }
-    let playedSides = try play(events, changing: keys, after: runs, on: scheduler, into: &answer)
+    let played = try play(events, changing: keys, after: runs, on: scheduler, into: &answer)
+    for warning in ScenarioFile.warningsOfUnusedOverrides(in: sides, besides: played?.files ?? []) {
+      WarningLog.post(RunWarning("unused-key", warning))
+    }
     let content = ResultWriter.Content(
       scenario: sides[0].scenario, configurations: results, sources: sources, files: sides.flatMap(\.inputs),
       warnings: answer.allWarnings)
     try writer.write(content) { folder in
       try folder.write(answer.month.table, to: RunDifference.schema.fileName)
       if let played = answer.played { try folder.write(played.runs.table, to: RunDifference.playedSchema.fileName) }
-      for (index, file) in sides.enumerated() {
-        let name = Self.scenarioNames[index]
-        var root = file.document.root.value
-        if index > 0 { root["today"] = nil }
-        var text = ScenarioText(bytes: Array((root.text(indented: true) + "\n").utf8))
-        text.move(file, to: writer.directory.path(of: name))
-        try folder.write(String(decoding: text.bytes, as: UTF8.self), to: name)
-      }
-      let played = events.isEmpty ? nil : playedSides
+      try Self.write(sides, to: folder, for: writer.directory.path)
+      var incident: IncidentPicture?
       if let played {
-        let file = try folder.file(Self.playedSeries.fileName)
-        let scenario = sides[0].scenario
-        try RunTables(played.results, scenario: scenario.name, seed: UInt64(scenario.seed)).write(
-          TableSchema.timeseries.fileName, to: file)
-        try file.commit()
+        let (scenario, path) = (sides[0].scenario, writer.directory.path(of: Self.playedFolder))
+        let subfolder = try OutputDirectory(Self.playedFolder, in: folder)
+        try OutputDirectory.make(path)
+        try Self.write(played.files, to: subfolder, for: path)
+        _ = try RunTables(played.results, scenario: scenario.name, seed: UInt64(scenario.seed)).write(to: subfolder)
+        try DataPackage.simulation.write(to: subfolder, in: Currency(of: scenario))
+        if writer.hasPage, !events.isEmpty {
+          incident = IncidentPicture(
+            played: try ResultFolder(subfolder, title: path, holding: played.results),
+            timelines: played.files.map { ScenarioTimeline(scenario: Scenario.settings.resolved($0.scenario)) },
+            dataFile: "\(Self.playedFolder)/\(TableSchema.timeseries.fileName)")
+        }
       }
       guard writer.hasPage else { return }
-      let incident = try played.flatMap { played in
-        IncidentPicture(
-          played: try ResultFolder(folder, title: writer.directory.path, holding: played.results),
-          timelines: played.scenarios.map { ScenarioTimeline(scenario: Scenario.settings.resolved($0)) },
-          dataFile: Self.playedSeries.fileName)
-      }
       let stored = try ResultFolder(folder, title: writer.directory.path, holding: results)
       try WhatIfReport(
         answer: answer, sides: sides.map(\.scenario), events: events, folder: stored, incident: incident?.picture
       ).write(to: folder)
     }
     return answer
+  }
+
+  /// Saves the scenarios of both sides.
+  ///
+  /// - Parameter path: the folder that they will be in, which their relative paths start from.
+  private static func write(_ files: [ScenarioFile], to folder: OutputDirectory, for path: String) throws {
+    for (name, file) in zip(scenarioNames, files) {
+      var root = file.document.root.value
+      if name != scenarioNames[0] { root["today"] = nil }
+      var text = ScenarioText(bytes: Array((root.text(indented: true) + "\n").utf8))
+      text.move(file, to: "\(path)/\(name)")
+      try folder.write(String(decoding: text.bytes, as: UTF8.self), to: name)
+    }
   }
 
   /// - Parameter keys: those that an assessment takes as varied.

@@ -1,8 +1,9 @@
 import BackendModel
 import Scenarios
 import SimEngine
+import TextFormats
 
-/// The calls that all sessions of a site with sampled viewers make to the services, without playing any of them.
+/// The calls that the sessions of a site, or a random share of them, make to the services, without playing any.
 ///
 ///     arrives -> asks --served--> a visit: saves its position, ends its session, goes on to the next episode
 ///                 ^--backs off--'-- failed or timed out --> gives up
@@ -36,13 +37,15 @@ final class ServiceCallers {
     var givesUpAt: SimTime { arrivedAt + plan.startupPatience }
   }
 
-  /// The start-ups that have ended, for `SampledStartups`.
-  var concluded: [SampledStartups.Course] = []
+  /// The start-ups that have ended since `takeCourses`, and when that was called.
+  private var concluded: [SampledStartups.Course] = []
+  private var takenAt = SimTime.zero
   /// The late answers of the services, and the commands that went directly to the cluster.
   private(set) var totals = SiteCounters()
 
   /// The services, or the cluster if `desk` is `nil`.
   private let services: PartitionIndex
+  private let share: Double
   private let latency: SimDuration
   private let writeInterval: SimDuration
   private let model: VisitModel
@@ -59,9 +62,10 @@ final class ServiceCallers {
   private var runs: [VisitRun] = []
 
   init(
-    _ demand: [SiteDemand], model: VisitModel, desk: StartUpDesk?, services: PartitionIndex, latency: SimDuration,
-    writeInterval: SimDuration
+    _ demand: [SiteDemand], share: Double, model: VisitModel, desk: StartUpDesk?, services: PartitionIndex,
+    latency: SimDuration, writeInterval: SimDuration
   ) {
+    self.share = share
     self.demand = demand
     self.model = model
     self.desk = desk
@@ -74,17 +78,37 @@ final class ServiceCallers {
 
   /// Adds a viewer who came before the run.
   func add(underway visit: EarlierViewers.Visit) {
-    guard visit.plan.watch > visit.ago else { return }
+    guard visit.plan.watch > visit.ago, calls(visit.plan) else { return }
     let lastWrite = SimTime.zero - .nanoseconds(visit.ago.nanoseconds % writeInterval.nanoseconds)
     watch(caller(visit.plan, at: .zero - visit.ago), admission: nil, from: lastWrite)
   }
 
-  func add(episode plan: SessionPlan, at time: SimTime, onlyStarts: Bool = false) {
-    queue.schedule(.nextEpisode(episodes.insert(plan), onlyStarts: onlyStarts), at: max(queue.now, time))
+  /// Adds a viewer who is between two episodes when the run starts.
+  func add(episode plan: SessionPlan, at time: SimTime) {
+    if calls(plan) { schedule(plan, at: time, onlyStarts: false) }
   }
 
   /// Adds the return of a viewer who has given up for a reason that callers do not know.
-  func add(start plan: SessionPlan, at time: SimTime) { add(episode: plan, at: time, onlyStarts: true) }
+  func add(start plan: SessionPlan, at time: SimTime) {
+    if calls(plan) { schedule(plan, at: time, onlyStarts: true) }
+  }
+
+  private func schedule(_ plan: SessionPlan, at time: SimTime, onlyStarts: Bool) {
+    queue.schedule(.nextEpisode(episodes.insert(plan), onlyStarts: onlyStarts), at: max(queue.now, time))
+  }
+
+  private func calls(_ plan: SessionPlan) -> Bool { calls(plan.visit.key(.services)) }
+
+  /// Whether the session with a key is in the share.
+  private func calls(_ key: StreamKey) -> Bool { Double(StreamKey.mixed(key.bits) >> 11) < share * 0x1p53 }
+
+  /// Hands over the start-ups that have ended since the last time, and those that have begun since then and go on.
+  func takeCourses(at now: SimTime) -> (ended: [SampledStartups.Course], open: [SampledStartups.Course]) {
+    defer { takenAt = now }
+    // determinism: the numbers are sorted
+    let open = waiting.keys.sortedOutOfLine().compactMap { waiting[$0] }.filter { $0.arrivedAt >= takenAt }
+    return (concluded.takeAll(), open.map { course(of: $0, isAdmitted: false, at: now) })
+  }
 
   // MARK: - Events
 
@@ -143,7 +167,10 @@ final class ServiceCallers {
   // MARK: - The start of a session
 
   private func scheduleArrival(process: Int) {
-    if let time = demand[process].arrivals.next() { queue.schedule(.arrival(process: process), at: time) }
+    let key = demand[process].planner.key.child(0)
+    while let time = demand[process].arrivals.next() {
+      if calls(key.child(demand[process].arrivals.count)) { return queue.schedule(.arrival(process: process), at: time) }
+    }
   }
 
   private func caller(_ plan: SessionPlan, at time: SimTime) -> Caller {
@@ -214,17 +241,20 @@ final class ServiceCallers {
     queue.schedule(.retries(caller: number, attempt: caller.startUp.attempt), at: now + delay)
   }
 
+  private func course(of caller: Caller, isAdmitted: Bool, at time: SimTime) -> SampledStartups.Course {
+    SampledStartups.Course(
+      arrivedAt: caller.arrivedAt, resumes: caller.resumes, length: time - caller.arrivedAt, isAdmitted: isAdmitted,
+      patience: caller.plan.startupPatience, startUp: caller.startUp, wasOpen: caller.arrivedAt < takenAt)
+  }
+
   private func conclude(_ caller: Caller, isAdmitted: Bool, at time: SimTime) {
-    concluded.append(
-      SampledStartups.Course(
-        arrivedAt: caller.arrivedAt, resumes: caller.resumes, length: time - caller.arrivedAt, isAdmitted: isAdmitted,
-        patience: caller.plan.startupPatience, startUp: caller.startUp))
+    concluded.append(course(of: caller, isAdmitted: isAdmitted, at: time))
     if !isAdmitted { goOn(after: caller, .init(leavesAt: time, wasAdmitted: false)) }
   }
 
   private func goOn(after caller: Caller, _ outcome: VisitModel.Outcome) {
     guard let next = model.nextSession(after: caller.plan, arrivedAt: caller.arrivedAt, outcome) else { return }
-    add(episode: next.plan, at: next.at, onlyStarts: caller.onlyStarts)
+    schedule(next.plan, at: next.at, onlyStarts: caller.onlyStarts)
   }
 
   /// Schedules the writes of a session for as long as its visit lasts, and its next episode.

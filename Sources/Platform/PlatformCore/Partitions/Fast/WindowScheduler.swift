@@ -34,7 +34,7 @@ enum WindowMode {
 
 /// Runs a platform in fast mode, window by window.
 ///
-///     session starts of the sites that the back end sees, services, cluster, ingest: exactly
+///     calls to the back end, services, cluster, ingest: exactly
 ///       '--> predict   every site: its visits log their requests; its players read the caches, and log theirs
 ///            validate  edge links (a site repeats the window), then upstream links without a fetch rate (a restart)
 ///            commit    edge caches --> regional caches --> shield consume the logs
@@ -53,8 +53,6 @@ final class WindowScheduler {
   /// Edge sites, then providers.
   private let sites: [EdgeSite]
   private let tiers: [any PlatformPartition]
-  /// The sites whose viewers the services see.
-  private let backEndSites: [EdgeSite]
   /// `nil` if everyone is played.
   private let visits: PlatformVisits?
   private let workspaces = Mutex<[WindowWorkspace]>([])
@@ -73,7 +71,6 @@ final class WindowScheduler {
     sites = platform.sites + platform.providers
     tiers = platform.middle + [platform.origin]
     visits = PlatformVisits(platform, playing: sample, options: options)
-    backEndSites = sites.filter { $0.state.index < platform.sites.count && platform.scale.asksServices($0.state.index) }
   }
 
   /// Runs everything strictly before `end`; returns the time reached, and the obstacle if one stopped the run.
@@ -127,16 +124,19 @@ final class WindowScheduler {
       periods.nextBoundary(after: start), platform.handover?.nextPlan ?? .distantFuture, fault)
   }
 
-  /// Runs the services with the session starts of the sites that they see; the other sites copy their start-ups.
+  /// Runs the services with the calls of the sites, whose viewers then copy these start-ups.
   private func startSessions(in window: Range<SimTime>) {
     // In an exact window the tiers wait for what the viewers ask.
-    let running: [any PlatformPartition] = backEndSites + (mode == .exact ? [] : tiers) + platform.components
-    for site in backEndSites { site.state.runsCallersOnly = site.state.callers != nil }
-    defer { for site in backEndSites { site.state.runsCallersOnly = false } }
+    let running: [any PlatformPartition] = platform.sites + (mode == .exact ? [] : tiers) + platform.components
+    for site in platform.sites { site.state.runsCallersOnly = site.state.callers != nil }
+    defer { for site in platform.sites { site.state.runsCallersOnly = false } }
     // Few events fall into a lookahead of some milliseconds: threads would wait for each other longer than they work.
     _ = platform.partitions.run(running, until: window.upperBound, lookahead: platform.scenario.lookahead, jobs: 1)
-    platform.board?.replace(
-      with: backEndSites.flatMap { $0.state.callers?.concluded.takeAll() ?? $0.state.sessionSetup.takeConcluded() })
+    guard let board = platform.board else { return }
+    let courses = platform.sites.map {
+      $0.state.callers?.takeCourses(at: window.upperBound) ?? (ended: $0.state.sessionSetup.takeConcluded(), open: [])
+    }
+    board.replace(with: courses.flatMap(\.ended), open: courses.flatMap(\.open))
   }
 
   // MARK: - The two modes
@@ -256,7 +256,7 @@ final class WindowScheduler {
   /// Healthy services do not mind, but in overloaded ones the load decides who is served. Only a platform whose sites they
   /// all see is small enough to run exactly instead.
   private func servicesFail(progress: Double) -> Bool {
-    guard backEndSites.count == platform.sites.count, backEndSites.contains(where: { $0.state.callers == nil }),
+    guard platform.sites.contains(where: { $0.state.callers == nil }),
       let counters = platform.components.lazy.compactMap({ $0 as? ServicesPartition }).first?.state.counters
     else { return false }
     func areMany(_ failed: Int64, of all: Int64) -> Bool {

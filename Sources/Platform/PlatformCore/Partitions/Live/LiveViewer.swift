@@ -113,11 +113,6 @@ package struct LiveCounters: RunningTotals {
   var abandoned: Int64 = 0
   /// The full size of the segments whose downloads were given up.
   var abandonedSegmentBytes: Int64 = 0
-  /// Viewers who gave up in a failure or on a full link, those of them who are no longer missing, and the time for which
-  /// all were, in seconds.
-  package var vacated: Int64 = 0
-  package var replaced: Int64 = 0
-  package var vacantS = 0.0
   /// Manifests and playlists that players loaded, and those of them for which the edge asked the tier above.
   package var manifests: Int64 = 0
   package var manifestFetches: Int64 = 0

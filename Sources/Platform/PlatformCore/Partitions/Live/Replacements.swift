@@ -45,6 +45,7 @@ struct Replacements: Sendable {
     var next = plan
     (next.firstSegment, next.firstQuality) = (0, nil)
     next.visit.episode &+= 1
+    next.visit.isReplacement = true
     next.startupPatience = patience.atStartup(stream.uniform())
     next.stallPatience = StallPatience(mean: patience.stallMean, &stream)
     let delay = Self.meanDelay.seconds * 2 * stream.uniform()
@@ -57,19 +58,22 @@ struct Replacements: Sendable {
     return (next, end + Self.pause + .seconds(delay), true)
   }
 
+  /// Whether the origin or the encoder of a channel has failed.
+  func isSourceDown(of title: Int, at time: SimTime) -> Bool {
+    stalling.contains { $0.during.contains(time) && $0.channel ?? title - firstTitle == title - firstTitle }
+  }
+
   /// Whether a viewer with this plan would still watch at a time.
   func isWanted(_ plan: SessionPlan, at time: SimTime) -> Bool {
     streams[plan.title - firstTitle].media(at: time) < plan.watch
   }
 }
 
-/// The live viewers of a site or a provider who have given up in a failure or on a full link, and are not replaced yet.
+/// Whether the link of a site or a provider has room for the replacements of live viewers.
 struct Vacancies {
   /// Whether the link was full in the last period that was observed.
   private(set) var isLinkFull = false
   private var load = (carriedBytes: Int64(0), possibleBytes: 0.0)
-  /// Running totals; the time of those that are still open counts from their start to time zero.
-  private var totals = (opened: Int64(0), closed: Int64(0), seconds: 0.0)
 
   private static let fullFrom = 0.9
 
@@ -77,18 +81,5 @@ struct Vacancies {
     let possible = report.possibleBytes - load.possibleBytes
     isLinkFull = possible > 0 && Double(report.carriedBytes - load.carriedBytes) > Self.fullFrom * possible
     load = (report.carriedBytes, report.possibleBytes)
-  }
-
-  mutating func open(at time: SimTime) {
-    (totals.opened, totals.seconds) = (totals.opened + 1, totals.seconds - time.seconds)
-  }
-
-  mutating func close(at time: SimTime) {
-    (totals.closed, totals.seconds) = (totals.closed + 1, totals.seconds + time.seconds)
-  }
-
-  func write(to counters: inout LiveCounters, at now: SimTime) {
-    (counters.vacated, counters.replaced) = (totals.opened, totals.closed)
-    counters.vacantS = totals.seconds + Double(totals.opened - totals.closed) * now.seconds
   }
 }

@@ -3,12 +3,12 @@ import SimEngine
 
 /// The next episode of a viewer who has finished one, the return of one who has given up, or a live viewer's replacement.
 struct NextEpisode {
-  let plan: SessionPlan
+  var plan: SessionPlan
   let name: RequestRecord.Session
   var at: SimTime
   var displacedFrom = Viewer.stays
-  /// For a replacement that waits for a failure to end: when the viewer gave up, and when the wait is over.
-  var vacancy: Range<SimTime>?
+  /// For a replacement that waits for a failure to end: when the wait is over.
+  var waitsUntil = SimTime.zero
   /// Whether it is a return that `ServiceCallers` cannot foresee, because the delivery has caused it.
   var isUnforeseen = false
 }
@@ -25,9 +25,38 @@ extension EdgeSiteState {
     if audience.mode == .exact { scheduleEpisodes() }
   }
 
-  /// Plans the next attempt of a viewer on demand who gives up, if they make one.
-  mutating func planReturn(of viewer: ViewerHandle, at now: SimTime) {
-    guard let returns = audience.profile.returns else { return }
+  /// Counts a viewer who gives up, and plans their return or their replacement.
+  ///
+  /// - Parameter part: the part of the start-up that they waited for, if it has parts.
+  mutating func givesUp(_ viewer: ViewerHandle, waitingFor part: StartupPart?, at now: SimTime) {
+    let cause = causeOfLoss(of: viewer, waitingFor: part, at: now)
+    planReplacement(of: viewer, isMissing: cause != .ordinary, at: now)
+    let comesBack = planReturn(of: viewer, at: now)
+    let attempt = viewer.streams
+    let hasPlayed = attempt.hasPlayed || viewer.player.buffer.hasStarted
+    audience.observer.count(for: attempt) {
+      $0.people.count(attempt, cause, hasPlayed: hasPlayed, comesBack: comesBack)
+    }
+  }
+
+  private func causeOfLoss(of viewer: ViewerHandle, waitingFor part: StartupPart?, at now: SimTime) -> LossCause {
+    if part.map({ $0.rawValue <= StartupPart.resume.rawValue }) ?? (viewer.stage == .arriving) { return .backEnd }
+    let wasCutOff = viewer.displacedFrom != Viewer.stays && viewer.timeouts > 0
+    if isLost || wasCutOff || viewer.isRetrying && endOfOutage(at: now) != nil { return .failover }
+    guard let live = audience.live, live.holds(viewer.choice) else {
+      return originFaults.contains { $0.contains(now) } && viewer.download.phase == .atCache ? .failover : .delivery
+    }
+    let title = Int(viewer.choice.title)
+    if live.programme.replacements.isSourceDown(of: title, at: now) { return .failover }
+    // No site sees the upstream links, but they are too slow if a fetch takes longer than its segment lasts.
+    let awaitsFetch = viewer.download.phase == .atCache || viewer.download.isStreamed
+    let isOverdue = now - viewer.download.sentAt > live.programme.stream(ofTitle: title).segmentDuration
+    return vacancies.isLinkFull || viewer.isRetrying || awaitsFetch && isOverdue ? .delivery : .ordinary
+  }
+
+  /// Plans the next attempt of a viewer on demand who gives up; returns whether they make one.
+  private mutating func planReturn(of viewer: ViewerHandle, at now: SimTime) -> Bool {
+    guard let returns = audience.profile.returns else { return false }
     let buffer = viewer.player.buffer
     let playhead = buffer.playhead(at: viewer.clock(now))
     let unwatched = playhead..<max(playhead, viewer.patience.departsAt)
@@ -36,12 +65,7 @@ extension EdgeSiteState {
       plan.qualities = viewer.choice.qualities
     }
     if buffer.hasStarted { plan.visit.hasPlayed = true }
-    if plan.visit.returns == 0 { audience.observer.totals.firstLosses += 1 }
-    guard let next = returns.next(after: plan, unwatched: unwatched, at: now) else {
-      if !plan.visit.hasPlayed { audience.observer.totals.neverPlayed += 1 }
-      return
-    }
-    audience.observer.count(for: plan.visit) { $0.willReturn += 1 }
+    guard let next = returns.next(after: plan, unwatched: unwatched, at: now) else { return false }
     let isAdmitted = viewer.stage == .watching
     unscheduledEpisodes.append(
       NextEpisode(
@@ -50,10 +74,11 @@ extension EdgeSiteState {
         isUnforeseen: isAdmitted && (isLost || !audience.isPredicting || viewer.download.isMiss)))
     // Until a viewer is admitted, its events are on the site's own clock, which never rolls back.
     if audience.mode == .exact || !isAdmitted { scheduleEpisodes() }
+    return true
   }
 
   /// Plans the replacement of a live viewer who gives up.
-  mutating func planReplacement(of viewer: ViewerHandle, at now: SimTime) {
+  private mutating func planReplacement(of viewer: ViewerHandle, isMissing: Bool, at now: SimTime) {
     guard let live = audience.live, live.holds(viewer.choice) else { return }
     var plan = SessionPlan(finishedBy: viewer.state)
     plan.watch = viewer.patience.departsAt
@@ -61,30 +86,26 @@ extension EdgeSiteState {
     let wasCutOff = left != Viewer.stays && viewer.timeouts > 0
     let outage = steering.outage(of: index, at: now) ?? (wasCutOff ? steering.outage(of: Int(left), at: now) : nil)
     guard
-      let next = live.programme.replacements.next(
+      var next = live.programme.replacements.next(
         after: plan, at: now, hasStarted: viewer.player.buffer.hasStarted, outageEnd: outage?.upperBound)
     else { return }
-    let name = old.continued(by: next.plan)
+    if isMissing || next.waits { audience.observer.setMissing(true, &next.plan.visit, home: old.home, at: now) }
+    // The replacement ends the absence now.
+    viewer.state.streams.isMissing = false
     unscheduledEpisodes.append(
       NextEpisode(
-        plan: next.plan, name: name, at: now + Replacements.pause, displacedFrom: left,
-        vacancy: next.waits ? now..<next.at : nil))
+        plan: next.plan, name: old.continued(by: next.plan), at: now + Replacements.pause, displacedFrom: left,
+        waitsUntil: next.waits ? next.at : .zero))
     if audience.mode == .exact { scheduleEpisodes() }
   }
 
   /// Whether a replacement begins now; otherwise it is put off, or dropped if nobody wants it any more.
   private mutating func admits(_ replacement: NextEpisode, _ replacements: Replacements, at now: SimTime) -> Bool {
-    let isWanted = replacements.isWanted(replacement.plan, at: now)
-    let waitsUntil = replacement.vacancy?.upperBound ?? now
-    guard isWanted, now < waitsUntil || isLost || vacancies.isLinkFull else {
-      if replacement.vacancy != nil { vacancies.close(at: now) }
-      return isWanted
-    }
+    let (isWanted, waitsUntil) = (replacements.isWanted(replacement.plan, at: now), replacement.waitsUntil)
+    guard !isWanted || now < waitsUntil || isLost || vacancies.isLinkFull else { return true }
     var later = replacement
-    if later.vacancy == nil {
-      later.vacancy = now..<now
-      vacancies.open(at: now)
-    }
+    audience.observer.setMissing(isWanted, &later.plan.visit, home: later.name.home, at: now)
+    guard isWanted else { return false }
     later.at = min(now + Replacements.meanDelay, now < waitsUntil ? waitsUntil : .distantFuture)
     audience.clock.queue.schedule(.nextEpisode(scheduledEpisodes.insert(later)), at: later.at)
     return false
@@ -95,7 +116,6 @@ extension EdgeSiteState {
   /// Fast mode does so when the window can no longer be rolled back.
   mutating func scheduleEpisodes() {
     for episode in unscheduledEpisodes {
-      if let vacancy = episode.vacancy { vacancies.open(at: vacancy.lowerBound) }
       let boundary = windows?.boundary ?? .zero
       let call = Returns.timeOfCall(episode.at, notBefore: boundary)
       if episode.isUnforeseen { callers?.add(start: episode.plan, at: call) }

@@ -76,7 +76,12 @@ extension EdgeSiteState {
   /// The first frame is shown.
   mutating func playbackStarts(_ viewer: ViewerHandle, after delay: SimDuration) {
     audience.observer.started(viewer, after: delay, delayedAfter: sessionSetup.delayedAfter)
+    endAbsence(of: viewer, at: viewer.arrivedAt + delay)
     keepWatching(viewer, from: viewer.arrivedAt + delay)
+  }
+
+  private mutating func endAbsence(of viewer: ViewerHandle, at now: SimTime) {
+    audience.observer.setMissing(false, &viewer.state.streams, home: viewer.name.home, at: now)
   }
 
   /// Plans what viewers do while they watch.
@@ -216,9 +221,9 @@ extension EdgeSiteState {
     if ending == .watched {
       planNextEpisode(of: viewer, at: now)
     } else {
-      planReplacement(of: viewer, at: now)
-      planReturn(of: viewer, at: now)
+      givesUp(viewer, waitingFor: part, at: now)
     }
+    endAbsence(of: viewer, at: now)
     // A viewer who has come back was counted as unserved at the first attempt.
     if ending != .watched, viewer.streams.returns == 0 || viewer.player.buffer.hasStarted,
       isLost || viewer.isRetrying, let end = endOfOutage(at: now)

@@ -32,7 +32,7 @@ struct EdgeSiteState: PartitionState {
   var arrivals: Arrivals
   /// The sessions that are not played; `nil` where all are.
   private(set) var visits: SiteVisits?
-  /// The load of the site on the back end; `nil` if that does not see it, or the players make their own calls.
+  /// The load of the site on the back end; `nil` without one, or if the players make their own calls.
   private(set) var callers: ServiceCallers?
   /// Set while the services run.
   ///
@@ -276,9 +276,8 @@ struct EdgeSiteState: PartitionState {
     audience.observer.totals.bypasses = node.upstream.bypasses + (audience.live?.upstream.bypasses ?? 0)
     audience.observer.totals.staleOnError = node.counters.staleOnError
     audience.observer.totals.fetchesGivenUp = node.counters.fetchesGivenUp
-    if audience.live != nil {
-      if now.nanoseconds.isMultiple(of: observationStep.nanoseconds) { vacancies.observe(loadReport(at: now)) }
-      vacancies.write(to: &audience.observer.totals.live, at: now)
+    if audience.live != nil, now.nanoseconds.isMultiple(of: observationStep.nanoseconds) {
+      vacancies.observe(loadReport(at: now))
     }
     audience.snapshot(at: now)
     checkInvariants(at: now)
@@ -314,6 +313,6 @@ struct EdgeSiteState: PartitionState {
       violations: record.violations + observer.replays.contradictions.map { "site \(index): \($0)" },
       fetchesInFlight: node.fetchesInFlight, repeatedTime: windows?.exactTime,
       live: audience.live?.findings, titles: observer.titles, unserved: observer.unserved,
-      traces: observer.traces)
+      missing: observer.missing, traces: observer.traces)
   }
 }

@@ -31,8 +31,9 @@ struct SessionSetup {
   let latency: SimDuration
   /// Time between two writes of a position while a viewer watches.
   private let writeInterval: SimDuration
-  /// Whether the services hear of the site's viewers; if not, start-ups follow `SampledStartups`.
+  /// Whether the site's players call the services; if not, their start-ups follow `SampledStartups`.
   private var asksServices: Bool
+  private let callingShare: Double
   /// Where start-ups are copied from; `nil` in exact mode, and without a back end.
   let board: SampledStartups?
   private let copies: StreamKey
@@ -43,7 +44,8 @@ struct SessionSetup {
     scenario: Scenario, publications: Publications?, scale: PlatformScale, directory: PartitionDirectory, site: Int,
     board: SampledStartups?, run: RunIdentity
   ) {
-    asksServices = scale.asksServices(site)
+    callingShare = scale.callingShare
+    asksServices = site < scale.keptSites || callingShare == 1
     self.board = board
     let hasParts = scenario.services != nil || scenario.viewers.hasStartupSteps
     delayedAfter = hasParts ? scenario.viewers.patience.startupGrace : nil
@@ -67,10 +69,12 @@ struct SessionSetup {
 
   /// Lets callers load the back end in place of the site's players; returns `nil` if the site needs none.
   mutating func delegateCalls(of demand: [SiteDemand], model: VisitModel, isSampled: Bool) -> ServiceCallers? {
-    guard asksServices, board != nil, let services = cluster ?? (isSampled ? services : nil) else { return nil }
+    let needsCallers = isSampled || callingShare < 1
+    guard asksServices, board != nil, let services = cluster ?? (needsCallers ? services : nil) else { return nil }
     asksServices = false
     return ServiceCallers(
-      demand, model: model, desk: desk, services: services, latency: latency, writeInterval: writeInterval)
+      demand, share: callingShare, model: model, desk: desk, services: services, latency: latency,
+      writeInterval: writeInterval)
   }
 
   // MARK: - Arriving

@@ -26,11 +26,10 @@ package struct SiteCounters: RunningTotals {
   package var lostInStall: Int64 = 0
   /// Viewers who gave up waiting after a jump.
   package var lostAfterJump: Int64 = 0
-  /// Of all who gave up: those who will try again, and those who had not given up on their title before.
-  package var willReturn: Int64 = 0
-  package var firstLosses: Int64 = 0
-  /// Where viewers come back: those who gave up for good without a frame in any attempt.
-  package var neverPlayed: Int64 = 0
+  /// The same in people, each of whom counts once.
+  package var people = PeopleCounters()
+  /// The arrivals that were returns, or replacements of live viewers.
+  package var furtherAttempts: Int64 = 0
   /// Sessions of viewers who had given up on their title, and the first of these for each viewer.
   package var returns: Int64 = 0
   package var firstReturns: Int64 = 0
@@ -172,8 +171,9 @@ package struct SiteCounters: RunningTotals {
 package struct DeviceCounters: RunningTotals {
   package static let counters = CounterLayout(DeviceCounters())
 
-  /// Sessions that arrived.
+  /// Sessions that arrived, and the further attempts among them.
   package var arrivals: Int64 = 0
+  var furtherAttempts: Int64 = 0
   /// Media time that was played, in nanoseconds; wide for the reason above.
   package var playNs: Int128 = 0
   /// Time that started sessions spent stalled, in nanoseconds.

@@ -12,6 +12,7 @@ struct SiteObserver {
   var delivered = HomeBytes()
   private let titleRouting: TitleRouting?
   private(set) var unserved: [UnservedViewer] = []
+  private(set) var missing: [MissingChange] = []
   var titles = RankedPlays()
   private(set) var startupDelays = LogLinearHistogram()
   let downloadTimes = SpanHistogram()
@@ -73,7 +74,18 @@ struct SiteObserver {
     totals.arrivals += 1
     if viewer.streams.returns > 0 { totals.returns += 1 }
     if viewer.streams.returns == 1 { totals.firstReturns += 1 }
-    if !totals.devices.isEmpty { totals.devices[Int(viewer.choice.device)].arrivals += 1 }
+    let further = Int64(viewer.streams.isFurtherAttempt.bit)
+    totals.furtherAttempts += further
+    guard !totals.devices.isEmpty else { return }
+    totals.devices[Int(viewer.choice.device)].arrivals += 1
+    totals.devices[Int(viewer.choice.device)].furtherAttempts += further
+  }
+
+  /// Notes whether a live viewer is missing from now on.
+  mutating func setMissing(_ isMissing: Bool, _ streams: inout ViewerStreams, home: UInt32, at now: SimTime) {
+    guard streams.isMissing != isMissing else { return }
+    streams.isMissing = isMissing
+    missing.append(MissingChange(at: now, home: home, isMissing: isMissing))
   }
 
   /// Counts what a viewer has played, and waited for, up to `time`.

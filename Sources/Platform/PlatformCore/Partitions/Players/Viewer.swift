@@ -71,7 +71,7 @@ package struct Viewer: BitwiseCopyable {
   var reportedStalls: UInt16 = 0
   let name: RequestRecord.Session
   let choice: Choice
-  let streams: ViewerStreams
+  var streams: ViewerStreams
   /// The segment at which the title was begun.
   private(set) var firstSegment: Int32
   let arrivedAt: SimTime

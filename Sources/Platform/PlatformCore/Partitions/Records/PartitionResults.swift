@@ -32,6 +32,7 @@ package struct SiteResults: Sendable {
   var titles = RankedPlays()
   /// Of the played viewers only.
   var unserved: [UnservedViewer] = []
+  package var missing: [MissingChange] = []
   package var traces = SessionTraces()
 }
 

@@ -2,23 +2,24 @@ import PlayerModel
 import SimEngine
 import TextFormats
 
-/// The start-ups at the sampled sites, which the viewers of all other sites repeat.
+/// The start-ups of the back end's callers, which players and visits repeat.
 ///
-/// Services are simulated for a few sites, with servers in proportion. Every other viewer waits as long as a sampled one who
-/// arrived within the same seconds, for the same reasons, and with the same patience.
+/// Each waits as long as a caller who arrived within the same seconds, for the same reasons, and with the same patience.
 final class SampledStartups: @unchecked Sendable {
   /// One viewer's way through the services.
   struct Course: BitwiseCopyable {
-    let arrivedAt: SimTime
+    var arrivedAt: SimTime
     /// Whether the viewer came back to a title, which takes a question more.
-    let resumes: Bool
+    var resumes: Bool
     /// From the arrival until the viewer could watch, or left.
-    let length: SimDuration
+    var length: SimDuration
     /// Whether the viewer stayed.
-    let isAdmitted: Bool
+    var isAdmitted: Bool
     /// The start-up delay at which the viewer would have given up.
     let patience: SimDuration
     let startUp: StartUp
+    /// Whether it was already handed over, before it had ended.
+    var wasOpen = false
   }
 
   /// Courses of one kind from which one is drawn for a viewer who came at a time.
@@ -28,13 +29,35 @@ final class SampledStartups: @unchecked Sendable {
   /// Their arrival times, apart for a faster search.
   @exclusivity(unchecked) private var arrivals: [[SimTime]] = [[], []]
 
-  /// Takes over the courses that ended since the last time; what was known stays where nothing new is.
-  func replace(with new: [Course]) {
+  /// Takes over the courses of a window; what was known stays where nothing new is.
+  ///
+  /// - Parameter open: those that have not ended, with their time so far. Without them, the last seconds of a window
+  ///   would have only the lucky callers.
+  func replace(with ended: [Course], open: [Course]) {
+    let byLength = open.isEmpty ? [] : ended.sortedOutOfLine { $0.length < $1.length }
+    let new = ended.filter { !$0.wasOpen } + open.map { Self.completed($0, like: byLength) }
     for kind in 0...1 {
       let found = new.filter { $0.resumes == (kind == 1) }
       if !found.isEmpty { courses[kind] = found.sortedOutOfLine { $0.arrivedAt < $1.arrivedAt } }
       arrivals[kind] = courses[kind].map(\.arrivedAt)
     }
+  }
+
+  /// An open course ends like a random one that took longer.
+  ///
+  /// If there is none, trouble has just begun, and a caller who has failed once is taken to give up.
+  private static func completed(_ open: Course, like byLength: [Course]) -> Course {
+    let longer = byLength[byLength.partitioningIndex { $0.length > open.length }...]
+    guard !longer.isEmpty else {
+      var course = open
+      course.isAdmitted = open.startUp.awaits(1) || open.startUp.attempt == 0
+      if !course.isAdmitted { course.length = open.patience }
+      return course
+    }
+    let draw = StreamKey.mixed(UInt64(truncatingIfNeeded: open.arrivedAt.nanoseconds)) % UInt64(longer.count)
+    var course = longer[longer.startIndex + Int(draw)]
+    (course.arrivedAt, course.resumes) = (open.arrivedAt, open.resumes)
+    return course
   }
 
   /// The course of somebody who came at about the same time; `nil` where nobody has come yet.

@@ -41,6 +41,8 @@ final class SiteVisits {
   private var totals: Totals
   /// The totals at each snapshot of the site.
   private var snapshots: [Totals] = []
+  /// Whether the last window ended with a snapshot.
+  private var endedWithSnapshot = false
 
   /// - Parameter siteRates: as `ViewerSample.mixedRates`.
   init(_ sessions: VisitSessions, playedOneIn rate: Int, siteRates: [Int], model: VisitModel) {
@@ -114,6 +116,7 @@ final class SiteVisits {
     site.requests.predictor = predictor
     totals.requests.liveFetches.add(site.fetchLive(logged.newLiveObjects, in: window))
     site.audience.observer.titles.add(logged.batch.titles)
+    takeBack(logged.batch.departed)
     totals.sessions.add(logged.batch.counters)
     totals.requests.add(logged.totals)
     totals.deliveredSegments += logged.deliveredSegments
@@ -126,6 +129,16 @@ final class SiteVisits {
       logged.compact()
       recorded?.append(logged)
     }
+  }
+
+  /// Removes visits from the last window, from the moment at which they gave up.
+  private func takeBack(_ departed: DepartedVisits) {
+    totals.sessions.sessionNs -= departed.sessionNs
+    if endedWithSnapshot {
+      snapshots[snapshots.count - 1].sessions.sessionNs = totals.sessions.sessionNs
+      snapshots[snapshots.count - 1].active = max(0, totals.active - departed.viewers)
+    }
+    endedWithSnapshot = false
   }
 
   /// Ends a window, when the players have reached its end.
@@ -168,6 +181,7 @@ final class SiteVisits {
   /// Keeps the totals, and adds the requests to an observation of the cache.
   func snapshot(into observation: inout CacheObservation) {
     snapshots.append(totals)
+    endedWithSnapshot = true
     weights.snapshot()
     observation.predicted?.add(CacheTraffic(requested: totals.requests.all).tally)
     observation.live.add(CacheTraffic(requested: totals.requests.live, fetched: totals.requests.liveFetches).tally)
@@ -197,7 +211,8 @@ final class SiteVisits {
       all.steeredHere = own.steeredHere + sessions.steeredHere
       all.returnedAway = own.returnedAway + sessions.returnedAway
       all.returnedHere = own.returnedHere + sessions.returnedHere
-      all.arrivals = own.arrivals + sessions.arrivals
+      // Further attempts follow from the departures, so both must come from the same sample.
+      all.arrivals = own.arrivals - own.furtherAttempts + sessions.arrivals + scaled.furtherAttempts
       all.alreadyThere = own.alreadyThere + sessions.alreadyThere
       all.sessionNs = own.sessionNs + sessions.sessionNs
       all.requests = own.requests + visits.requests.all.segments + visits.requests.live.segments
@@ -209,7 +224,8 @@ final class SiteVisits {
       all.carriedBytes = visits.carriedBytes
       all.codecBytes = zip(own.codecBytes, visits.codecBytes).map(+)
       for (device, arrivals) in zip(own.devices.indices, sessions.deviceArrivals) {
-        all.devices[device].arrivals = own.devices[device].arrivals + arrivals
+        let further = scaled.devices[device].furtherAttempts - own.devices[device].furtherAttempts
+        all.devices[device].arrivals = own.devices[device].arrivals + arrivals + further
       }
       let active = snapshot.active + visits.active
       var delivered = visits.delivered

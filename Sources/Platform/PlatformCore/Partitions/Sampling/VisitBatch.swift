@@ -4,6 +4,7 @@ import SimEngine
 struct VisitCounters: RunningTotals {
   static let counters = CounterLayout(VisitCounters())
 
+  /// Without further attempts, which only the players count.
   var arrivals: Int64 = 0
   var alreadyThere: Int64 = 0
   var deviceArrivals: [Int64] = []
@@ -42,6 +43,22 @@ struct VisitAudience {
   }
 }
 
+/// The visits that gave up in the last window, which the players showed only at its end.
+struct DepartedVisits {
+  private(set) var viewers = 0
+  /// The time for which they were still counted.
+  private(set) var sessionNs = 0.0
+
+  mutating func add(_ count: Int, absentFor time: SimDuration) {
+    add(DepartedVisits(viewers: count, sessionNs: Double(count) * Double(time.nanoseconds)))
+  }
+
+  mutating func add(_ other: DepartedVisits) {
+    viewers += other.viewers
+    sessionNs += other.sessionNs
+  }
+}
+
 /// What the visits of one site ask of one place in a window.
 struct VisitBatch {
   /// The number of the site or the provider.
@@ -53,6 +70,7 @@ struct VisitBatch {
   var sessionStarts: [LoggedRequest] = []
   var counters = VisitCounters()
   var audience = VisitAudience()
+  var departed = DepartedVisits()
   var titles = RankedPlays()
   /// `audience.wantedBytes` by the home of the visits.
   var wanted = HomeBytes()
@@ -63,6 +81,7 @@ struct VisitBatch {
     sessionStarts += other.sessionStarts
     counters.add(other.counters)
     audience.add(other.audience)
+    departed.add(other.departed)
     titles.add(other.titles)
     wanted.add(other.wanted, times: 1)
   }

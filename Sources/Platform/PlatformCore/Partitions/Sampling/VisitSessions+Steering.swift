@@ -29,8 +29,9 @@ extension VisitSessions {
         // A live viewer who gives up for another reason than an outage or a full link is replaced at once.
         if !isLive(session) || places[Int(place)].keepsViewersAway {
           if draw >= leavingHere { takeBackFailover(of: session) }
+          let left = max(session.arrivedAt, now - .seconds(last.seconds * draw / leaving))
+          batches[batch(for: Int(session.place))].departed.add(Int(session.viewers), absentFor: now - left)
           guard isLive(session) else {
-            let left = max(session.arrivedAt, now - .seconds(last.seconds * draw / leaving))
             if let returns = profile.returns {
               comeBack(
                 returns.next(after: plan(in: slot), arrivedAt: session.arrivedAt, at: left), to: slot, notBefore: now)
@@ -63,7 +64,6 @@ extension VisitSessions {
     }
     session.isVacant = false
     session.goesTo = Viewer.stays
-    batches[batch(for: Int(session.place))].counters.arrivals += Int64(session.viewers)
     route(&session, displacedFrom: Viewer.stays, at: arrival)
     sessions[slot] = session
   }

@@ -274,8 +274,10 @@ extension VisitSessions: VisitSink {
   private mutating func count(_ arrival: VisitArrival, at place: Int) {
     let (index, title) = (batch(for: place), arrival.plan.title)
     guard arrival.at >= .zero else { return batches[index].counters.alreadyThere += 1 }
-    batches[index].counters.arrivals += Int64(arrival.weight)
-    batches[index].counters.deviceArrivals[arrival.plan.device] += Int64(arrival.weight)
+    if !arrival.plan.visit.isFurtherAttempt {
+      batches[index].counters.arrivals += Int64(arrival.weight)
+      batches[index].counters.deviceArrivals[arrival.plan.device] += Int64(arrival.weight)
+    }
     batches[index].titles.countPlay(of: title, side: steering.titles?.hotSets[home].side(of: title, at: arrival.at))
   }
 

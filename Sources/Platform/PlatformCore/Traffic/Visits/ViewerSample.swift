@@ -26,9 +26,9 @@ package struct ViewerSample: Sendable, Equatable {
   /// `"auto"` keeps so many, as long as that takes no more than these sessions.
   private static let amplePlayers = 400.0
   private static let cheapSessions = 40_000.0
-  /// The sessions that `"auto"` would play if all sites had the rate of those that call the back end.
+  /// The sessions that `"auto"` plays of a medium platform.
   private static let automaticSessions = 141_000.0
-  /// Beyond so many sessions, the other sites have a rate that tends to the second number of played ones.
+  /// Beyond so many sessions, the rate tends to the second number of played ones.
   private static let largePlatform = (from: 700_000.0, sessions: 24_000.0)
   /// The sessions that `"auto"` plays at least in a slice, or in a short run.
   private static let leastSessions = 20_000.0
@@ -64,11 +64,6 @@ package struct ViewerSample: Sendable, Equatable {
       // One tiny site must not make a large live audience play everyone.
       let lowest = hasLiveViewers && movesViewers && cheap >= 2 && highest.contains { $0 >= 2 } ? 2.0 : 1
       for (site, rate) in highest.enumerated() { lower(site, to: Int(max(lowest, rate)), because: .edgeLink) }
-      if scenario.hasBackEnd {
-        let scale = PlatformScale(scenario: scenario)
-        let rate = Int(max(2, Self.workOfEvening(scenario) / Self.automaticSessions))
-        for site in rates.indices where scale.asksServices(site) { lower(site, to: rate, because: .backEnd) }
-      }
       equalise()
     }
     let played = zip(shares, rates).map { $0 / Double($1) }

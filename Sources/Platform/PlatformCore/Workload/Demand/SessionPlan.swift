@@ -52,7 +52,7 @@ struct ViewerStreams: BitwiseCopyable, Sendable {
   private let key: StreamKey
   /// Sessions of the visit before this one.
   var episode: UInt16 = 0
-  /// `seesEnd` and `hasPlayed` in the lowest bits and `returns` above them, so that a viewer's record does not grow.
+  /// From the lowest bit: `seesEnd`, `hasPlayed`, `isReplacement`, `isMissing` and `returns`; a viewer's record is full.
   private var bits: UInt8 = 0
   /// Whether the session shows only the highlights of an unpublished title.
   var watchesHighlights = false
@@ -67,9 +67,24 @@ struct ViewerStreams: BitwiseCopyable, Sendable {
 
   /// How often the viewer has given up on this title and come back.
   var returns: Int {
-    get { Int(bits >> 2) }
-    set { bits = bits & 3 | UInt8(newValue << 2) }
+    get { Int(bits >> 4) }
+    set { bits = bits & 15 | UInt8(newValue << 4) }
   }
+
+  /// Whether the session replaces that of a live viewer who has given up.
+  var isReplacement: Bool {
+    get { bits & 4 != 0 }
+    set { bits = bits & ~4 | UInt8(newValue.bit << 2) }
+  }
+
+  /// Whether that viewer counts as missing until this session shows a frame; known for played viewers only.
+  var isMissing: Bool {
+    get { bits & 8 != 0 }
+    set { bits = bits & ~8 | UInt8(newValue.bit << 3) }
+  }
+
+  /// Whether the session is a further attempt after one that was given up, and so no further person.
+  var isFurtherAttempt: Bool { returns > 0 || isReplacement }
 
   /// Whether one of these earlier attempts has shown a frame; known for played viewers only.
   var hasPlayed: Bool {

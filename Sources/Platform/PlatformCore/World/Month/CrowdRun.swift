@@ -1,5 +1,5 @@
-package import NetModel
-package import Scenarios
+import NetModel
+import Scenarios
 import SimEngine
 import TextFormats
 
@@ -18,35 +18,29 @@ struct RunInputs: Equatable {
   }
 }
 
-/// Simulates a `Scenario.crowdRun` with sampled players.
-///
-/// The bill reads its traffic, and `what-if` its viewer metrics.
-package enum CrowdRun {
-  /// Records are large, so only the last few are kept.
-  private static let recent = RecentValues<RunInputs, RunRecord?>(maxCount: 2)
+/// Simulates a `Scenario.crowdRun` with sampled players, for the bill.
+enum CrowdRun {
   /// More players than these are taken only to give each place its least number.
   private static let mostPlayers = 2_000.0
 
   /// Returns the scenario with its viewer sampling rate.
-  package static func sampled(_ scenario: Scenario, pattern: SegmentPattern, seed: UInt64) -> Scenario {
+  static func sampled(_ scenario: Scenario, pattern: SegmentPattern, seed: UInt64) -> Scenario {
     var sampled = scenario
     sampled.viewers.chosenSampleRate = .number(sampleRate(of: scenario, pattern: pattern, seed: seed))
     return sampled
   }
 
   /// Returns `nil` if the run was stopped, or would have to restart.
-  package static func record(
+  static func record(
     of scenario: Scenario, pattern: SegmentPattern, edgeTrace: CapacityTrace?, identity: RunIdentity, jobs: Int,
     keepsGoing: (RunProgress) -> Bool
   ) -> RunRecord? {
-    recent.value(for: RunInputs(scenario, pattern, identity)) {
-      var options = RunOptions(jobs: jobs)
-      (options.restarts, options.tolerance) = (false, .infinity)
-      options.purpose.isCutShort = true
-      let world = try? World(scenario: scenario, pattern: pattern, edgeTrace: edgeTrace, identity: identity)
-      let record = world?.run(options, keepsGoing: keepsGoing)
-      return record?.reached == .zero + scenario.duration ? record : nil
-    }
+    var options = RunOptions(jobs: jobs)
+    (options.restarts, options.tolerance) = (false, .infinity)
+    options.purpose.isCutShort = true
+    let world = try? World(scenario: scenario, pattern: pattern, edgeTrace: edgeTrace, identity: identity)
+    let record = world?.run(options, keepsGoing: keepsGoing)
+    return record?.reached == .zero + scenario.duration ? record : nil
   }
 
   static func sampleRate(of scenario: Scenario, pattern: SegmentPattern, seed: UInt64) -> Int {

@@ -24,6 +24,7 @@ struct EventPeriods {
   private static let leastPlayedShare = 0.1
   /// Links that hold back more of an event count as overloaded; a crowd's first minute may cost this much.
   private static let toleratedThrottling = 0.05
+  private static let fullFrom = 0.9
 
   private var topology: Topology { billed.topology }
 
@@ -60,12 +61,15 @@ struct EventPeriods {
       let needsPlayers = crowded.contains { $0.overlaps(period) && $0.upperBound > playedUntil }
       let end = period.upperBound.next(TrafficAccounts.interval)
       let players = needsPlayers ? play(period.lowerBound..<end, members) : nil
-      if let players { deliver(as: players, in: indices.filter { billed.periods[$0].upperBound > playedUntil }) }
+      let later = players == nil ? [] : indices.filter { billed.periods[$0].upperBound > playedUntil }
+      let earlier = indices.filter { billed.periods[$0].upperBound <= playedUntil }
+      let rows = players?.resampled(to: later.map { billed.periods[$0] }).rows ?? []
+      deliver(as: rows, in: later)
       let viewers = members.reduce(0) { sum, member in
         sum + (member.event.kind == .live ? member.event.number.map { scenario.live[$0].audience.viewers } ?? 0 : 0)
       }
       noteThrottling(
-        in: indices.filter { players != nil || billed.periods[$0].upperBound <= playedUntil }, of: demand,
+        in: earlier + later, of: demand, players: earlier.map { billed.rows[$0] } + rows,
         viewers: Double(viewers) * PlatformScale(scenario: scenario).keptShare)
     }
   }
@@ -88,9 +92,9 @@ struct EventPeriods {
   /// Lets each place send what it did when played; the caches keep their miss ratios.
   ///
   /// Cross traffic differs between runs, so a site also gets the capacity that its players had.
-  private mutating func deliver(as players: TrafficAccounts, in indices: [Int]) {
+  private mutating func deliver(as players: [[LinkTraffic]], in indices: [Int]) {
     let topology = topology
-    for (index, row) in zip(indices, players.resampled(to: indices.map { billed.periods[$0] }).rows) {
+    for (index, row) in zip(indices, players) {
       let places = row[topology.places]
       billed.rows[index] = topology.traffic(
         like: billed.rows[index], serving: places.map(\.sent), live: places.map(\.live))
@@ -105,21 +109,28 @@ struct EventPeriods {
     played += indices
   }
 
-  /// Counts the live bytes that players got less than visits as throttled, if that exceeds the sampling error.
-  private mutating func noteThrottling(in indices: [Int], of demand: TrafficAccounts, viewers: Double) {
+  /// Counts the live bytes that the players who were present got less than visits, if that exceeds the sampling error.
+  ///
+  /// - Parameter players: their own accounts of these periods.
+  private mutating func noteThrottling(
+    in indices: [Int], of demand: TrafficAccounts, players: [[LinkTraffic]], viewers: Double
+  ) {
     let topology = topology
-    var (missing, wanted) = ([Double](), LinkTraffic())
-    for index in indices {
-      let (visits, players) = (topology.total(of: demand.rows[index]), topology.total(of: billed.rows[index]))
-      missing.append(visits.live + visits.unserved - players.live - players.unserved)
+    var (missing, wanted, ofAbsent) = ([Double](), LinkTraffic(), 0.0)
+    for (index, row) in zip(indices, players) {
+      let (visits, played) = (topology.total(of: demand.rows[index]), topology.total(of: row))
+      let present = visits.watched.live > 0 ? min(1, played.watched.live / visits.watched.live) : 1
+      missing.append(visits.live * present - played.live)
       wanted.add(visits, times: 1)
+      if topology.highestUse(in: row) >= Self.fullFrom { ofAbsent += visits.live * (1 - present) }
     }
     let net = missing.reduce(0, +)
     let isThrottled = net > (0.02 + 1 / max(1, viewers).squareRoot()) * wanted.live
     for (index, bytes) in zip(indices, missing) {
       topology.hold(back: isThrottled ? max(0, bytes) : 0, in: &billed.rows[index])
     }
-    guard isThrottled, net > Self.toleratedThrottling * wanted.demand else { return }
+    // Viewers whom a full link keeps away are not throttled, but the link is too small for them.
+    guard isThrottled, net + ofAbsent > Self.toleratedThrottling * wanted.demand else { return }
     // Players give five-minute means, which cannot be compared with the visits of a shorter period.
     overloaded += indices.filter { billed.periods[$0].seconds >= TrafficAccounts.interval.seconds }
   }
@@ -142,6 +153,11 @@ struct EventPeriods {
 }
 
 extension Topology {
+  /// The utilisation of the busiest link to viewers.
+  fileprivate func highestUse(in row: [LinkTraffic]) -> Double {
+    (Array(places) + shared + vendors).reduce(0) { max($0, row[$1].utilisation) }
+  }
+
   /// Divides throttled bytes among the places behind the fullest links, and makes the demand match what became of it.
   fileprivate func hold(back bytes: Double, in row: inout [LinkTraffic]) {
     let uses = places.map { place in

@@ -131,8 +131,10 @@ struct MonthPlan {
   }
 
   /// The later occurrences that a period has in every week, and which the first occurrence of another event thus meets.
-  func regularOccurrences(in period: Range<SimTime>) -> [Occurrence] {
-    weekly.filter { Self.isEveryWeek($0.weight) }.flatMap { member in
+  ///
+  /// - Parameter inAnyWeek: whether to add those that it has only in some weeks.
+  func regularOccurrences(in period: Range<SimTime>, inAnyWeek: Bool = false) -> [Occurrence] {
+    weekly.filter { inAnyWeek || Self.isEveryWeek($0.weight) }.flatMap { member in
       Self.copies(of: member.occurrence, in: period).filter { !member.isFirst || $0.span != member.occurrence.span }
     }
   }
@@ -168,8 +170,8 @@ struct MonthPlan {
 }
 
 extension Scenario {
-  /// The later occurrences of recurring events that a period has in every week.
-  package func regularOccurrences(in period: Range<SimTime>) -> [Occurrence] {
-    MonthPlan(self, purpose: RunPurpose(isCutShort: true)).regularOccurrences(in: period)
+  /// The later occurrences of recurring events that a period has in every week, or in any.
+  package func regularOccurrences(in period: Range<SimTime>, inAnyWeek: Bool = false) -> [Occurrence] {
+    MonthPlan(self, purpose: RunPurpose(isCutShort: true)).regularOccurrences(in: period, inAnyWeek: inAnyWeek)
   }
 }

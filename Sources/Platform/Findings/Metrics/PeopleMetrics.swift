@@ -1,0 +1,76 @@
+import PlatformCore
+package import Scenarios
+
+/// The people behind some sessions.
+package struct PeopleSpan: Sendable {
+  var totals: SiteCounters
+  /// The share of the platform's viewers that the sessions are.
+  let keptShare: Double
+
+  fileprivate func ofPlatform(_ count: Int64) -> Double { (Double(count) / keptShare).rounded() }
+}
+
+/// The one count of people that `run`, `what-if` and `compare` read: of the whole platform, on demand and live.
+package struct PeopleMetrics: MetricGroup {
+  package typealias Subject = PeopleSpan
+
+  /// The entities of `gaveUp`.
+  package enum Cause: String, CaseIterable, Sendable {
+    case failover, delivery
+    case backEnd = "back_end"
+  }
+
+  package let arrived = Measure<PeopleSpan>(
+    "people_arrived", "sessions on the whole platform, without returns and replacements of live viewers"
+  ) { $0.ofPlatform($0.totals.arrivals - $0.totals.furtherAttempts) }
+  package let gaveUp = Measure<PeopleSpan>(
+    "people_gave_up", "people on the whole platform who gave up at least once", better: .less,
+    in: [.summary, .eachSummary], .samplingError
+  ) { $0.ofPlatform($0.totals.people.gaveUp) }
+  package let returned = Measure<PeopleSpan>(
+    "people_returned", "people on the whole platform who gave up, came back, and are not lost"
+  ) { $0.ofPlatform($0.totals.returnedPeople) }
+  package let lost = Measure<PeopleSpan>(
+    "people_lost", "people on the whole platform who gave up and do not try again", better: .less, .samplingError
+  ) { $0.ofPlatform($0.totals.people.lost) }
+  package let neverPlayed = Measure<PeopleSpan>(
+    "people_never_played", "lost people on the whole platform whose video never started", better: .less,
+    .samplingError
+  ) { $0.ofPlatform($0.totals.people.neverPlayed) }
+}
+
+extension SiteCounters {
+  var returnedPeople: Int64 { max(0, min(firstReturns, people.gaveUp - people.lost)) }
+}
+
+extension PlatformResults {
+  /// Rows of summary.csv: all people, and those who gave up by their first cause.
+  var peopleRows: [MetricRow] {
+    var span = PeopleSpan(totals: observed.everyone, keptShare: scale.keptShare)
+    let people = span.totals.people
+    var rows = Metrics.people.rows(of: span, in: .summary)
+    for cause in PeopleMetrics.Cause.allCases {
+      span.totals.people.gaveUp =
+        switch cause {
+        case .failover: people.inFailover
+        case .delivery: people.inDelivery
+        case .backEnd: people.atBackEnd
+        }
+      rows += Metrics.people.rows(of: span, entity: cause.rawValue, in: .eachSummary)
+    }
+    return rows
+  }
+}
+
+extension Scenario {
+  /// The factor from the viewers whom a failure costs in a slice to those on the whole platform.
+  ///
+  /// A failure that names its sites or caches does not also hit the ones that the slice leaves out.
+  package func platformFactor(of failure: (any FailureKind)?) -> Double {
+    let whole = 1 / PlatformScale(scenario: self).keptShare
+    guard let failure, !failure.which.isEmpty, case let victims = type(of: failure).victims,
+      let simulated = victims.simulated?(self)
+    else { return whole }
+    return failure is RegionalCacheFailure ? whole * Double(simulated) / Double(victims.count(self)) : 1 / scale.viewers
+  }
+}
