@@ -1,6 +1,7 @@
 import Findings
 import Reporting
 import Runs
+import TextFormats
 
 extension DifferenceAnswer {
   private static let mostWords = 40
@@ -12,7 +13,7 @@ extension DifferenceAnswer {
     let (items, subject) = (items, isSubjectTooLong ? "the changes below" : subject)
     let count = (leastItems...items.count).last { Self.fits(first(subject, items.prefix($0))) } ?? leastItems
     let rest = Array(items.dropFirst(count))
-    return first(subject, items.prefix(count)) + (rest.isEmpty ? "" : " In addition, \(Purchase.list(rest)).")
+    return first(subject, items.prefix(count)) + (rest.isEmpty ? "" : " \(Purchase.list(rest).capitalisedFirst).")
   }
 
   /// Whether the words for the change leave no room for the overload and the viewers who give up.

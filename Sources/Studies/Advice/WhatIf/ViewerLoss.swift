@@ -70,7 +70,7 @@ struct ViewerLoss {
     case .failover where isStranded:
       "give the viewers another place to go to (cdn.steering or cdn.overflow)"
     case .failover:
-      "shorten the failover (cdn.steering.ttl and detection); more capacity does not speed it up"
+      "shorten the failover (cdn.steering.ttl and detection); capacity does not help there"
     case .delivery:
       hasPurchase ? "add the capacity below, or lower the bit rates" : "add capacity ('simrun headroom' gives the sizes)"
     case .backEnd:

@@ -94,7 +94,8 @@ package struct PriceSheet: Sendable {
           show(row, costs);
         }
         show(sheet.querySelector("tfoot tr"), totals);
-        lead.textContent = sentence.replace(clause, () => headline(totals));
+        // The clause may begin a sentence.
+        lead.textContent = sentence.replace(clause.slice(1), () => headline(totals).slice(1));
       };
       for (const field of sheet.querySelectorAll("input")) field.readOnly = false;
       sheet.querySelector("p").hidden = false;

@@ -86,8 +86,12 @@ package struct ScenarioFile: Sendable {
     return shortened
   }
 
-  /// Another scenario in the same folder, which does not read the same tables and media again.
-  func reading(_ text: JSONText) throws -> ScenarioFile { try ScenarioFile(text, overrides: [], inputs: inputCache) }
+  /// A variant that has a text of its own.
+  func reading(_ text: JSONText) throws -> ScenarioFile {
+    var base = self
+    base.writtenPeriod = nil
+    return try Self.load(text, [], variantOf: base, inputs: inputCache)
+  }
 
   private static func load(
     _ text: JSONText, _ overrides: [ScenarioOverride], variantOf base: ScenarioFile?, inputs: InputCache

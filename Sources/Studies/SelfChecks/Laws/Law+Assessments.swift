@@ -64,7 +64,7 @@ extension Law {
       trial.expect(
         order.allSatisfy { answer.output.contains($0) }, "what-if omits the upgrade of \(side): \(row["upgrade"])")
     }
-    let amount = answer.firstSentence.matches(of: #/(?:costs|, or) (?:the same|\$([0-9,.]+) (more|less))/#).last
+    let amount = answer.headline.matches(of: #/(?:costs|, or) (?:the same|\$([0-9,.]+) (more|less))/#).last
     let extra = (amount?.1.flatMap { Double($0.filter { $0 != "," }) } ?? 0) * (amount?.2 == "less" ? -1 : 1)
     trial.expect(
       "the extra cost with the upgrades", extra,
@@ -105,5 +105,7 @@ extension Law {
 }
 
 extension CommandResults {
-  fileprivate var firstSentence: Substring { output.firstMatch(of: #/With .*?\. /#)?.output ?? "" }
+  var firstSentence: Substring { output.firstMatch(of: #/With .*?\. /#)?.output ?? "" }
+  /// The sentences up to the money.
+  fileprivate var headline: Substring { output.firstMatch(of: #/With .*?he month costs .*?\.(?: |$)/#)?.output ?? "" }
 }

@@ -4,6 +4,9 @@ extension FailureOutcome {
   /// What would have lessened it, as far as its effects show a cause; a sentence each.
   var advice: [String] {
     guard isNoticed else { return [] }
+    if losesMostInRecovery {
+      return ["Most left after the failure, while links stayed full ('simrun headroom' gives the sizes)."]
+    }
     return [capacityAdvice, failoverAdvice].compactMap(\.self)
   }
 

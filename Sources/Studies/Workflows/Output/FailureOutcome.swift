@@ -9,6 +9,8 @@ struct FailureOutcome {
   struct Effect {
     let measure: FailureMeasure
     let isAtReceivers: Bool
+    /// Whether it is that of all viewers while links stay full after the failure.
+    let isOfRecovery: Bool
     /// Whether it was measured after the failure.
     let isAfter: Bool
     let expected: Double
@@ -128,7 +130,8 @@ struct FailureOutcome {
       FailureMeasure.all.first { $0.name == rows[0]["metric"] }.map {
         let (whole, factor) = (platformFactor(rows), $0.isCount ? platformFactor(rows) : 1)
         return Effect(
-          measure: $0, isAtReceivers: rows[0]["group"] != "affected", isAfter: rows[0]["phase"] == "after",
+          measure: $0, isAtReceivers: rows[0]["group"] != "affected", isOfRecovery: rows[0]["group"] == "all",
+          isAfter: rows[0]["phase"] == "after",
           expected: factor * rows.mean("expected"), observed: factor * rows.mean("observed"),
           viewers: whole * Double.maximum(0, rows.mean("viewers")),
           halfWidth: factor * Double.maximum(0, rows.mean("sampling_half_width_95")) / Double(rows.count).squareRoot(),
@@ -170,6 +173,9 @@ struct FailureOutcome {
 
   /// The viewers who left or never played, beyond the usual ones.
   var lost: Double { losses.reduce(lostToLatePublication) { $0 + $1.excess } }
+
+  /// Whether most of them were lost after the failure, on links that stayed full.
+  var losesMostInRecovery: Bool { losses.filter(\.isOfRecovery).reduce(0) { $0 + $1.excess } > lost / 2 }
 
   /// The viewers at the places where playback got worse; `nil` where the results do not say.
   var affected: Double? {

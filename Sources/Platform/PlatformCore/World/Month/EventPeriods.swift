@@ -24,7 +24,8 @@ struct EventPeriods {
   private static let leastPlayedShare = 0.1
   /// Links that hold back more of an event count as overloaded; a crowd's first minute may cost this much.
   private static let toleratedThrottling = 0.05
-  private static let fullFrom = 0.9
+  /// Visits fill a link up to the first utilisation, and players at least up to the second.
+  private static let (limitOfLinks, fullFrom) = (0.99, 0.9)
 
   private var topology: Topology { billed.topology }
 
@@ -37,11 +38,10 @@ struct EventPeriods {
   /// Replaces the visits of the live events that overflow or fill a link by players, and notes what these do not get.
   mutating func playCrowds(of scenario: Scenario, ordinary: OrdinaryDays, with play: Player) {
     guard let demand else { return }
-    let limit = 0.99 * min(1, scenario.cdn.overflow?.above ?? 1, scenario.cdn.steering?.above ?? 1)
-    let links = Array(topology.places) + topology.shared + topology.vendors
+    let limit = Self.limitOfLinks * min(1, scenario.cdn.overflow?.above ?? 1, scenario.cdn.steering?.above ?? 1)
     let crowded = demand.rows.indices.filter { index in
       let row = demand.rows[index]
-      guard links.contains(where: { row[$0].utilisation >= limit }) else { return false }
+      guard topology.highestUse(in: row) >= limit else { return false }
       let (all, period) = (topology.total(of: row), demand.periods[index])
       let usual = ordinary.periods(in: ordinary.slot(of: period.lowerBound)).first.map {
         topology.total(of: ordinary.cycle.rows[$0.index]).live * period.seconds / TrafficAccounts.interval.seconds
@@ -69,7 +69,7 @@ struct EventPeriods {
         sum + (member.event.kind == .live ? member.event.number.map { scenario.live[$0].audience.viewers } ?? 0 : 0)
       }
       noteThrottling(
-        in: earlier + later, of: demand, players: earlier.map { billed.rows[$0] } + rows,
+        in: earlier + later, of: demand, limit: limit, players: earlier.map { billed.rows[$0] } + rows,
         viewers: Double(viewers) * PlatformScale(scenario: scenario).keptShare)
     }
   }
@@ -111,9 +111,11 @@ struct EventPeriods {
 
   /// Counts the live bytes that the players who were present got less than visits, if that exceeds the sampling error.
   ///
-  /// - Parameter players: their own accounts of these periods.
+  /// - Parameters:
+  ///   - limit: the utilisation from which on an event is played.
+  ///   - players: their own accounts of these periods.
   private mutating func noteThrottling(
-    in indices: [Int], of demand: TrafficAccounts, players: [[LinkTraffic]], viewers: Double
+    in indices: [Int], of demand: TrafficAccounts, limit: Double, players: [[LinkTraffic]], viewers: Double
   ) {
     let topology = topology
     var (missing, wanted, ofAbsent) = ([Double](), LinkTraffic(), 0.0)
@@ -125,7 +127,11 @@ struct EventPeriods {
       if topology.highestUse(in: row) >= Self.fullFrom { ofAbsent += visits.live * (1 - present) }
     }
     let net = missing.reduce(0, +)
-    let isThrottled = net > (0.02 + 1 / max(1, viewers).squareRoot()) * wanted.live
+    // If no link reaches its threshold, a design with a higher one has the same viewers, and was not even played.
+    let isLimited =
+      players.contains { topology.highestUse(in: $0) >= min(limit, Self.fullFrom) }
+      || indices.contains { topology.highestUse(in: demand.rows[$0]) >= Self.limitOfLinks }
+    let isThrottled = isLimited && net > (0.02 + 1 / max(1, viewers).squareRoot()) * wanted.live
     for (index, bytes) in zip(indices, missing) {
       topology.hold(back: isThrottled ? max(0, bytes) : 0, in: &billed.rows[index])
     }
