@@ -247,7 +247,7 @@ struct PictureTests {
     try output("simrun init broadcaster && simrun what-if broadcaster.json --outage south:for=10min -o o")
     #expect(try page().firstMatch(of: #/charts/([a-z-]+)\.svg/#)?.1 == "incident")
     #expect(try chart("incident").text.contains(">today</text>"))
-    #expect(Set(try scratch.rows("o/played_timeseries.csv").map { $0["configuration"] }) == ["today", "changed"])
+    #expect(Set(try scratch.rows("o/played/timeseries.csv").map { $0["configuration"] }) == ["today", "changed"])
     try output("test -f o/charts/busiest-day.svg")
   }
 

@@ -243,15 +243,15 @@ struct WhatIfTests {
     #expect(try ask("--event 1:for=10min").unwrapped.contains("a live event of 1 viewer for"))
   }
 
-  @Test("an event that the bill plays gives the viewer metrics too, also from stored runs and with more jobs", .long)
-  func slowTierBilledCrowd() throws {
+  @Test("an event that overflows is played whole, with the same result from stored runs and with more jobs", .long)
+  func slowTierOverflowingEvent() throws {
     let options = "--set live=[] --set network.edge_link=500Mbps --event 400:at=20:00,for=80min"
     func answer(_ further: String) throws -> String {
       try run("what-if tv.json \(options) --no-html \(further)").split(separator: "\n")
         .filter { $0.contains("20:00 to") }.joined()
     }
     let first = try answer("-j 1 -o a")
-    #expect(first.contains("Live latency, 20:00 to 21:20"))
+    #expect(first.contains("Live latency, 20:00 to 21:25"))
     #expect(try answer("-j 1 -o a") == first)
     #expect(try answer("-j 2 -o b") == first)
   }

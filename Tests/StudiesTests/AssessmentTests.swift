@@ -43,10 +43,12 @@ struct AssessmentTests {
   }
 
   private func sentence(played today: [MetricRow], _ changed: [MetricRow], isAlike: Bool = true) -> String {
-    let sessions = [row(Metrics.arrivals.sessions, 1e6)]
+    let sessions = [row(Metrics.people.arrived, 1e6), row(Metrics.people.lost, 0)]
     var answer = DifferenceAnswer("it", sides(run(100), run(100)))
     let runs = RunDifference(sides(run(0, sessions + today), run(0, sessions + changed)))
-    answer.played = PlayedDifference(runs, time: "", part: nil, hasLikeAudiences: isAlike)
+    var extent = PlayedDifference.Extent()
+    extent.hasLikeAudiences = isAlike
+    answer.played = PlayedDifference(runs, extent: extent)
     return answer.sentence
   }
 
@@ -85,10 +87,10 @@ struct AssessmentTests {
     #expect(sentence(played: today, changed, isAlike: false) == "With it, the month costs the same.")
   }
 
-  @Test("of a new live audience, only the missing viewers are lost")
+  @Test("of a new live audience, those who give up on any platform do not count")
   func missingViewers() {
-    let crowd = [row(Metrics.viewers.leftInStall, 9_000), row(Metrics.liveAudience.mostMissing, 2_000)]
-    let text = sentence(played: [row(Metrics.viewers.leftInStall, 10)], crowd, isAlike: false)
+    let crowd = [row(Metrics.people.gaveUp, 9_000), row(Metrics.people.gaveUp, 2_000, of: "delivery")]
+    let text = sentence(played: [row(Metrics.people.gaveUp, 10)], crowd, isAlike: false)
     #expect(text.hasPrefix("With it, about 2,000 viewers give up"))
   }
 
@@ -133,7 +135,7 @@ struct AssessmentTests {
     #expect(warnings.pageItems().count == lines)
   }
 
-  @Test("other catalogs change neither today's bill nor fixed costs, and widen the interval")
+  @Test("other catalogs change no bill, and give the interval")
   func repetitions() throws {
     var extra = ExtraRuns()
     for (index, misses) in [800.0, 900, 900].enumerated() {
@@ -144,8 +146,8 @@ struct AssessmentTests {
     let (new, old) = decision.bills(1, 0)
     #expect([old.billed, new.billed].map { $0.rounded() } == [1_100, 800])
     #expect(new.prices.map { new.monthly($0).rounded() } == [500, 300])
-    // The monthly savings have a standard deviation of $40.8 / 0.9, and t is 3.18.
-    #expect(try abs(#require(decision.saving(of: 1)?.halfWidth) - 866) < 1)
+    // The monthly savings have a standard deviation of $40.8, and t is 3.18.
+    #expect(try abs(#require(decision.saving(of: 1)?.halfWidth) - 780) < 1)
   }
 
   @Test("a cost that one side lacks is 0, and equal cells make no row")

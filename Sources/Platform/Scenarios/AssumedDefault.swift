@@ -93,7 +93,8 @@ extension Scenario {
     for key in Self.omittedDefaults.find(in: text) where kind == .platform || key.path.hasPrefix("cluster.") {
       let isUnused = unused.contains { group in [".", "["].contains { (key.path + ".").hasPrefix(group + $0) } }
       // `headroom` fails the sites of a scenario without failures.
-      guard !isUnused || key.step["if"] == DefaultCondition.spareSites.rawValue, !key.statedSiblings.contains(key.step["unless"] ?? ""),
+      guard !isUnused || key.step["if"] == DefaultCondition.spareSites.rawValue,
+        !key.statedSiblings.contains(key.step["unless"] ?? ""),
         key.step["if"].flatMap(DefaultCondition.init).map(has) ?? true,
         let (path, place) = reach(of: key.path, among: inherited),
         !defaults.contains(where: { $0.key == path })

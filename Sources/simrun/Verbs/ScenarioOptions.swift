@@ -121,7 +121,9 @@ enum ScenarioOptions {
   }
 
   /// - Parameter checksKeys: `false` if the study reports the unused keys itself, once it knows its runs.
-  static func warnOfUnusedOverrides(in configurations: [ScenarioFile], except used: [String] = [], checksKeys: Bool = true) {
+  static func warnOfUnusedOverrides(
+    in configurations: [ScenarioFile], except used: [String] = [], checksKeys: Bool = true
+  ) {
     if let note = ScenarioFile.noteOfExtension(in: configurations) {
       complain(SummaryOption.wrapped("simrun: \(note)"))
     }

@@ -132,7 +132,8 @@ extension Billing {
     let points = Array(zip(topology.providers, scenario.providerPoints))
     for (link, point) in points
     where point.isOrigin
-      ? !point.contract.hasPrice && point.contract.perGB.isEmpty && !paysUpstream(link) : point.provider.contracts.isEmpty
+      ? !point.contract.hasPrice && point.contract.perGB.isEmpty && !paysUpstream(link)
+      : point.provider.contracts.isEmpty
     {
       traffic.append(("delivery by \(point.isOrigin ? "the origin" : "provider \(point.name)")", .sent, [link]))
     }

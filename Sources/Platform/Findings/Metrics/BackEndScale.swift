@@ -2,7 +2,7 @@ package import PlatformCore
 
 /// Turns the counts of the back end and the cluster into those of all simulated sites.
 ///
-/// In fast mode only a few sites call the back end, which has servers in proportion. Latencies, shares and utilisations
+/// In fast mode only a sample of the sessions calls the back end, which has servers in proportion. Latencies, shares and utilisations
 /// therefore need no scaling, and neither do failovers, slots and gossip. Such metrics declare no rule.
 package struct BackEndScale: Sendable {
   package enum Rule: Hashable, Sendable {

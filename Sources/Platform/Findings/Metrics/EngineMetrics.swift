@@ -82,7 +82,8 @@ package struct EngineMetrics: MetricGroup {
     when: { $0.beganFast }
   ) { $0.ahead?.run.exactFrom?.sinceStart.seconds ?? .nan }
   package let toldSites = Measure<RunExtent>(
-    "told_sites", "sites at which the back end is sampled", .line(.fidelity, "back end sampled at {} sites"),
+    "told_sites", "size of the sample of sessions that call the back end, in average sites",
+    .line(.fidelity, "back end sampled at the size of {} sites"),
     .quietAtAllSites,
     when: { $0.beganFast }
   ) { $0.ahead.map { Double($0.backEndSites) } ?? .nan }

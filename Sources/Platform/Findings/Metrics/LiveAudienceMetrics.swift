@@ -28,7 +28,8 @@ package struct LiveAudienceMetrics: MetricGroup {
     .chart(.concurrency, as: "watching live"), when: { $0.isCacheRun }
   ) { $0.counters.watchedS / $0.seconds }
   package let missing = Measure<LiveAudienceSpan>(
-    "missing_viewers", "live viewers who gave up in a failure, at the back end or on a full link, and are not replaced yet",
+    "missing_viewers",
+    "live viewers who gave up in a failure, at the back end or on a full link, and are not replaced yet",
     better: .less, in: .series, .chart(.concurrency, as: "missing"), when: { $0.mostMissing > 0 }
   ) { $0.missingS / $0.seconds }
   package let mostMissing = Measure<LiveAudienceSpan>(

@@ -13,6 +13,8 @@ package struct VisitLimits: Sendable {
   let isShadow: Bool
   /// The share of the origin's traffic that spill-over between servers causes; `nil` unless a cache run omits that.
   var spillShare: Double?
+  /// The share of the sites' bytes that it turns from hits into misses.
+  var spilledHitShare: Double?
 
   /// Viewers sit out an outage that is shorter than a typical buffer.
   private static let bridged = SimDuration.seconds(20)
@@ -127,4 +129,11 @@ package struct VisitLimitMetrics: MetricGroup {
         + "that traffic and its cost are too low (check with fidelity=fast)"), .quiet(upTo: 0.045),
     when: { $0.spillShare != nil }
   ) { $0.spillShare ?? 0 }
+  package let spilledHits = Measure<VisitLimits>(
+    "spill_miss_share", "estimated share of the sites' bytes that spill-over between servers would turn into misses",
+    .line(
+      .warning,
+      "spill-over between servers (load_factor), which a cache run omits, would turn about {} of the sites' bytes into misses"
+    ), .quiet(upTo: 0.05), when: { $0.spilledHitShare != nil }
+  ) { $0.spilledHitShare ?? 0 }
 }

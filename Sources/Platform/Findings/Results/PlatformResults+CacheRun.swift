@@ -34,7 +34,9 @@ extension PlatformResults {
     let places = Array(topology.places)
     let liveShare = visited.reduce(0) { max($0, $1.peak(.live, of: places) / max(1, $1.peak(.sent, of: places))) }
     var limits = VisitLimits(scenario: scenario, liveShare: liveShare, edgeUse: edgeUse, isShadow: purpose.isShadow)
-    if omissions.contains(.serverLoads) { limits.spillShare = cacheRun?.missingSpillShare }
+    if omissions.contains(.serverLoads) {
+      (limits.spillShare, limits.spilledHitShare) = (cacheRun?.missingSpillShare, cacheRun?.spilledHitShare)
+    }
     return Metrics.visitLimits.rows(of: limits, in: .summary)
   }
 

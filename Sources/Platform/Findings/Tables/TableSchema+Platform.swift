@@ -53,7 +53,8 @@ extension TableSchema {
     .text("what", "The kind of failure."),
     .number("start_s", "Its start, since the start of the run."),
     .number("end_s", "Its end, since the start of the run."),
-    .text("group", "The affected sites, those receiving their viewers, the other sites, third-party for vendors, or all."),
+    .text(
+      "group", "The affected sites, those receiving their viewers, the other sites, third-party for vendors, or all."),
   ]
 
   private static let ofIncident: [Field] = [

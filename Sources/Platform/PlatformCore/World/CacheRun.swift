@@ -183,8 +183,10 @@ package struct CacheRun {
     bounds?.end(bounded)
     for (index, number) in batch.configurations.enumerated() {
       found[number].traffic.add(sites: sites, visits.totals, replay.ledgers[index])
-      found[number].traffic.spilledBytes += batch.hierarchies[index].all.reduce(0) {
-        $0 + ($1.spills?.originBytes ?? 0)
+      let caches = batch.hierarchies[index]
+      found[number].traffic.spilledBytes += caches.all.reduce(0) { $0 + ($1.spills?.originBytes ?? 0) }
+      for site in caches.edges.prefix(caches.sites.count) {
+        found[number].traffic.spilledEdgeBytes += site.spills?.missedBytes ?? 0
       }
       if found[number].sampling?.add(batch.hierarchies[index], scenario: scenarios[number]) == nil {
         found[number].sampling = SamplingRecord(batch.hierarchies[index], scenario: scenarios[number])

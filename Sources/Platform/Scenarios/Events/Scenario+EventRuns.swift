@@ -49,7 +49,8 @@ extension Scenario {
       let points = knots.map { AudiencePoint(at: run.calendar.timeOfDay(at: .seconds($0.timeS)), viewers: $0.viewers) }
       run.live[number].audience.size = AudienceSize()
       run.live[number].audience.table = ""
-      run.live[number].audience.curve = points.prefix(1).map { AudiencePoint(at: run.start, viewers: $0.viewers) } + points
+      run.live[number].audience.curve =
+        points.prefix(1).map { AudiencePoint(at: run.start, viewers: $0.viewers) } + points
     }
     played.scenario = run
     return played
@@ -90,7 +91,9 @@ extension Scenario {
     let start = SimTime.zero + offset - weeks
     var run = starting(earlierBy: .zero - offset)
     run.mode = .fast
-    for occurrence in occurrences where !occurrence.event.isClusterScript { run.place(occurrence.later(by: .zero - start.sinceStart)) }
+    for occurrence in occurrences where !occurrence.event.isClusterScript {
+      run.place(occurrence.later(by: .zero - start.sinceStart))
+    }
     func has(_ kind: ScenarioEvent.Kind, _ number: Int?) -> Bool {
       occurrences.contains { $0.event.kind == kind && $0.event.number == number }
     }

@@ -38,7 +38,8 @@ extension ComparisonResults {
 
   /// Those who arrive or are already watching.
   func audience(of design: Int) -> Double {
-    max(1, arrivals(of: design) + wholeFactor * configurations[design].replications.mean(Metrics.viewers.earlierSessions))
+    max(
+      1, arrivals(of: design) + wholeFactor * configurations[design].replications.mean(Metrics.viewers.earlierSessions))
   }
 
   /// The viewers by which a design exceeds what is expected of it; `nil` within the tolerance or the noise.

@@ -306,7 +306,9 @@ package struct Decision {
     if one == winner, other == reference, let recorded = recordedSaving { return recorded.bills }
     guard runs[one].count == runs[other].count, !isFromFirstRun(Metrics.monthlyCost.total) else {
       var bills = (assessments[one].bills.design, assessments[other].bills.design)
-      if isRepeated { (bills.0.stored, bills.1.stored) = (candidates.storedBills[name(one)], candidates.storedBills[name(other)]) }
+      if isRepeated {
+        (bills.0.stored, bills.1.stored) = (candidates.storedBills[name(one)], candidates.storedBills[name(other)])
+      }
       return bills
     }
     return (PricedBill(runs[one][...], with: upgrades[one]), PricedBill(runs[other][...], with: upgrades[other]))

@@ -75,10 +75,8 @@ package struct ClusterSummary {
     let counts = list(
       positive("{} MOVED", metrics.movedReplies) ?? positive("{} MOVED/s", metrics.moved),
       positive("{} ASK", metrics.askReplies) ?? positive("{} ASK/s", metrics.asked))
-    guard figures.mean(Metrics.engine.backEndScale) ?? 1 > 1, let sites = figures.mean(Metrics.engine.toldSites) else {
-      return counts
-    }
-    return counts.map { "\($0) (in a sample of \(DisplayNumber.count(sites)) sites)" }
+    guard let scale = figures.mean(Metrics.engine.backEndScale), scale > 1 else { return counts }
+    return counts.map { "\($0) (in a sample of \(DisplayNumber.percent(1 / scale, digits: 2)))" }
   }
 
   private func phrase(_ words: String, _ metric: Metric) -> String? {

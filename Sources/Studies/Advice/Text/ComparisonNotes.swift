@@ -98,7 +98,9 @@ extension RankedChoices {
     if decisions.contains(where: { $0.shapes != nil }) {
       return "The finalists also ran with a sharp and a flat head of popularity, which both give today's hit ratio."
     }
-    if !finalists.isEmpty, results.storedBills.isEmpty, decisions.contains(where: { $0.isFromFirstRun($0.criterion.metric) }) {
+    if !finalists.isEmpty, results.storedBills.isEmpty,
+      decisions.contains(where: { $0.isFromFirstRun($0.criterion.metric) })
+    {
       return "The bills are those of the first catalog. For the intervals, \(subject(finalists)) ran with "
         + "\(Decision.finalistReplications) catalogs. Significance is at 95 %."
     }

@@ -58,7 +58,8 @@ extension DifferenceAnswer {
       losses.append("about \(count) \(count == "1" ? "viewer gives" : "viewers give") up\(played.scope)")
     }
     if assessment.isHarmed(in: Metrics.unserved.share) {
-      losses.append("\(month.unserved.text(month.unserved.changed)) viewing hours are not served")
+      let hours = month.unserved.text(month.unserved.changed)
+      losses.append("\(hours) viewing \(hours == "1" ? "hour is" : "hours are") not served")
     }
     return losses
   }

@@ -40,7 +40,9 @@ package struct DifferenceAnswer {
       remarks.append(Recommendation.oracleDoubt(of: sides[0].isOracle ? "Today's design" : "The new design"))
     }
     remarks += [BillText.doubts(month.today)].compactMap(\.self)
-    if overloadsLink { overloads = MonthLoad(sides[1].replications[0]).overloads(beyond: MonthLoad(sides[0].replications[0])) }
+    if overloadsLink {
+      overloads = MonthLoad(sides[1].replications[0]).overloads(beyond: MonthLoad(sides[0].replications[0]))
+    }
   }
 
   var assessment: Assessment { month.assessment }
@@ -99,7 +101,8 @@ package struct DifferenceAnswer {
     let payback = new.paybackMonths(from: old).map { "; paid back in \(Recommendation.months($0))" } ?? ""
     let harms = assessment.harms.filter { !namedHarms.contains($0.harm.metric) }.map(\.text)
     let purchases = purchases
-    let advice = loss?.advice(isStranded: assessment.isHarmed(in: Metrics.unserved.share), hasPurchase: purchases != nil)
+    let advice = loss?.advice(
+      isStranded: assessment.isHarmed(in: Metrics.unserved.share), hasPurchase: purchases != nil)
     let facts: [(String, String?)] = [
       ("Changes", isSubjectTooLong ? subject : nil), ("Cause", loss?.text), ("Advice", advice), ("Recovery", recovery),
       (bill.label, bill.differs() ? nil : bill.text(bill.today)), ("Harm", harms.isEmpty ? nil : Purchase.list(harms)),
@@ -133,9 +136,11 @@ package struct DifferenceAnswer {
     for (side, run) in played.runs.assessment.results.configurations.enumerated() {
       let known = assumptions.designs[side].defaults.map(\.key)
       // Only the changed side may have the failure that a default applies to.
-      let defaults = run.defaults + played.runs.assessment.results.configurations[1].defaults.filter {
-        $0.topics.contains(.steering)
-      }
+      let defaults =
+        run.defaults
+        + played.runs.assessment.results.configurations[1].defaults.filter {
+          $0.topics.contains(.steering)
+        }
       assumptions.designs[side].defaults += defaults.filter { !known.contains($0.key) }
     }
     return assumptions

@@ -26,9 +26,12 @@ struct ViewerLoss {
     func excess(_ counts: (usual: Double, changed: Double)) -> Double { max(0, counts.changed - counts.usual) }
     let parts = Cause.allCases.map { (cause: $0, counts: counts(Metrics.people.gaveUp, $0.rawValue)) }
     // The causes leave out the live viewers who give up on any platform, which a new audience would add.
-    let ofCauses: ViewerHarm.Pair = ([parts.map(\.counts.usual).reduce(0, +)], [parts.map(\.counts.changed).reduce(0, +)])
+    let ofCauses: ViewerHarm.Pair = (
+      [parts.map(\.counts.usual).reduce(0, +)], [parts.map(\.counts.changed).reduce(0, +)]
+    )
     let all = results.values(of: Metrics.people.gaveUp)
-    guard let more = results.moreViewers(extent.hasLikeAudiences ? (all[0].map { $0 * growth }, all[1]) : ofCauses, in: 1)
+    guard
+      let more = results.moreViewers(extent.hasLikeAudiences ? (all[0].map { $0 * growth }, all[1]) : ofCauses, in: 1)
     else { return nil }
     gaveUp = more * extent.shareOfPlatform
     returned = min(more, excess(counts(Metrics.people.returned))) * extent.shareOfPlatform
@@ -44,7 +47,9 @@ struct ViewerLoss {
   /// `failover 79 %, capacity 21 %`, and what becomes of these people.
   var text: String {
     let named = causes.filter { $0.share >= Self.leastShare }
-    let parts = named.map { words(for: $0.cause) + (named.count > 1 ? " \(DisplayNumber.percent($0.share, digits: 2))" : "") }
+    let parts = named.map {
+      words(for: $0.cause) + (named.count > 1 ? " \(DisplayNumber.percent($0.share, digits: 2))" : "")
+    }
     let outcomes = [
       returned >= 1 ? "\(Self.count(returned)) return, and \(Self.count(gaveUp - returned)) are lost" : nil,
       mostMissing >= 1 ? "up to \(Self.count(mostMissing)) of the live audience are missing at once" : nil,
@@ -72,7 +77,8 @@ struct ViewerLoss {
     case .failover:
       "shorten the failover (cdn.steering.ttl and detection); capacity does not help there"
     case .delivery:
-      hasPurchase ? "add the capacity below, or lower the bit rates" : "add capacity ('simrun headroom' gives the sizes)"
+      hasPurchase
+        ? "add the capacity below, or lower the bit rates" : "add capacity ('simrun headroom' gives the sizes)"
     case .backEnd:
       "raise the limits of the back end (services)"
         + (PlatformLimit.worstStartupPart(in: played.runs.changed).map { ", since most wait for \($0.words)" } ?? "")

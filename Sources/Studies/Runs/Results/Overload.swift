@@ -15,7 +15,9 @@ package struct Overload {
 
   /// Whether it is of a resource of the summary.
   package func isOf(_ load: ResourceLoad) -> Bool {
-    MonthPeakMetrics.links.contains { $0.kind == part.kind && $0.use.name == MonthPeakMetrics.prefix + load.metric.name }
+    MonthPeakMetrics.links.contains {
+      $0.kind == part.kind && $0.use.name == MonthPeakMetrics.prefix + load.metric.name
+    }
       && [part.name, "all"].contains(load.entity)
   }
 }
@@ -30,7 +32,8 @@ extension MonthLoad {
       let usual = other.series(.utilisation, of: part)
       func isNew(_ index: Int) -> Bool {
         let old = usual.periods.firstIndex { $0.contains(own.periods[index].lowerBound) }.map { usual.rates[$0] } ?? 0
-        return own.rates[index] > ResourceLoad.leastOverload && !(own.rates[index] - old <= Tolerance.load.amount(at: old))
+        return own.rates[index] > ResourceLoad.leastOverload
+          && !(own.rates[index] - old <= Tolerance.load.amount(at: old))
       }
       var groups: [[Int]] = []
       for index in full {

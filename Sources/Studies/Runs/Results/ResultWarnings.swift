@@ -12,7 +12,7 @@ extension MetricSummary {
     ("few-players", [Metrics.viewerSample.fewPlayers]),
     ("viewers-would-leave", [Metrics.visitLimits.lostViewers]),
     ("instant-overflow", [Metrics.visitLimits.overflowSwing, Metrics.visitLimits.channelSurge]),
-    ("server-spill", [Metrics.visitLimits.spilled]),
+    ("server-spill", [Metrics.visitLimits.spilled, Metrics.visitLimits.spilledHits]),
     ("shadow-origin-outage", [Metrics.visitLimits.shadowOutage]),
     ("unscalable-policy", [Metrics.engine.unscalablePolicy]),
     ("mispredicted", [Metrics.engine.hastyEvictions, Metrics.engine.misjudgedShare]),

@@ -19,7 +19,9 @@ extension ScenarioFile {
       return nil
     case (.object(let before)?, .object(let after)?):
       var edited = written.flatMap { $0 == .null ? nil : $0 } ?? [:]
-      for key in (before + after).map(\.key).withoutRepeats { edited[key] = edit(edited[key], from: old?[key], to: new?[key]) }
+      for key in (before + after).map(\.key).withoutRepeats {
+        edited[key] = edit(edited[key], from: old?[key], to: new?[key])
+      }
       return edited
     case (.array(let before)?, .array(let after)?):
       guard case .array(let items)? = written, items.count == before.count else { return new }

@@ -5,7 +5,9 @@ extension ScenarioFile {
   /// A warning for each overridden or contradicted key that has no effect in any of the configurations.
   ///
   /// - Parameter played: runs that were derived from them, whose keys also have an effect.
-  package static func warningsOfUnusedOverrides(in configurations: [ScenarioFile], besides played: [ScenarioFile] = []) -> [String] {
+  package static func warningsOfUnusedOverrides(in configurations: [ScenarioFile], besides played: [ScenarioFile] = [])
+    -> [String]
+  {
     let unused = configurations.map { file in
       let keys = UnusedKeys(file.scenario)
       let overridden = keys.all.compactMap { key, reason in

@@ -84,6 +84,7 @@ struct Excuse: Sendable {
       Excuse("omits_server_loads", hits, .higher, by: 0.07),
       Excuse("omits_server_loads", ["shield_gbps"], .lower, by: 0.25),
       Excuse("server-spill", origin, .lower, by: 1.5, times: Metrics.visitLimits.spilled),
+      Excuse("server-spill", hits, .higher, by: 1.5, times: Metrics.visitLimits.spilledHits).counting(0.05...1),
     ]
 
   /// The sites that a slice leaves out may have more or less of anything.

@@ -49,14 +49,16 @@ extension Law {
       let text = try JSONText(readingFile: "\(answer.folder)/\(side).json").root.value
       var scenario = text
       for key in ["failures", "live"] {
-        scenario[key] = .array((text[key]?.listItems ?? []).map { item in
-          var undated = item
-          undated["day"] = nil
-          return undated
-        })
+        scenario[key] = .array(
+          (text[key]?.listItems ?? []).map { item in
+            var undated = item
+            undated["day"] = nil
+            return undated
+          })
       }
       let period = [
-        "fidelity=fast", "weekday=\(platform.weekday)", "start=20:00", "warmup=20min", "duration=200min", "cdn.history=2d",
+        "fidelity=fast", "weekday=\(platform.weekday)", "start=20:00", "warmup=20min", "duration=200min",
+        "cdn.history=2d",
       ]
       return try trial.simrun(
         "run", file: trial.file(scenario.text(indented: true) + "\n", suffix: "json"), days: nil, set: period)
@@ -75,7 +77,8 @@ extension Law {
     let scale = incident.isOfOneSite ? share : 1
     trial.expect(
       "the number who give up in what-if", stated.flatMap { Double($0.1.filter { $0 != "," }) } ?? 0,
-      equals: max(0, counts[1] - counts[0]) * scale, within: 0, plus: max(0.25 * (counts[1] - counts[0]), noise) * scale)
+      equals: max(0, counts[1] - counts[0]) * scale, within: 0, plus: max(0.25 * (counts[1] - counts[0]), noise) * scale
+    )
   }
 
   /// A gateway that admits few makes viewers try again and again.

@@ -177,7 +177,8 @@ package struct HeadroomReport {
     }
     return .ofPlan(
       study.figures, defaults: study.defaults,
-      topics: Set(costs + (buysForFailover ? [.failoverLoad] : []) + [.peak, .week, .serverLoad, .originLink]), hasBill: study.growth != nil)
+      topics: Set(costs + (buysForFailover ? [.failoverLoad] : []) + [.peak, .week, .serverLoad, .originLink]),
+      hasBill: study.growth != nil)
   }
 
   private var method: [String] {

@@ -147,7 +147,8 @@ struct FailureOutcome {
     let sum: Double = counts.reduce(0) { $0 + $1.excess }
     let variance: Double = counts.reduce(0) { $0 + $1.noise * $1.noise }
     let least: Double = counts.reduce(0) { $0 + $1.measure.leastChange(from: $1.expected) }
-    return sum > ((counts + attempts).contains(where: \.isSignificant) ? 0 : max(variance.squareRoot(), least)) ? counts : []
+    return sum > ((counts + attempts).contains(where: \.isSignificant) ? 0 : max(variance.squareRoot(), least))
+      ? counts : []
   }
 
   private static func significant(among measured: [Effect]) -> [Effect] {

@@ -28,8 +28,12 @@ struct PlayedPeriod {
   ///   - load: that of the cache run with the change.
   init(of events: [Occurrence], overloads: [Overload], sides: [Scenario], load: MonthLoad, atMost limit: SimDuration) {
     let demand = load.series()
-    let spans = events.map { (isFailure: $0.event.kind == .failure, span: Self.playedSpan(of: $0, in: sides[1], load, limit)) }
-    func rank(_ index: Int) -> (Int, Double) { (spans[index].isFailure ? 1 : 0, Self.peak(of: demand, in: spans[index].span)) }
+    let spans = events.map {
+      (isFailure: $0.event.kind == .failure, span: Self.playedSpan(of: $0, in: sides[1], load, limit))
+    }
+    func rank(_ index: Int) -> (Int, Double) {
+      (spans[index].isFailure ? 1 : 0, Self.peak(of: demand, in: spans[index].span))
+    }
     var measured: Range<SimTime>
     if let worst = spans.indices.max(by: { rank($0) < rank($1) }) {
       measured = spans.reduce(spans[worst].span) { span, other in
@@ -116,7 +120,8 @@ struct PlayedPeriod {
 
   /// The events of a side in a period, each once.
   static func occurrences(of scenario: Scenario, in period: Range<SimTime>, inAnyWeek: Bool = false) -> [Occurrence] {
-    let all = scenario.occurrences + scenario.playedFailures + scenario.regularOccurrences(in: period, inAnyWeek: inAnyWeek)
+    let all =
+      scenario.occurrences + scenario.playedFailures + scenario.regularOccurrences(in: period, inAnyWeek: inAnyWeek)
     return all.reduce(into: []) { found, next in
       if next.span.overlaps(period), !found.contains(where: { $0.event.isSame(as: next.event) }) { found.append(next) }
     }

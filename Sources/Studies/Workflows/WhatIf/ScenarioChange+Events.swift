@@ -135,7 +135,9 @@ extension ScenarioChange {
   }
 
   /// The busiest time of a resource, as far as the day and the time of day are left open.
-  private func start(of time: EventTime, atPeakOf part: MonthLoad.Part, in column: MonthLoad.Column, today: Today) throws -> SimTime {
+  private func start(of time: EventTime, atPeakOf part: MonthLoad.Part, in column: MonthLoad.Column, today: Today)
+    throws -> SimTime
+  {
     let calendar = scenario.calendar
     let measuredFrom = SimTime.zero + scenario.warmup
     if let at = time.at, let day = time.day {

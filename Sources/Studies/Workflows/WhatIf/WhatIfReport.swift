@@ -26,7 +26,8 @@ struct WhatIfReport {
     let day: [ReportPage.Item] = chart.map { [.wide($0)] } ?? []
     var scenarios = [("changed.json", "the scenario with the change"), ("today.json", "the same without it")]
     if answer.played != nil {
-      scenarios.append(("\(WhatIfStudy.playedFolder)/changed.json", "its run with players, beside the tables of that run"))
+      scenarios.append(
+        ("\(WhatIfStudy.playedFolder)/changed.json", "its run with players, beside the tables of that run"))
     }
     let sections: [ReportPage.Section] = [
       .init("", [.lead(answer.sentence)] + (incident.map { [.picture($0)] } ?? []) + body + day),

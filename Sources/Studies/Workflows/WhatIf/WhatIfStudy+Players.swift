@@ -53,11 +53,13 @@ extension WhatIfStudy {
     let budget = playCommand == nil ? .infinity : Self.mostCacheRuns * sides.map(Self.seconds).reduce(0, +)
     let loads = cacheRuns.map(MonthLoad.init)
     for (players, limit) in Self.efforts {
-      let period = PlayedPeriod(of: trouble, overloads: answer.overloads, sides: scenarios, load: loads[1], atMost: limit)
+      let period = PlayedPeriod(
+        of: trouble, overloads: answer.overloads, sides: scenarios, load: loads[1], atMost: limit)
       let runs = scenarios.map(period.run)
       let derived = sides.indices.map { side in
         sides[side].changed {
-          let rate = period.sampleRate(of: $0, after: cacheRuns[side], demand: loads[side].series(.demand), players: players)
+          let rate = period.sampleRate(
+            of: $0, after: cacheRuns[side], demand: loads[side].series(.demand), players: players)
           $0 = runs[side].scenario
           $0.viewers.chosenSampleRate = .number(rate)
           if changesCaches { Self.removePrefill(from: &$0) }
@@ -81,10 +83,14 @@ extension WhatIfStudy {
         Self.seconds($0) * Double(hasFullLink && !$0.scenario.slowsVisitsOnFullLinks ? $0.viewerSampleRate : 1)
       }
       guard times.reduce(0, +) <= budget else { continue }
-      let played = try Self.run(zip(Self.names, files).map { RunSource(name: "\($0), played", file: $1) }, on: scheduler)
-      let results = files.indices.map { ResultFiles.Configuration(files[$0], name: Self.names[$0], replications: [played[$0]]) }
+      let played = try Self.run(
+        zip(Self.names, files).map { RunSource(name: "\($0), played", file: $1) }, on: scheduler)
+      let results = files.indices.map {
+        ResultFiles.Configuration(files[$0], name: Self.names[$0], replications: [played[$0]])
+      }
       answer.played = PlayedDifference(
-        RunDifference(results), extent: extent(of: period, files.map(\.scenario), areEventsNew: !events.isEmpty, keys: keys))
+        RunDifference(results),
+        extent: extent(of: period, files.map(\.scenario), areEventsNew: !events.isEmpty, keys: keys))
       answer.playedRecovery = Self.recovery(in: period, of: played, startingAt: runs[1].start)
       answer.remarks += period.remarks
       return PlayedSides(files: files, results: results)
@@ -102,7 +108,9 @@ extension WhatIfStudy {
       return live / max(1, live + others)
     }
     let changed = sides[1].scenario
-    let kinds = period.trouble.map { $0.event.kind == .failure ? $0.event.number.map { changed.failures[$0].kind } : nil }
+    let kinds = period.trouble.map {
+      $0.event.kind == .failure ? $0.event.number.map { changed.failures[$0].kind } : nil
+    }
     var extent = PlayedDifference.Extent()
     extent.time = period.time
     extent.part = period.part(areEventsNew: areEventsNew)
@@ -121,7 +129,9 @@ extension WhatIfStudy {
     let ends = [Metrics.liveAudience.missing, Metrics.serviceUse.lost].compactMap { metric -> SimTime? in
       let series = runs.map { $0.timeseries.filter { $0.metric == metric.name && $0.entity == "all" } }
       let peaks = series.map { $0.map(\.value).max() ?? 0 }
-      return series[1].last { $0.value > max(1, peaks[0], recoveredShare * peaks[1]) }?.timeS.map { start + .seconds($0) }
+      return series[1].last { $0.value > max(1, peaks[0], recoveredShare * peaks[1]) }?.timeS.map {
+        start + .seconds($0)
+      }
     }
     let isStillLosing = ends.contains { $0 >= period.measured.upperBound }
     return (ends + [period.endOfFailures].compactMap(\.self)).max().map { ($0, !isStillLosing) }

@@ -169,7 +169,9 @@ final class ServiceCallers {
   private func scheduleArrival(process: Int) {
     let key = demand[process].planner.key.child(0)
     while let time = demand[process].arrivals.next() {
-      if calls(key.child(demand[process].arrivals.count)) { return queue.schedule(.arrival(process: process), at: time) }
+      if calls(key.child(demand[process].arrivals.count)) {
+        return queue.schedule(.arrival(process: process), at: time)
+      }
     }
   }
 

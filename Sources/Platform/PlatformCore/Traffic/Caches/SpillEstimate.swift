@@ -13,8 +13,8 @@ final class SpillEstimate {
     var usedAt: Int64
   }
 
-  /// The additional bytes that the origin would send, scaled from the sample.
-  private(set) var originBytes: Int64 = 0
+  /// The additional bytes that this cache would fetch, and those of them that the origin would send, scaled from the sample.
+  private(set) var (missedBytes, originBytes): (Int64, Int64) = (0, 0)
   /// It follows the requests from the first time on, and counts from the second.
   private var start = (following: SimTime.distantFuture, counting: SimTime.distantFuture)
   private let loadFactor: Double
@@ -59,7 +59,10 @@ final class SpillEstimate {
       let isAbove = sequence(first: cache, next: \.parent).dropFirst().contains { $0.servers.contains(key) }
       wait = cache.path.time(.fetch, key, bytes: bytes, UpstreamAnswers(first: isAbove ? .disk : .fetch, then: .init()))
       storedBytes += bytes * rate
-      if answer.outcome.isHit, !isAbove, request.at >= start.counting { originBytes += bytes * rate }
+      if answer.outcome.isHit, request.at >= start.counting {
+        missedBytes += bytes * rate
+        if !isAbove { originBytes += bytes * rate }
+      }
     }
     guard cache.sample.isVideo(key) else { return }
     let end = request.at + (wait + request.transferTime) * rate
@@ -87,5 +90,13 @@ extension PlatformTraffic {
     guard spilledBytes > 0 else { return 0 }
     let counted = atOrigin.transfers[SpillEstimate.firstWindow(of: windows, warmup: scenario.warmup)...]
     return Double(spilledBytes) / Double(counted.reduce(spilledBytes) { $0 + $1.bytes })
+  }
+
+  /// By how much the byte hit ratio of the sites is too high for that reason.
+  var spilledHitShare: Double {
+    guard spilledEdgeBytes > 0 else { return 0 }
+    let first = SpillEstimate.firstWindow(of: windows, warmup: scenario.warmup)
+    let counted = topology.sites.compactMap { caches[$0] }.flatMap { $0.windows[first...] }
+    return Double(spilledEdgeBytes) / Double(max(spilledEdgeBytes, counted.reduce(0) { $0 + $1.requested.bytes }))
   }
 }

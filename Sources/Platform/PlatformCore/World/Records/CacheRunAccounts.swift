@@ -12,6 +12,8 @@ package struct CacheRunAccounts: Sendable {
   private let sitesPassingPlaylists: [Int]
   /// The share of the origin's traffic that is missing because no request spills to another server.
   package let missingSpillShare: Double
+  /// The share of the sites' bytes that are hits only for that reason.
+  package let spilledHitShare: Double
   private let windows: CacheRunWindows
   private let visits: [RoutedVisits.Site]
   private let caches: [CacheFlow]
@@ -37,7 +39,7 @@ package struct CacheRunAccounts: Sendable {
     endOfWarmup = windows.snapshotTimes.endOfWarmup(finished.scenario.warmup)
     eventFree = finished.eventFree?.accounts
     sitesPassingPlaylists = topology.sitesPassingPlaylistsToOrigin(in: finished.scenario)
-    missingSpillShare = finished.missingSpillShare
+    (missingSpillShare, spilledHitShare) = (finished.missingSpillShare, finished.spilledHitShare)
     hasRecord = finished.scenario.viewers.recording != nil
     hasRecordedContent = finished.scenario.startsWithRecordedContent
   }
