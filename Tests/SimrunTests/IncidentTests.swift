@@ -50,10 +50,11 @@ struct IncidentTests {
   @Test("a restart of all sites is played until the origin link is free again, and run reproduces that", .long)
   func slowTierRecovery() throws {
     let answer = try simrun("what-if twin.json --outage all:for=10s")
-    let minutes = try #require(answer.firstMatch(of: /the origin link is overloaded for (\d+) min/).flatMap { Int($0.1) })
+    let minutes = try #require(
+      answer.firstMatch(of: /the origin link is overloaded for (\d+) min/).flatMap { Int($0.1) })
     #expect((45...105).contains(minutes))
     #expect(answer.contains("Cause capacity") && answer.contains("normal again at 21:"), "\(answer)")
-    let first = try #require(answer.firstMatch(of: /With .*?\. /)).0
+    let first = try #require(answer.firstMatch(of: #/With .*?\. /#)).0
     #expect(first.split(separator: " ").count <= 40)
     let times = try scratch.rows("o/played/timeseries.csv").compactMap { $0["time_s"].flatMap(Double.init) }
     #expect(try #require(times.max()) > Double(minutes) * 60)
@@ -84,11 +85,14 @@ struct IncidentTests {
   @Test("a default outage meets a later occurrence of a recurring event", .long)
   func slowTierRecurringEvent() throws {
     let match = #"{"name":"match","start":"15:00","length":"30min","every":"3d","audience":{"viewers":800}}"#
-    let answer = try simrun("what-if twin.json --outage edge-0:for=5min,on=friday \(Self.ampleOrigin) --set 'live=[\(match)]'")
+    let answer = try simrun(
+      "what-if twin.json --outage edge-0:for=5min,on=friday \(Self.ampleOrigin) --set 'live=[\(match)]'")
     #expect(answer.contains(/from 15:\d\d on Friday/), "\(answer)")
   }
 
-  @Test("viewers whom a gateway locks out count once, and are missing", arguments: ["--exact", "--set viewers.sample_rate=3"])
+  @Test(
+    "viewers whom a gateway locks out count once, and are missing",
+    arguments: ["--exact", "--set viewers.sample_rate=3"])
   func lockedOut(mode: String) throws {
     let summary = try simrun("run gate.json \(mode)")
     #expect(try value("left_at_startup") > 600)
@@ -110,7 +114,8 @@ struct IncidentTests {
 
   @Test("a question about the gateway is played with it", .long)
   func slowTierGateway() throws {
-    let answer = try simrun("what-if gate.json --set services.gateway.rate_limit=100/s --change services.gateway.rate_limit=1/s")
+    let answer = try simrun(
+      "what-if gate.json --set services.gateway.rate_limit=100/s --change services.gateway.rate_limit=1/s")
     #expect(answer.contains("viewers give up") && answer.contains("Cause back end"), "\(answer)")
   }
 
@@ -132,14 +137,16 @@ struct IncidentTests {
   @Test("a stated price of 0 is not assumed, and the default candidates are if they decide an overload", .long)
   func slowTierAssumed() throws {
     let six = "twin.json --set cdn.edge.sites=6 --set network.edge_link=400Mbps \(Self.ampleOrigin)"
-    let answer = try simrun(#"what-if \#(six) --set 'cdn.prices.owned={"peering":{"per_mbps":0}}' --outage edge-2:for=10min"#)
+    let answer = try simrun(
+      #"what-if \#(six) --set 'cdn.prices.owned={"peering":{"per_mbps":0}}' --outage edge-2:for=10min"#)
     #expect(answer.contains("cdn.steering.candidates"), "\(answer)")
     #expect(!answer.contains("delivery by own sites"))
   }
 
   @Test("a table that ranks by the month has the month's hit ratio", .long)
   func slowTierMonthColumns() throws {
-    let table = try simrun("compare twin.json --replications 1 --set cdn.edge.disk=60GB --vary cdn.edge.policy=lru,fifo")
+    let table = try simrun(
+      "compare twin.json --replications 1 --set cdn.edge.disk=60GB --vary cdn.edge.policy=lru,fifo")
     let ratio = try value("month_byte_hit_ratio")
     let shown = table.matches(of: /([\d.]+) %/).compactMap { Double($0.1) }
     #expect(shown.contains { abs($0 - 100 * ratio) <= 0.051 }, "\(table)")
