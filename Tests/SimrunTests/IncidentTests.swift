@@ -98,9 +98,29 @@ struct IncidentTests {
     #expect(try value("left_at_startup") > 600)
     // In the last four minutes, at most 245 of 600 are admitted.
     #expect(try (330...640).contains(value("people_gave_up")))
-    #expect(try (400...640).contains(value("missing_viewers_peak")))
+    #expect(try (470...620).contains(value("missing_viewers_peak")))
     #expect(try value("people_gave_up", of: "back_end") == value("people_gave_up"))
     #expect(summary.matches(of: /([\d.]+) % never played/).allSatisfy { Double($0.1) ?? 0 <= 100 })
+  }
+
+  @Test(
+    "live viewers who get in after all have returned, and are not lost",
+    arguments: ["--exact", "--set viewers.sample_rate=3"])
+  func admittedLater(mode: String) throws {
+    // 600 arrive in a minute, and 300 are admitted in it.
+    try simrun("run gate.json --set services.gateway.rate_limit=5/s --set duration=7min \(mode)")
+    #expect(try (230...370).contains(value("missing_viewers_peak")))
+    #expect(try value("people_gave_up") > 300 && value("people_returned") == value("people_gave_up"))
+    #expect(try value("people_lost") == 0)
+  }
+
+  @Test("viewers on demand return while locked-out live viewers are replaced")
+  func returnsBesideReplacements() throws {
+    try simrun(
+      "run gate.json --set viewers.sample_rate=3 --set viewers.memberships=40000 --set viewers.earlier=0s "
+        + "--set viewers.patience.return_share=0.8 --set viewers.patience.return_delay=20s")
+    #expect(try value("sessions_returned") > 0)
+    #expect(try value("people_gave_up") <= 1.1 * (value("people_arrived") + value("sessions_earlier")))
   }
 
   @Test("the peak of missing viewers does not depend on the interval of the output")

@@ -48,7 +48,7 @@ extension PlatformResults {
     let end = incident.span.upperBound
     let following = windows.filter { $0.seconds > 0 && $0.from >= end && $0.from < end + Self.patience }
     let hasReturns = scenario.viewers.patience.returnShare > 0 && !isCachesOnly
-    let people: [FailureMeasure] = hasReturns ? FailureMeasure.ofPeople : [.finalLosses]
+    let people: [FailureMeasure] = hasReturns || scenario.hasLiveViewers ? FailureMeasure.ofPeople : [.finalLosses]
     let includesVendors = incident.kind is ProviderFailure || incident.affected.count == sites.count
     func rows(
       _ group: String, _ members: [Int], _ phase: String, _ phaseWindows: [ObservedWindow], _ measures: [FailureMeasure]

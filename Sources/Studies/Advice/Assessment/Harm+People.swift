@@ -8,21 +8,27 @@ extension ComparisonResults {
   /// The services exist to start sessions, so their designs must match the best one, and have no relative tolerance.
   var lostAtStart: Harm {
     let metric = countsPeople ? Metrics.people.neverPlayed : Metrics.viewers.leftAtStartup
-    var harm = lostViewers(metric, values(of: metric), "before the start", isStrict: variesServices)
+    var harm = lostViewers(metric, values(of: metric), "lost before the start", isStrict: variesServices)
     if variesServices { harm.standard = { best(by: [metric], among: $0) } }
     return harm
   }
 
+  /// All others who give up, even if they come back.
   var lostInPlayback: Harm {
-    let people = zip(values(of: Metrics.people.lost), values(of: Metrics.people.neverPlayed)).map { zip($0, $1).map(-) }
+    let people = zip(values(of: Metrics.people.gaveUp), values(of: Metrics.people.neverPlayed)).map {
+      zip($0, $1).map(-)
+    }
+    let someReturn = values(of: Metrics.people.returned).joined().contains { $0 > 0 }
     return lostViewers(
-      Metrics.people.lost, countsPeople ? people : values(of: Metrics.viewers.leftInStall), "while rebuffering")
+      Metrics.people.gaveUp, countsPeople ? people : values(of: Metrics.viewers.leftInStall),
+      someReturn ? "who give up" : "lost while rebuffering")
   }
 
   /// Live viewers who give up are usually replaced, but not in a failure or on a full link.
   var missingLive: Harm {
     let metric = Metrics.liveAudience.mostMissing
-    return lostViewers(metric, harmValues(of: metric).map { $0.map { $0 * wholeFactor } }, "from the live audience")
+    return lostViewers(
+      metric, harmValues(of: metric).map { $0.map { $0 * wholeFactor } }, "lost from the live audience")
   }
 
   private var countsPeople: Bool { contains(Metrics.people.lost) }
@@ -52,14 +58,14 @@ extension ComparisonResults {
       beyond: arrivals * Tolerance.failedShare.amount(at: usualShare))
   }
 
-  private func lostViewers(_ metric: Metric, _ lost: [[Double]], _ when: String, isStrict: Bool = false) -> Harm {
+  private func lostViewers(_ metric: Metric, _ lost: [[Double]], _ words: String, isStrict: Bool = false) -> Harm {
     Harm(
       kind: .viewers, metric: metric,
       excess: { design, standard in
         // Scenario files may have different audiences.
         let growth = audience(of: design) / audience(of: standard)
         return moreViewers((lost[standard].map { $0 * growth }, lost[design]), in: design, isStrict: isStrict).map {
-          "\(DisplayNumber.count($0.rounded(.up))) more viewers lost \(when)"
+          "\(DisplayNumber.count($0.rounded(.up))) more viewers \(words)"
         }
       })
   }

@@ -26,7 +26,11 @@ struct PlayedPeriod {
   ///   - events: those to play; without any, the worst overload is played, or else the month's busiest hour.
   ///   - overloads: those that the change causes, the worst first.
   ///   - load: that of the cache run with the change.
-  init(of events: [Occurrence], overloads: [Overload], sides: [Scenario], load: MonthLoad, atMost limit: SimDuration) {
+  ///   - withArrivals: whether the busiest hour is extended to the start of its live events, when their viewers log in.
+  init(
+    of events: [Occurrence], overloads: [Overload], sides: [Scenario], load: MonthLoad, atMost limit: SimDuration,
+    withArrivals: Bool
+  ) {
     let demand = load.series()
     let spans = events.map {
       (isFailure: $0.event.kind == .failure, span: Self.playedSpan(of: $0, in: sides[1], load, limit))
@@ -45,7 +49,8 @@ struct PlayedPeriod {
       measured = start..<start + Self.margin
     } else {
       let start = load.busiestStart(for: Self.hour) ?? .zero + sides[1].warmup
-      measured = start..<start + Self.hour
+      let crowds = Self.occurrences(of: sides[1], in: start..<start + Self.hour).filter { $0.event.kind == .live }
+      measured = (withArrivals ? crowds.map(\.span.lowerBound) : []).reduce(start, min)..<start + Self.hour
     }
     let reach = measured.lowerBound..<measured.lowerBound + Self.longest
     self.overloads = overloads.filter { $0.span.overlaps(reach) }

@@ -54,7 +54,8 @@ extension WhatIfStudy {
     let loads = cacheRuns.map(MonthLoad.init)
     for (players, limit) in Self.efforts {
       let period = PlayedPeriod(
-        of: trouble, overloads: answer.overloads, sides: scenarios, load: loads[1], atMost: limit)
+        of: trouble, overloads: answer.overloads, sides: scenarios, load: loads[1], atMost: limit,
+        withArrivals: keys.areOfBackEnd)
       let runs = scenarios.map(period.run)
       let derived = sides.indices.map { side in
         sides[side].changed {

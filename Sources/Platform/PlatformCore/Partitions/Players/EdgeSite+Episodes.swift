@@ -30,12 +30,13 @@ extension EdgeSiteState {
   /// - Parameter part: the part of the start-up that they waited for, if it has parts.
   mutating func givesUp(_ viewer: ViewerHandle, waitingFor part: StartupPart?, at now: SimTime) {
     let cause = causeOfLoss(of: viewer, waitingFor: part, at: now)
-    planReplacement(of: viewer, isMissing: cause != .ordinary, at: now)
-    let comesBack = planReturn(of: viewer, at: now)
+    let comesBack =
+      planReplacement(of: viewer, isMissing: cause != .ordinary, at: now) || planReturn(of: viewer, at: now)
     let attempt = viewer.streams
     let hasPlayed = attempt.hasPlayed || viewer.player.buffer.hasStarted
+    let isLive = audience.isLive(viewer)
     audience.observer.count(for: attempt) {
-      $0.people.count(attempt, cause, hasPlayed: hasPlayed, comesBack: comesBack)
+      $0.people.count(attempt, cause, isLive: isLive, hasPlayed: hasPlayed, comesBack: comesBack)
     }
   }
 
@@ -66,21 +67,24 @@ extension EdgeSiteState {
     }
     if buffer.hasStarted { plan.visit.hasPlayed = true }
     guard let next = returns.next(after: plan, unwatched: unwatched, at: now) else { return false }
-    let isAdmitted = viewer.stage == .watching
-    unscheduledEpisodes.append(
-      NextEpisode(
-        plan: next.plan, name: viewer.name.continued(by: next.plan), at: next.at,
-        displacedFrom: viewer.displacedFrom,
-        isUnforeseen: isAdmitted && (isLost || !audience.isPredicting || viewer.download.isMiss)))
-    // Until a viewer is admitted, its events are on the site's own clock, which never rolls back.
-    if audience.mode == .exact || !isAdmitted { scheduleEpisodes() }
+    let episode = NextEpisode(
+      plan: next.plan, name: viewer.name.continued(by: next.plan), at: next.at, displacedFrom: viewer.displacedFrom,
+      isUnforeseen: viewer.stage == .watching && (isLost || !audience.isPredicting || viewer.download.isMiss))
+    enqueue(episode, after: viewer)
     return true
   }
 
-  /// Plans the replacement of a live viewer who gives up.
-  private mutating func planReplacement(of viewer: ViewerHandle, isMissing: Bool, at now: SimTime) {
-    guard let live = audience.live, live.holds(viewer.choice) else { return }
+  private mutating func enqueue(_ episode: NextEpisode, after viewer: ViewerHandle) {
+    // Until a viewer is admitted, its events are on the site's own clock, which never rolls back.
+    let isFinal = audience.mode == .exact || viewer.stage != .watching
+    if isFinal { schedule(episode) } else { unscheduledEpisodes.append(episode) }
+  }
+
+  /// Plans the replacement of a live viewer who gives up; returns whether there is one.
+  private mutating func planReplacement(of viewer: ViewerHandle, isMissing: Bool, at now: SimTime) -> Bool {
+    guard let live = audience.live, live.holds(viewer.choice) else { return false }
     var plan = SessionPlan(finishedBy: viewer.state)
+    if viewer.player.buffer.hasStarted { plan.visit.hasPlayed = true }
     plan.watch = viewer.patience.departsAt
     let (old, left) = (viewer.name, viewer.displacedFrom)
     let wasCutOff = left != Viewer.stays && viewer.timeouts > 0
@@ -88,15 +92,15 @@ extension EdgeSiteState {
     guard
       var next = live.programme.replacements.next(
         after: plan, at: now, hasStarted: viewer.player.buffer.hasStarted, outageEnd: outage?.upperBound)
-    else { return }
+    else { return false }
     if isMissing || next.waits { audience.observer.setMissing(true, &next.plan.visit, home: old.home, at: now) }
     // The replacement ends the absence now.
     viewer.state.streams.isMissing = false
-    unscheduledEpisodes.append(
-      NextEpisode(
-        plan: next.plan, name: old.continued(by: next.plan), at: now + Replacements.pause, displacedFrom: left,
-        waitsUntil: next.waits ? next.at : .zero))
-    if audience.mode == .exact { scheduleEpisodes() }
+    let episode = NextEpisode(
+      plan: next.plan, name: old.continued(by: next.plan), at: now + Replacements.pause, displacedFrom: left,
+      waitsUntil: next.waits ? next.at : .zero)
+    enqueue(episode, after: viewer)
+    return true
   }
 
   /// Whether a replacement begins now; otherwise it is put off, or dropped if nobody wants it any more.
@@ -105,7 +109,12 @@ extension EdgeSiteState {
     guard !isWanted || now < waitsUntil || isLost || vacancies.isLinkFull else { return true }
     var later = replacement
     audience.observer.setMissing(isWanted, &later.plan.visit, home: later.name.home, at: now)
-    guard isWanted else { return false }
+    guard isWanted else {
+      audience.observer.count(for: replacement.plan.visit) {
+        $0.people.lose(hasPlayed: replacement.plan.visit.hasPlayed)
+      }
+      return false
+    }
     later.at = min(now + Replacements.meanDelay, now < waitsUntil ? waitsUntil : .distantFuture)
     audience.clock.queue.schedule(.nextEpisode(scheduledEpisodes.insert(later)), at: later.at)
     return false
@@ -115,15 +124,17 @@ extension EdgeSiteState {
   ///
   /// Fast mode does so when the window can no longer be rolled back.
   mutating func scheduleEpisodes() {
-    for episode in unscheduledEpisodes {
-      let boundary = windows?.boundary ?? .zero
-      let call = Returns.timeOfCall(episode.at, notBefore: boundary)
-      if episode.isUnforeseen { callers?.add(start: episode.plan, at: call) }
-      let callsItself = episode.plan.visit.returns > 0 && sessionSetup.callsServices
-      audience.clock.queue.schedule(
-        .nextEpisode(scheduledEpisodes.insert(episode)), at: callsItself ? call : max(episode.at, boundary))
-    }
+    for episode in unscheduledEpisodes { schedule(episode) }
     unscheduledEpisodes.removeAll()
+  }
+
+  private mutating func schedule(_ episode: NextEpisode) {
+    let boundary = windows?.boundary ?? .zero
+    let call = Returns.timeOfCall(episode.at, notBefore: boundary)
+    if episode.isUnforeseen { callers?.add(start: episode.plan, at: call) }
+    let callsItself = episode.plan.visit.returns > 0 && sessionSetup.callsServices
+    audience.clock.queue.schedule(
+      .nextEpisode(scheduledEpisodes.insert(episode)), at: callsItself ? call : max(episode.at, boundary))
   }
 
   mutating func episodeBegins(_ number: UInt32, at now: SimTime) {

@@ -77,6 +77,7 @@ extension EdgeSiteState {
   mutating func playbackStarts(_ viewer: ViewerHandle, after delay: SimDuration) {
     audience.observer.started(viewer, after: delay, delayedAfter: sessionSetup.delayedAfter)
     endAbsence(of: viewer, at: viewer.arrivedAt + delay)
+    if viewer.streams.isReplacement { audience.observer.totals.firstReturns += 1 }
     keepWatching(viewer, from: viewer.arrivedAt + delay)
   }
 

@@ -22,15 +22,16 @@ package struct PeopleCounters: RunningTotals {
   package var inFailover: Int64 = 0
   package var atBackEnd: Int64 = 0
   package var inDelivery: Int64 = 0
-  /// Those who do not try again; of these, those who never saw a frame, and those whom the back end turned away last.
+  /// Those who do not try again, and of these, those who never saw a frame.
   package var lost: Int64 = 0
   package var neverPlayed: Int64 = 0
+  /// Those on demand whom the back end turned away last, and the live viewers whom it turned away first.
   package var lostAtBackEnd: Int64 = 0
 
   package init() {}
 
   /// Counts an attempt that was given up.
-  mutating func count(_ attempt: ViewerStreams, _ cause: LossCause, hasPlayed: Bool, comesBack: Bool) {
+  mutating func count(_ attempt: ViewerStreams, _ cause: LossCause, isLive: Bool, hasPlayed: Bool, comesBack: Bool) {
     if !attempt.isFurtherAttempt {
       gaveUp += 1
       switch cause {
@@ -40,10 +41,13 @@ package struct PeopleCounters: RunningTotals {
       case .ordinary: break
       }
     }
-    guard !comesBack, !attempt.isReplacement else { return }
+    if cause == .backEnd, isLive ? !attempt.isReplacement : !comesBack { lostAtBackEnd += 1 }
+    if !comesBack { lose(hasPlayed: hasPlayed) }
+  }
+
+  mutating func lose(hasPlayed: Bool) {
     lost += 1
     if !hasPlayed { neverPlayed += 1 }
-    if cause == .backEnd { lostAtBackEnd += 1 }
   }
 }
 
