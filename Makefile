@@ -1,5 +1,5 @@
 # make run    install what is missing, build, simulate scenarios/peak.json, and quantize a small model
-# make test   the same set-up, then the tests of every module
+# make test   the same set-up, then the tests of every module; their whole log is .build/test.log
 # make test-slow   the long statistical and fidelity studies: test functions whose names begin with `slowTier`
 # make test-release   the sweeps over many seeds, keys or policies, whose names begin with `releaseTier`
 # make test ONLY=PlatformTests   some of the tests (ONLY=A,B), and only what they need is built
@@ -10,6 +10,7 @@
 # make deb    a Debian package in .build
 # make wheel  the Python package with the executable inside, in .build/python
 # make image  a container image as a file for `docker load` and `podman load`, in .build
+# make dist   these three and an archive of `make install`, in .build/dist; TAG=v1.2.3 checks the version
 # make example   reports/example, after a change of the model or of scenarios/peak.json
 # make reference   docs/reference, after a change of a command, a scenario key or a metric
 # make pictures   docs/images; needs Chromium
@@ -80,7 +81,7 @@ QUANT_EXAMPLE = .build/release/simrun quant eval scenarios/quant/cnn.onnx --data
   --features p0:p63 --label label --scale 1/16 --rows test --calibration-rows calib --bits 8,4:8 --int4 --weights per-channel
 
 .PHONY: run build test test-slow test-release test-build api-check lint format bench clean dependencies static install deb wheel image example
-.PHONY: test-debug reference pictures release-check
+.PHONY: dist test-debug reference pictures release-check
 
 run: build
 	.build/release/simrun scenarios/peak.json
@@ -153,6 +154,9 @@ wheel: static
 
 image: static
 	scripts/build/package-image
+
+dist: deb wheel image
+	scripts/build/package-dist $(TAG)
 
 example: build
 	scripts/generate/remake-example

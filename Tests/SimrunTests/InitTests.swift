@@ -35,6 +35,22 @@ struct InitTests {
     #expect(piped == ["name"] + names)
   }
 
+  @Test("a scenario names the schema beside it", arguments: ["service", "smoke"])
+  func schema(name: String) throws {
+    let scratch = try Scratch()
+    let text = try scratch.shell("simrun init \(name) > /dev/null && simrun init \(name) > /dev/null && cat *.json")
+      .output
+    let path = try #require(text.firstMatch(of: #/"\$schema": "(\./[^"]+)"/#)).1
+    let schema = try JSONSerialization.jsonObject(with: Data(contentsOf: URL(filePath: "\(scratch.path)/\(path)")))
+    #expect((schema as? [String: Any])?["title"] as? String == "simrun scenario")
+  }
+
+  @Test("a copy of an example without its media says what to do")
+  func missingMedia() throws {
+    let result = try Scratch().shell("cp '\(Tool.path("scenarios/peak.json"))' . && simrun peak.json")
+    #expect(result.status != 0 && result.errors.unwrapped.contains("needs its folder clip/ beside it"))
+  }
+
   @Test("nothing is overwritten, and a conflict writes nothing")
   func conflicts() throws {
     let scratch = try Scratch()

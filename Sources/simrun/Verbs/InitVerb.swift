@@ -8,7 +8,8 @@ enum InitVerb {
     "init", "Copy an example scenario with its media into the current folder.",
     discussion: """
       Without a name, lists the starters and then the examples by topic. No file is overwritten: if a different file \
-      has the name of one that the example needs, nothing is written and the exit status is 74.
+      has the name of one that the example needs, nothing is written and the exit status is 74. \
+      A scenario names a hidden JSON Schema beside it, with which editors complete its keys.
       """,
     operands: [Operand("NAME", "The example to copy.", count: 0...1)],
     options: [OutputFormat.option],
@@ -41,7 +42,7 @@ enum InitVerb {
         suggestion: NameSuggestion.phrase(for: given, in: examples.names)
           ?? "the examples are \(examples.names.joined(separator: ", "))")
     }
-    let count = try examples.copy(name, to: ".").count
+    let count = try examples.copy(name, to: ".", version: Simrun.version.number).count
     let record = [ExampleScenarios.export, ExampleScenarios.log].first { $0.name == name }
     let isModel = name == ExampleScenarios.models.name
     let file = record?.file ?? (isModel ? ExampleScenarios.models.files[0] : "\(name).json")

@@ -14,8 +14,9 @@ import Testing
 
       Usage: tool run SCENARIO [options]
 
-      Writes tables.
-      Twice the same.
+      Examples:
+        tool run peak.json --seed 2
+            Another seed.
 
       Arguments:
         SCENARIO  A scenario file.
@@ -29,15 +30,24 @@ import Testing
         -q, --quiet                  Print less.
         -h, --help                   Show this help.
 
-      Examples:
-        tool run peak.json --seed 2
-            Another seed.
+      Writes tables.
+      Twice the same.
 
       """
     let help = try shown("run", "--help")
     #expect(help == expected)
     #expect(try shown("help", "run") == help)
     #expect(try shown("run", "x", "--out", "a", "-h") == help)
+  }
+
+  @Test("a long help begins with the examples and their options, within the width", arguments: ["run", "compare"])
+  func mainOptions(verb: String) throws {
+    let help = try Tool.call(verb, "-h").output
+    let headings = help.split(separator: "\n").filter { $0.wholeMatch(of: /[A-Z][a-z ]+:/) != nil }
+    #expect(headings == ["Examples:", "Arguments:", "Main options:", "More options:"])
+    #expect(help.split(separator: "\n").allSatisfy { $0.count <= 100 })
+    let main = try #require(help.firstMatch(of: #/(?s)Main options:(.*?)\n\n/#)).1
+    #expect(main.contains(verb == "run" ? "--find" : "--vary") && !main.contains("--plugin-timeout"))
   }
 
   @Test("the tool alone says what it is and what to try")

@@ -4,6 +4,7 @@ import Reporting
 
 extension CommandTable {
   private static var lineWidth: Int { min(Screen.defaultWidth, Screen.terminalWidth() ?? .max) }
+  private static let mostOptionsInOneList = 10
 
   /// What the tool is, its verbs, and commands to try.
   package var overview: String {
@@ -29,18 +30,29 @@ extension CommandTable {
 
   package func help(on verb: Verb, path: [String]) -> String {
     var text = Self.wrapped(verb.summary, indent: 0) + "\nUsage: \(usage(of: verb, path: path))\n"
-    if !verb.discussion.isEmpty { text += "\n" + Self.wrapped(verb.discussion, indent: 0) }
-    if !verb.verbs.isEmpty {
-      text += "\nVerbs:\n" + Self.columns(verb.verbs.map { ($0.name, $0.summary) })
-      if verb.isGroup { return text }
-    }
+    let discussion = verb.discussion.isEmpty ? "" : "\n" + Self.wrapped(verb.discussion, indent: 0)
+    let verbs = verb.verbs.isEmpty ? "" : "\nVerbs:\n" + Self.columns(verb.verbs.map { ($0.name, $0.summary) })
+    if verb.isGroup { return text + discussion + verbs }
+    if !verb.examples.isEmpty { text += "\nExamples:\n" + Self.list(verb.examples) }
+    text += verbs
     if !verb.operands.isEmpty {
       text += "\nArguments:\n" + Self.columns(verb.operands.map { ($0.usage, $0.summary) })
     }
     let options = verb.options + commonOptions + [.flag("help", short: "h", "Show this help.")]
-    text += "\nOptions:\n" + Self.columns(options.map { (Self.optionTitle($0), Self.optionSummary($0)) })
-    if !verb.examples.isEmpty { text += "\nExamples:\n" + Self.list(verb.examples) }
-    return text
+    // The main options are those that the examples use.
+    let words = Set(verb.examples.flatMap { $0.command.split(separator: " ").map(String.init) })
+    func isMain(_ option: Option) -> Bool {
+      option.isRequired || words.contains("--\(option.name)") || option.short.map { words.contains("-\($0)") } == true
+    }
+    func section(_ title: String, _ options: [Option]) -> String {
+      options.isEmpty
+        ? "" : "\n\(title):\n" + Self.columns(options.map { (Self.optionTitle($0), Self.optionSummary($0)) })
+    }
+    guard options.count > Self.mostOptionsInOneList, options.contains(where: isMain) else {
+      return text + section("Options", options) + discussion
+    }
+    return text + section("Main options", options.filter(isMain)) + discussion
+      + section("More options", options.filter { !isMain($0) })
   }
 
   private static func optionTitle(_ option: Option) -> String {
@@ -55,7 +67,15 @@ extension CommandTable {
   }
 
   private static func list(_ examples: [Example]) -> String {
-    examples.map { "  \($0.command)\n" + wrapped($0.summary, indent: 6) }.joined()
+    examples.map { continued("  " + $0.command) + "\n" + wrapped($0.summary, indent: 6) }.joined()
+  }
+
+  /// Breaks a command that is too wide before an option, so that it can still be pasted into a shell.
+  private static func continued(_ command: String) -> String {
+    guard command.count > lineWidth, let end = command.prefix(lineWidth).ranges(of: " --").last?.lowerBound,
+      command[..<end].contains(where: { $0 != " " })
+    else { return command }
+    return command[..<end] + " \\\n" + continued("   " + command[end...])
   }
 
   /// Two columns; what is too wide for the first stands on a line of its own.

@@ -16,6 +16,11 @@ package struct ExampleScenarios {
   /// The example for `simrun quant`; its files are in a folder of that name, and are copied without it.
   package static let models = (name: "quant", files: ["cnn.onnx", "cnn_imbalanced.onnx", "digits.csv"])
 
+  /// The folder of a file if it has the name of one in which the examples keep their media.
+  static func mediaFolder(of path: String) -> Substring? {
+    path.split(separator: "/").dropLast().last.flatMap { ["clip", "media"].contains($0) ? $0 : nil }
+  }
+
   /// Finds the examples of an installation, a Python package or a checkout from the path of its executable.
   package init(near executable: String) {
     let folders = executable.indices.filter { executable[$0] == "/" }.reversed().map { String(executable[..<$0]) }
@@ -48,25 +53,40 @@ package struct ExampleScenarios {
 
   /// Copies an example and the files that it needs into a folder; files that are already there unchanged are kept.
   ///
+  /// A scenario of a platform names the JSON Schema, which is written beside it, so that editors complete its keys.
   /// - Returns: the files that were written.
   /// - Throws: `FileError`, before anything is written, if a different file has the name of one of them.
-  package func copy(_ name: String, to target: String) throws -> [String] {
-    let missing = try files(of: name).filter { file in
+  package func copy(_ name: String, to target: String, version: String) throws -> [String] {
+    var contents = try files(of: name).map { (file: $0, bytes: try content(of: $0)) }
+    if let last = contents.last, last.file == "\(name).json", try isOfPlatform(name) {
+      // Its name keeps it out of `*.json`, and apart from the schemas of other versions.
+      let schema = ".simrun-\(version).schema.json"
+      let text = String(decoding: last.bytes, as: UTF8.self)
+        .replacing(#/(?m)^\{\n/#, with: "{\n  \"$schema\": \"./\(schema)\",\n", maxReplacements: 1)
+      contents[contents.count - 1].bytes = Array(text.utf8)
+      if access("\(target)/\(schema)", F_OK) != 0 {
+        contents.insert((schema, Array(Scenario.settings.schema(title: "simrun scenario").text().utf8)), at: 0)
+      }
+    }
+    let missing = try contents.filter { file, bytes in
       var status = stat()
       let path = "\(target)/\(file)"
       guard lstat(path, &status) == 0 else { return true }
-      let bytes = try content(of: file)
       let isFile = stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFREG
       if isFile, status.st_size == bytes.count, try InputFile.bytes(path) == bytes { return false }
       throw FileError(.write, path: file, reason: "it exists and differs from the example; nothing was written")
     }
-    for file in missing {
+    for (file, bytes) in missing {
       if let slash = file.lastIndex(of: "/") { try OutputDirectory.make("\(target)/\(file[..<slash])") }
       let copy = try AtomicFile("\(target)/\(file)")
-      try copy.write(try content(of: file))
+      try copy.write(bytes)
       try copy.commit()
     }
-    return missing
+    return missing.map(\.file)
+  }
+
+  private func isOfPlatform(_ name: String) throws -> Bool {
+    try StarterScenario.all.contains { $0.name == name } || read(name)["kind"] != "cluster"
   }
 
   private func content(of file: String) throws -> [UInt8] {

@@ -248,7 +248,10 @@ package struct ScenarioFile: Sendable {
     do {
       return try read()
     } catch let error as FileError where error.operation == .find {
-      throw FileError(.find, path: error.path, reason: "\(error.reason), referenced by \(place)")
+      let advice = ExampleScenarios.mediaFolder(of: error.path).map {
+        "; a copy of an example needs its folder \($0)/ beside it, and 'simrun init NAME' copies both"
+      }
+      throw FileError(.find, path: error.path, reason: "\(error.reason), referenced by \(place)\(advice ?? "")")
     }
   }
 
