@@ -1,4 +1,5 @@
 import CommandSupport
+import Runs
 import ScenarioFiles
 import TextFormats
 

@@ -24,7 +24,7 @@ extension Law {
       func pick<Value>(_ values: Value...) -> Value { values[stream.below(values.count)] }
       let event: RandomPlatform.Event? = pick(nil, nil, .match)
       platform = trial.platform.with {
-        ($0.event, $0.eventDay, $0.matchEveryDays, $0.line, $0.matchSegment) = (event, nil, nil, nil, "6s")
+        ($0.event, $0.eventDay, $0.matchEveryDays, $0.line, $0.matchSegment) = (event, $0.weekday, nil, nil, "6s")
         ($0.audience, $0.hasChannel, $0.hasWeekend, $0.shieldsVendors, $0.regionalCaches) = (0.4, false, false, nil, 0)
       }
       let (sites, vendor) = (platform.sites.count, platform.vendors.first?.name ?? "origin")
