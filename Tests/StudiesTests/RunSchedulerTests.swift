@@ -1,5 +1,6 @@
 import Testing
 
+@testable import Reporting
 @testable import Runs
 @testable import ScenarioFiles
 @testable import Studies
@@ -16,8 +17,17 @@ struct RunSchedulerTests {
 
   @Test("short steps of a command add up to an announcement")
   func announcements() {
-    let time = RunScheduler(jobs: 1).unannounced
+    let time = RunScheduler(jobs: 1).steps
     #expect([3, 3, 5, 2, 30, 9].map(time.add) == [false, false, true, false, true, false])
+  }
+
+  @Test("the phases of a command share one progress line, by their expected times")
+  func phases() {
+    let steps = RunScheduler(jobs: 1).steps
+    _ = steps.add(40)
+    #expect([10, 30].map(steps.begin) == [0...0.25, 0.25...1])
+    let line = ProgressLine.text(title: "p", fraction: 0.5, of: 0.25...0.75, events: 0, elapsedSeconds: 4)
+    #expect(line == "p  50%  8s left")
   }
 
   @Test(

@@ -13,6 +13,8 @@ package final class ProgressLine: Sendable {
   private let isShown: Bool
   private let title: String
   private let tasks: Int
+  /// The part of the whole command that these tasks are.
+  private let part: ClosedRange<Double>
   private let startSeconds: Double
   private let isQuiet: Bool
   private let isSteady: Bool
@@ -39,14 +41,21 @@ package final class ProgressLine: Sendable {
   ///
   /// Long work announces its remaining time once, also without a terminal.
   ///
-  /// - Parameter isSteady: whether the work advances at an even rate, and so can announce its time early. Other work
-  ///   has an estimate of its own, and announces a time only if that estimate was too short to be printed.
-  package init(title: String, tasks: Int = 1, isQuiet: Bool = false, isSteady: Bool = false) {
+  /// - Parameters:
+  ///   - title: the words in front.
+  ///   - tasks: their number.
+  ///   - part: the shares of the whole command at which the tasks begin and end.
+  ///   - isQuiet: whether the user asked for no progress.
+  ///   - isSteady: whether the work advances at an even rate, and so can announce its time early. Other work
+  ///     has an estimate of its own, and announces a time only if that estimate was too short to be printed.
+  package init(
+    title: String, tasks: Int = 1, part: ClosedRange<Double> = 0...1, isQuiet: Bool = false, isSteady: Bool = false
+  ) {
     let silencers = ["NO_COLOR", "CI"]
     let silenced = silencers.contains { name in getenv(name).map { $0.pointee != 0 } ?? false }
     isShown = !isQuiet && !silenced && isatty(STDERR_FILENO) == 1
     self.title = title.shortened(to: 200)
-    self.tasks = tasks
+    (self.tasks, self.part) = (tasks, part)
     startSeconds = ProcessTime.seconds(on: CLOCK_MONOTONIC)
     self.isQuiet = isQuiet
     self.isSteady = isSteady
@@ -79,7 +88,8 @@ package final class ProgressLine: Sendable {
       let fraction = state.done / Double(max(1, tasks))
       if isSteady || !ExpectedTime.isPrinted { announceTime(fraction: fraction, &state) }
       guard isShown else { return }
-      let text = Self.text(title: title, fraction: fraction, events: state.events, elapsedSeconds: now - startSeconds)
+      let text = Self.text(
+        title: title, fraction: fraction, of: part, events: state.events, elapsedSeconds: now - startSeconds)
       Self.show(text)
     }
   }
@@ -97,14 +107,17 @@ package final class ProgressLine: Sendable {
   package static func clear() { show("") }
 
   /// `peak  42%  1.3M events/s  12s left`.
-  static func text(title: String, fraction: Double, events: UInt64, elapsedSeconds: Double) -> String {
-    let share = min(max(fraction, 0), 1)
+  static func text(
+    title: String, fraction: Double, of part: ClosedRange<Double> = 0...1, events: UInt64, elapsedSeconds: Double
+  ) -> String {
+    let gained = min(max(fraction, 0), 1) * (part.upperBound - part.lowerBound)
+    let share = part.lowerBound + gained
     var parts = [title, "\(Int(share * 100))%"]
     if elapsedSeconds > 0, events > 0 {
       parts.append("\(DisplayNumber.scaled(Double(events) / elapsedSeconds)) events/s")
     }
-    if share > 0.01, share < 1, elapsedSeconds > 1 {
-      let left = Int64((elapsedSeconds * (1 - share) / share).rounded(.up))
+    if gained > 0.01, share < 1, elapsedSeconds > 1 {
+      let left = Int64((elapsedSeconds * (1 - share) / gained).rounded(.up))
       parts.append("\(duration(left)) left")
     }
     return parts.joined(separator: "  ")

@@ -8,19 +8,50 @@ import TextFormats
 
 // The time and the memory that runs are expected to take.
 extension RunScheduler {
-  /// The expected time of a command's steps since its last announcement, so that several short ones add up.
-  final class UnannouncedTime: Sendable {
-    private let seconds = Mutex(0.0)
+  /// The expected time of a command's steps.
+  final class ExpectedSteps: Sendable {
+    private let seconds = Mutex((unannounced: 0.0, begun: 0.0, toCome: 0.0))
 
-    /// Adds a step, and returns whether it is to be announced.
+    /// Adds a step, and returns whether it is to be announced; several short ones add up.
     func add(_ step: Double) -> Bool {
-      seconds.withLock { sum in
-        sum += step
-        guard sum >= ExpectedTime.shortestAnnouncedS else { return false }
-        sum = 0
+      seconds.withLock { sums in
+        sums.toCome += step
+        sums.unannounced += step
+        guard sums.unannounced >= ExpectedTime.shortestAnnouncedS else { return false }
+        sums.unannounced = 0
         return true
       }
     }
+
+    /// Begins some of the work, and returns the shares of the whole command at which it begins and ends.
+    func begin(_ work: Double) -> ClosedRange<Double> {
+      seconds.withLock { sums in
+        let before = sums.begun
+        (sums.begun, sums.toCome) = (before + work, max(0, sums.toCome - work))
+        let whole = sums.begun + sums.toCome
+        return whole > 0 ? before / whole...sums.begun / whole : 0...1
+      }
+    }
+  }
+
+  /// The number and the expected time of the runs of a request that are not stored, and the scenarios that they run.
+  func work(of request: RunRequest) -> (runs: Int, seconds: Double, files: [ScenarioFile]) {
+    var work = (runs: 0, seconds: 0.0, files: [ScenarioFile]())
+    let stored = Dictionary(grouping: store?.runs(of: request) ?? [], by: \.source)
+    let leaders = Set(request.groups.map(\.[0]))
+    for (index, source) in request.sources.enumerated() {
+      let runs = request.numbers.count - stored[index, default: []].count
+      let played = request.played?.source == index ? request.played?.file : nil
+      work.runs += runs
+      for case let file? in [source.file, played] where runs > 0 && file.scenario.kind == .platform {
+        let time = RunTime(
+          scenario: file.scenario, pattern: file.pattern, sample: file.viewerSample, purpose: file.purpose)
+        let sharesVisits = file.scenario.runsCachesOnly && !leaders.contains(index)
+        work.seconds += Double(runs) * (sharesVisits ? time.cacheSeconds : time.seconds)
+        work.files.append(file)
+      }
+    }
+    return work
   }
 
   /// Prints the expected cost of the runs that are not stored, if they make the command long.
@@ -28,27 +59,15 @@ extension RunScheduler {
   /// - Parameter requests: each with the number of times that it, or one like it, will be made.
   package func announce(_ title: String, _ requests: [(request: RunRequest, times: Int)]) throws {
     guard !isQuiet else { return }
-    var seconds = 0.0
-    var gigabytes = 0.0
-    var total = 0
-    for (request, times) in requests {
-      let stored = Dictionary(grouping: store?.runs(of: request) ?? [], by: \.source)
-      let leaders = Set(request.groups.map(\.[0]))
-      for (index, source) in request.sources.enumerated() {
-        let runs = times * (request.numbers.count - stored[index, default: []].count)
-        let played = request.played?.source == index ? request.played?.file : nil
-        total += runs
-        for case let file? in [source.file, played] where runs > 0 && file.scenario.kind == .platform {
-          let time = RunTime(
-            scenario: file.scenario, pattern: file.pattern, sample: file.viewerSample, purpose: file.purpose)
-          let sharesVisits = file.scenario.runsCachesOnly && !leaders.contains(index)
-          seconds += Double(runs) * (sharesVisits ? time.cacheSeconds : time.seconds)
-          gigabytes = max(gigabytes, try file.memory())
-        }
-      }
+    var (runs, seconds, gigabytes) = (0, 0.0, 0.0)
+    for (request, times) in requests where times > 0 {
+      let work = work(of: request)
+      runs += times * work.runs
+      seconds += Double(times) * work.seconds
+      for file in work.files { gigabytes = max(gigabytes, try file.memory()) }
     }
-    guard unannounced.add(seconds) else { return }
-    Self.announce(title, runs: total, seconds: seconds, gigabytes: gigabytes)
+    guard steps.add(seconds) else { return }
+    Self.announce(title, runs: runs, seconds: seconds, gigabytes: gigabytes)
   }
 
   /// The same for some runs like that of one scenario.

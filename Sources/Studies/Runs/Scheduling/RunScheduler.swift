@@ -16,7 +16,7 @@ package struct RunScheduler: Sendable {
   package let store: RunStore?
   let isQuiet: Bool
   var memory = MemoryBudget.machine
-  let unannounced = UnannouncedTime()
+  let steps = ExpectedSteps()
 
   /// Larger batches of cache runs would save little time, and an interruption would lose more.
   private static let mostSharedCacheRuns = 16
@@ -49,7 +49,8 @@ package struct RunScheduler: Sendable {
     if request.isComparison { worker.memory = MemoryBudget(gigabytes: memory.gigabytes - request.resultGigabytes) }
     let tasks = try request.tasks(jobs: jobs, budget: worker.memory)
     let label = request.count > 1 ? "\(title), \(request.count) runs" : title
-    let progress = ProgressLine(title: label, tasks: tasks.count, isQuiet: isQuiet)
+    let part = isQuiet ? 0...1 : steps.begin(work(of: request).seconds)
+    let progress = ProgressLine(title: label, tasks: tasks.count, part: part, isQuiet: isQuiet)
     let outcomes = ReplicationPool.map(count: tasks.count, jobs: jobs) { [request, worker] index in
       Result { () -> [Replication] in
         // The first run of `simrun run` begins in any case, because it leaves partial results.
