@@ -17,7 +17,7 @@ struct IncidentTests {
   /// 600 viewers arrive for a match within a minute, and the gateway admits one a second.
   private static let gate = """
     { "name": "gate", "fidelity": "fast", "start": "20:00", "duration": "5min", "warmup": "30s",
-      "catalog": { "titles": 10, "manifest": "none", "rungs": ["1Mbps"] },
+      "catalog": { "titles": 10, "lengths": [{ "share": 1, "mean": "30min" }], "manifest": "none", "rungs": ["1Mbps"] },
       "viewers": { "memberships": 1, "sessions_per_day": 1, "access": [{ "share": 1, "rate": "50Mbps" }],
         "services": { "search_share": 0, "payment_share": 0, "resume_write_interval": "1d" } },
       "live": [{ "name": "match", "start": "20:00", "length": "1h", "segment": "4s", "latency": "20s",
@@ -56,7 +56,7 @@ struct IncidentTests {
     #expect(answer.contains("Cause capacity") && answer.contains("normal again at 21:"), "\(answer)")
     let first = try #require(answer.firstMatch(of: #/With .*?\. /#)).0
     #expect(first.split(separator: " ").count <= 40)
-    let times = try scratch.rows("o/played/timeseries.csv").compactMap { $0["time_s"].flatMap(Double.init) }
+    let times = try scratch.rows("o/played/timeseries.csv").compactMap { $0["t_s"].flatMap(Double.init) }
     #expect(try #require(times.max()) > Double(minutes) * 60)
 
     try simrun("run o/played/changed.json", into: "again")
@@ -156,10 +156,10 @@ struct IncidentTests {
 
   @Test("a stated price of 0 is not assumed, and the default candidates are if they decide an overload", .long)
   func slowTierAssumed() throws {
-    let six = "twin.json --set cdn.edge.sites=6 --set network.edge_link=400Mbps \(Self.ampleOrigin)"
+    let six = "twin.json --set cdn.edge.sites=6 --set network.edge_link=300Mbps \(Self.ampleOrigin)"
     let answer = try simrun(
       #"what-if \#(six) --set 'cdn.prices.owned={"peering":{"per_mbps":0}}' --outage edge-2:for=10min"#)
-    #expect(answer.contains("cdn.steering.candidates"), "\(answer)")
+    #expect(answer.contains("overloaded") && answer.contains("candidates"), "\(answer)")
     #expect(!answer.contains("delivery by own sites"))
   }
 

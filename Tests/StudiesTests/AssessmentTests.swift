@@ -43,7 +43,7 @@ struct AssessmentTests {
   }
 
   private func sentence(played today: [MetricRow], _ changed: [MetricRow], isAlike: Bool = true) -> String {
-    let sessions = [row(Metrics.people.arrived, 1e6), row(Metrics.people.lost, 0)]
+    let sessions = [row(Metrics.arrivals.sessions, 1e6), row(Metrics.people.arrived, 1e6), row(Metrics.people.lost, 0)]
     var answer = DifferenceAnswer("it", sides(run(100), run(100)))
     let runs = RunDifference(sides(run(0, sessions + today), run(0, sessions + changed)))
     var extent = PlayedDifference.Extent()
