@@ -8,7 +8,7 @@ struct BuildScriptTests {
 
   init() throws {
     scratch = try Scratch()
-    let tools = "bash sh env make sed grep cat mktemp rm tee sort"
+    let tools = "bash sh env make sed grep cat mktemp mkdir rm sleep tee sort"
     let setup = try Tool.shell(
       "mkdir bin && for tool in \(tools); do ln -s \"$(command -v $tool)\" bin/; done "
         + "&& cp -r '\(Tool.path("Makefile"))' '\(Tool.path("scripts"))' .", in: scratch.path)
@@ -102,7 +102,8 @@ struct BuildScriptTests {
     let total = "echo '✔ Test run with 1 test in 1 suite passed after 0.1 seconds.'"
     try install("swift", "echo \"✔ Test long=$SIMRUN_LONG_TESTS passed after 0.1 seconds.\"; \(total)")
     let ran = try call("make -s -o test-build \(target)")
-    #expect(ran.status == 0 && ran.output.contains("long=\(variable) passed"))
+    #expect(ran.status == 0 && ran.output.hasPrefix("✔ Test run with 1 test") && !ran.output.contains("long="))
+    #expect(try call("cat .build/test.log").output.contains("long=\(variable) passed"))
     try install("swift", "echo '➜ Test one() skipped.'; \(total)")
     let skipped = try call("make -s \(target)")
     #expect(skipped.status != 0 && skipped.errors.contains("no test ran"))

@@ -44,7 +44,7 @@ struct OpeningTests {
     #expect(page?.matches(of: #/<option data-curves/#).count == 4)
   }
 
-  @Test("viewers lost at a vendor have the interval of their sample, and the page says what to do")
+  @Test("live viewers who give up at a vendor have the interval of their sample, and the page says what to do")
   func lostAtVendor() throws {
     let scratch = try Scratch()
     let scenario = """
@@ -61,7 +61,7 @@ struct OpeningTests {
     let result = try scratch.shell("simrun final.json -o a")
     try #require(result.status == 0, "\(result.errors)")
     let page = try scratch.files("a")["report.html"]
-    let size = try #require(try lead(page).firstMatch(of: #/([\d,]+) viewers were lost \((?:\+-|±) (\d+) %\)/#))
+    let size = try #require(try lead(page).firstMatch(of: #/([\d,]+) viewers gave up \((?:\+-|±) (\d+) %\)/#))
     let played = number(size.1) / 100
     #expect(abs(number(size.2) - 196 / played.squareRoot()) < 1.5)
     #expect(page?.contains("Shorten the failover") == true)

@@ -25,7 +25,7 @@ struct FailureEffects {
     func size(_ failure: FailureOutcome) -> (Int, Double, Double, Double, Double) {
       let unserved = (failure.unserved?.traffic.observed ?? 0) * (failure.period.upperBound - failure.period.lowerBound)
       let kind = failure.isNoticed ? 2 : failure.lateTitles == nil ? 0 : 1
-      return (kind, failure.lost, unserved, failure.affected ?? 0, -failure.period.lowerBound)
+      return (kind, failure.lost + failure.returned, unserved, failure.affected ?? 0, -failure.period.lowerBound)
     }
     return failures.filter(\.hasEffect).sorted { size($0) > size($1) }
   }
@@ -54,7 +54,8 @@ struct FailureEffects {
       let changes = failure.changes.filter { limit == .max || $0.measure.concernsViewers == failure.isNoticed }
       let words = changes.prefix(limit == .max ? .max : 1).map(\.words).joined(separator: ", ")
       // Where nobody was lost, what got worse says more than how many it concerned.
-      if failure.isNoticed, failure.lost < 0.5, failure.unserved == nil, failure.lateTitles == nil, !words.isEmpty,
+      if failure.isNoticed, failure.lost + failure.returned < 0.5, failure.unserved == nil, failure.lateTitles == nil,
+        !words.isEmpty,
         !failure.effects.contains(where: \.measure.isCount)
       {
         return "At \(failure.start), \(failure.event): \(words)"

@@ -58,6 +58,8 @@ struct FailureOutcome {
   let effects: [Effect]
   /// The counts of lost viewers of all groups; empty if they do not show a loss.
   private let losses: [Effect]
+  /// The same for those who gave up at least once; empty unless viewers come back.
+  private let firstLosses: [Effect]
   /// The viewers who gave up but are not lost, beyond the usual ones, and the peaks of the recovery if there were any.
   let returned: Double
   private let recovery: [Effect]
@@ -100,7 +102,8 @@ struct FailureOutcome {
     // The results of earlier releases count people only where viewers come back.
     let losses = Self.beyondNoise(finalLosses.isEmpty ? attempts : finalLosses, besides: attempts)
     self.losses = losses
-    let gaveUp: Double = Self.beyondNoise(rowsOf([.firstLosses]), besides: attempts).reduce(0) { $0 + $1.excess }
+    firstLosses = Self.beyondNoise(rowsOf([.firstLosses]), besides: attempts)
+    let gaveUp: Double = firstLosses.reduce(0) { $0 + $1.excess }
     returned = max(0, losses.reduce(gaveUp) { $0 - $1.excess })
     recovery = returned > 0 ? rowsOf(FailureMeasure.ofRecovery) : []
     // Workers reach the viewers only through their titles, which are compared in every mode.
@@ -212,7 +215,16 @@ struct FailureOutcome {
       return text + (noun.isEmpty ? "" : " \(noun)\(text == "1" ? "" : "s")") + (text == "1" ? " was" : " were")
     }
     let comeback = returned >= 0.5 ? DisplayNumber.count(returned.rounded(toDigits: 3)) + " returned" : nil
-    if lost < 0.5, let comeback { return "viewers gave up, but \(comeback)" }
+    func interval(of counts: [Effect], at total: Double) -> String {
+      let percent = (100 * counts.reduce(0) { $0 + $1.halfWidth * $1.halfWidth }.squareRoot() / total).rounded()
+      return percent >= 1 ? " (+- \(DisplayNumber.count(percent)) %)" : ""
+    }
+    if lost < 0.5, comeback != nil {
+      let number = DisplayNumber.count(returned.rounded(toDigits: 3))
+      return
+        "\(number) viewer\(number == "1" ? "" : "s") gave up\(interval(of: firstLosses, at: returned)) but returned"
+        + (affected.map { ", and \(count($0)) affected" } ?? "")
+    }
     if losses.isEmpty, !effects.contains(where: \.measure.concernsViewers) {
       return "\(count(lost, "play")) lost to late publication"
     }
@@ -224,11 +236,8 @@ struct FailureOutcome {
     }
     if lost < 0.5, !positions.isEmpty { return positions.joined(separator: ", and ") }
     guard lost >= 0.5 else { return affected.map { "\(count($0, "viewer")) affected" } ?? "viewers noticed it" }
-    let halfWidth = losses.reduce(0) { $0 + $1.halfWidth * $1.halfWidth }.squareRoot()
-    let percent = (100 * halfWidth / lost).rounded()
-    let interval = percent >= 1 ? " (+- \(DisplayNumber.count(percent)) %)" : ""
     let rest = positions.isEmpty ? affected.map { ["\(count($0)) affected"] } ?? [] : positions
-    let people = "\(count(lost, "viewer")) lost\(interval)" + (comeback.map { ", \($0)" } ?? "")
+    let people = "\(count(lost, "viewer")) lost\(interval(of: losses, at: lost))" + (comeback.map { ", \($0)" } ?? "")
     return ([people] + rest).joined(separator: ", and ")
   }
 

@@ -73,7 +73,8 @@ struct BackEndScaleTests {
         "cdn.edge.sites=[\(sites)]", "viewers.memberships=4000",
         #"services={"gateway": {"servers": 8}, "history": {"growth": {"rows_per_member": 500}}}"#,
       ])
-    #expect(abs(results.value("back_end_scale") - 4.0 / 3) < 1e-9)
+    // Half of the sessions of every site call the back end.
+    #expect(results.value("back_end_scale") == 2)
     let started: Double = results.value("starts_served") / results.value("sessions")
     let stored: Double = results.value("rows") / 2e6
     #expect(abs(started - 1) < 0.07 && abs(stored - 1) < 0.07)

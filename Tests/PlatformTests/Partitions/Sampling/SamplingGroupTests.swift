@@ -32,7 +32,7 @@ struct SamplingGroupTests {
     #expect(try Set(leaders(#"cdn.providers=[{"name": "v"}]"#, "cdn.overflow={}")) == [0])
   }
 
-  @Test("\"auto\" plays more viewers around a link that may fill, and where the back end is called")
+  @Test("\"auto\" plays more viewers around a link that may fill, and no more for the back end")
   func automatic() throws {
     let ample = try rates()[0]
     let small = (0..<40).map { $0 < 5 ? #"{"share": 1, "link": "3Gbit/s"}"# : #"{"share": 50}"# }
@@ -41,7 +41,7 @@ struct SamplingGroupTests {
     #expect(Set(incident[..<5]).count == 1 && incident[0] < ample && Set(incident[5...]) == [ample], "\(incident)")
     // As many sessions in a whole evening; a short run plays more at every site, to reach its least number.
     let evening = try rates("services={}", "duration=4h", "viewers.sessions_per_day=1.667")
-    #expect(evening.count { $0 < evening.max() ?? 0 } == 8)
+    #expect(Set(evening).count == 1)
   }
 
   @Test("with two unlike groups and rates, the intervals contain the value with everyone played", .long)

@@ -107,7 +107,7 @@ struct BillLineTests {
     #expect(isClose(run.value("cost_per_month_ports"), 25) && run.value("investment") == 8_400)
     let sent = run.cdn.filter { $0.tier == "edge" }.map { Double($0.sentBytes) * 30 }
     #expect(abs(run.value("cost_per_month_peering") / ((sent[2] + sent[3]) / 1e9 * 0.01) - 1) < 1e-6)
-    #expect(abs(run.value("unpriced_bytes_per_month", entity: "delivery by a") / sent[1] - 1) < 1e-6)
+    #expect(!run.summary.contains { $0.metric == "unpriced_bytes_per_month" && $0.entity == "delivery by a" })
   }
 
   @Test("a percentile for each circuit is the sum of the sites' own")
@@ -125,8 +125,10 @@ struct BillLineTests {
       try TestPlatform.runWithBill(Self.day + settings).summary.filter { $0.metric == metric }.map(\.entity)
     }
     let vendor = [#"cdn.providers=[{"name": "v", "share": 0.5}]"#, #"cdn.regional={"count": 1, "disk": "9GB"}"#]
+    // A stated price of 0 is a price.
+    #expect(try entities("unpriced_bytes_per_month", Self.free + vendor) == ["delivery by provider v"])
     #expect(
-      try entities("unpriced_bytes_per_month", Self.free + vendor) == [
+      try entities("unpriced_bytes_per_month", ["cdn.prices.owned={}"] + vendor) == [
         "delivery by own sites", "delivery by provider v", "traffic between the tiers", "traffic from the origin",
       ])
     let contracts = ["cdn.providers[0].contracts=[{}]", "cdn.providers[0].contracts[0].per_mbps=1"]
