@@ -66,7 +66,7 @@ struct FailureOutcomeTests {
   func sumOfGroups(group: String) throws {
     let vendor = [#"cdn.providers=[{"name": "oak"}]"#, #"cdn.overflow={"above": 0.5}"#]
     let (run, effects) = try run(Self.neighbours + [Self.outage] + (group == "third-party" ? vendor : []))
-    let counts = Self.records("effects", of: run).filter { $0["metric"].hasPrefix("left_") }
+    let counts = Self.records("effects", of: run).filter { $0["metric"] == "left_for_good" }
     #expect(counts.contains { $0["group"] == group && $0["is_significant"] == "0" })
     let sum: Double = (counts.mean("observed") - counts.mean("expected")) * Double(counts.count)
     #expect(abs(try #require(effects.worst).lost - sum) < 0.01)
