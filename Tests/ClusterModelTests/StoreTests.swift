@@ -169,7 +169,7 @@ struct StoreTests {
   @Test("who has more to do than it can keeps its clients waiting for no longer than they bear")
   func overload() throws {
     // Three masters serve 600 commands a second.
-    var store = try store { $0.service = .milliseconds(5) }
+    var store = try store { ($0.service, $0.clientTimeout, $0.clientRetries) = (.milliseconds(5), .seconds(1), 3) }
     var load = Load()
     load.run(&store, perSecond: 300, until: .seconds(60))
     #expect(store.totals().failedCommands == 0)
@@ -177,7 +177,8 @@ struct StoreTests {
     load.run(&store, perSecond: 900, until: .seconds(120))
     let totals = store.totals()
     #expect(totals.failedCommands > 10_000 && totals.writes.lost == 0)
-    #expect(store.writeLatency.quantile(1) < 4.1)
+    // Four attempts, and backoffs of at most 20, 40 and 80 ms.
+    #expect(store.writeLatency.quantile(1) < 4.1 + 0.14)
     #expect(store.workedTimes.prefix(3).allSatisfy { $0 > .seconds(80) }, "\(store.workedTimes)")
   }
 
@@ -188,6 +189,68 @@ struct StoreTests {
       store.advance(through: .seconds(60))
       #expect(store.cluster.isMaster(4) && !store.cluster.isMaster(1))
     }
+  }
+
+  @Test("clients outlast a master that stalls for 8 s, unless they give up sooner")
+  func stalledMaster() throws {
+    for (retries, fails) in [(10, false), (0, true)] {
+      let stall = StoreOperation(at: .seconds(10), .freeze(.nodes([1]), frozenFor: .seconds(8)))
+      var store = try store([stall], timeoutMs: 15_000) { $0.clientRetries = retries }
+      var load = Load()
+      load.run(&store, perSecond: 100, until: .seconds(30))
+      // Without a retry, a third of the commands of the first 3 s fail.
+      #expect((fails ? 70...130 : 0...0).contains(store.totals().failedCommands))
+    }
+  }
+
+  @Test("a command for a dead master fails after about 4 s, as that of redis-py 8 does")
+  func deadMaster() throws {
+    var store = try store([StoreOperation(at: .seconds(1), .kill(.nodes([0, 1, 2]), downFor: nil))], timeoutMs: 60_000)
+    store.advance(through: .seconds(2))
+    for key in 0..<500 as Range<UInt64> {
+      store.submit(StoreCommand(token: key, instance: 0, key: key, isWrite: true), at: .seconds(2))
+    }
+    store.advance(through: .seconds(10))
+    var replies: [StoreReply] = []
+    store.takeReplies(into: &replies)
+    #expect(replies.count == 500 && !replies.contains(where: \.isServed))
+    // The ten backoffs have means of 0.63 s for the first six, and of 0.61, 0.80, 0.90 and 0.95 s.
+    #expect(abs(replies.reduce(0) { $0 + $1.at.seconds - 2 } / 500 - 3.91) < 0.1)
+    #expect(store.totals().clients.refreshes <= 7)
+  }
+
+  @Test(
+    "after a master and its replica stop, the returned replica serves only if it is forced or always valid",
+    arguments: [
+      (HandoverMode.handshake, 10 as Int64, false), (.force, 10, true), (.takeover, 10, true), (.handshake, 0, true),
+    ], [1, 4])
+  func forcedFailover(setting: (mode: HandoverMode, factor: Int64, recovers: Bool), node: Int) throws {
+    var store = try store([
+      StoreOperation(at: .seconds(10), .kill(.nodes([1]), downFor: nil)),
+      StoreOperation(at: .seconds(10), .kill(.nodes([4]), downFor: .seconds(10))),
+      StoreOperation(at: .seconds(40), .handOver(.nodes([node]), mode: setting.mode)),
+    ]) { $0.cluster.replicaValidityFactor = setting.factor }
+    store.advance(through: .seconds(60))
+    #expect(store.cluster.isMaster(4) == setting.recovers && (store.openOutage == nil) == setting.recovers)
+    guard setting.factor > 0 else { return }
+    let reasons = store.notes.filter { $0.kind == .failoverFailed }.map(\.reason)
+    #expect(reasons == (setting.recovers ? [] : [#"the master of node 4 is down, which needs "mode": "force""#]))
+  }
+
+  @Test(
+    "a failover that does nothing says why",
+    arguments: [
+      ([4], 1, HandoverMode.handshake, "node 1 has no running replica"), ([4], 4, .force, "node 4 is not running"),
+      ([0, 1], 4, .force, "no majority"),
+    ])
+  func idleFailover(killed: [Int], node: Int, mode: HandoverMode, reason: String) throws {
+    var store = try store([
+      StoreOperation(at: .seconds(10), .kill(.nodes(killed), downFor: nil)),
+      StoreOperation(at: .seconds(30), .handOver(.nodes([node]), mode: mode)),
+    ])
+    store.advance(through: .seconds(60))
+    let reasons = store.notes.filter { $0.kind == .failoverFailed }.map(\.reason)
+    #expect(reasons.count == 1 && reasons.allSatisfy { $0.hasPrefix(reason) }, "\(reasons)")
   }
 
   @Test("a minority that keeps its clients loses what they wrote, and says so")

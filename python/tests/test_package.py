@@ -65,6 +65,15 @@ def test_a_run_gives_the_tables_of_its_folder() -> None:
     assert evening.page.is_file()
 
 
+def test_a_preset_keeps_its_parameters_in_a_comparison() -> None:
+    players = ["media3", "media3:buffer=30s,refill_below=15s"]
+    changes = {"duration": "7min", "viewers.memberships": 1000, "viewers.premiere": None}
+    comparison = simrun.compare(simrun.example("smoke"), {"player.abr": players}, changes=changes, replications=2)
+    ranking = comparison.table("ranking")
+    assert sorted(ranking["player.abr"]) == players
+    assert set(ranking["ranked_by"]) == {"player.mos"}
+
+
 def test_a_run_leaves_the_tables_of_others_alone() -> None:
     scenario = simrun.example("smoke")
     bola, throughput = (simrun.run(scenario, {"player.abr": rule}, until="6min") for rule in ("bola", "throughput"))

@@ -76,23 +76,35 @@ public struct ClientRequest: BitwiseCopyable, Sendable, Equatable {
 /// A client that asks the node its map names, follows MOVED, ASK and TRYAGAIN, and backs off when the cluster is down.
 ///
 /// The rules are those of redis-py's cluster client: at most 16 tries a request, MOVED patches one slot of the map and
-/// every fifth one fetches it whole, ASK holds for one command, TRYAGAIN waits 50 ms from the eighth try on; a node that
-/// does not answer, and a cluster that is down (after 250 ms), make it fetch the map and attempt again, three times.
+/// every fifth one fetches it whole, ASK holds for one command, TRYAGAIN waits 50 ms from the eighth try on. A node that
+/// does not answer, and a cluster that is down (after 250 ms), make it fetch the map and retry after an exponential backoff.
+/// The defaults are those of version 8.2 (`redis/_defaults.py`).
 public struct SlotMapClient: Sendable {
   /// What became of its requests.
   public private(set) var counts = ClientCounts()
   /// How long an answer is waited for.
-  public var answerTimeout = SimDuration.milliseconds(1000)
+  public var answerTimeout = SlotMapClient.defaultTimeout
+  /// Attempts after the first one.
+  package var retries = SlotMapClient.defaultRetries
   /// Nodes that the client's own network does not reach.
   public var unreachable: Set<Int> = []
   private var owners: [Int16]
   private var movedSinceRefresh = 0
+  /// Whether a node has not answered since the last refresh, and from when on that may cause the next one.
+  private var isRefreshRequested = false
+  private var nextRefresh = SimTime.zero
   private var random: RandomStream
 
+  package static let defaultTimeout = SimDuration.seconds(5)
+  package static let defaultRetries = 10
+  /// How long a dead process takes to refuse a connection.
+  static let refusalTime = SimDuration.milliseconds(1)
   /// Tries of one attempt.
   private static let tries = 16
-  /// Attempts after the first one.
-  private static let repeats = 3
+  /// `ExponentialWithJitterBackoff`: a random share of the base, doubled with each failure, up to the cap.
+  private static let backoff = (baseSeconds: 0.01, capSeconds: 1.0)
+  /// `topology_refresh_min_interval`, which does not apply to CLUSTERDOWN.
+  private static let refreshInterval = SimDuration.seconds(1)
 
   /// A client that has just fetched the map.
   public init(_ cluster: borrowing Cluster, stream: RandomStream) {
@@ -114,6 +126,7 @@ public struct SlotMapClient: Sendable {
   /// Fetches the map from some node that answers; without one the old map stays.
   public mutating func refresh(from cluster: borrowing Cluster) {
     counts.refreshes += 1
+    isRefreshRequested = false
     let first = random.below(cluster.nodeCount)
     for offset in 0..<cluster.nodeCount {
       let node = (first + offset) % cluster.nodeCount
@@ -128,6 +141,18 @@ public struct SlotMapClient: Sendable {
     let owner = owners[Int(request.slot)]
     request.target = owner < 0 ? Int32(random.below(cluster.nodeCount)) : Int32(owner)
     request.isAsking = false
+  }
+
+  /// Chooses the node for a new command or a retry, after the refresh that an unanswered attempt has asked for.
+  mutating func beginAttempt(_ request: inout ClientRequest, _ cluster: borrowing Cluster, at time: SimTime) {
+    refreshIfDue(from: cluster, at: time)
+    choose(&request, cluster)
+  }
+
+  private mutating func refreshIfDue(from cluster: borrowing Cluster, at time: SimTime) {
+    guard isRefreshRequested, time >= nextRefresh else { return }
+    nextRefresh = time + Self.refreshInterval
+    refresh(from: cluster)
   }
 
   /// What the client does with a node's answer.
@@ -159,6 +184,7 @@ public struct SlotMapClient: Sendable {
       return redirected(&request, after: Int(request.redirections) >= Self.tries / 2 ? .milliseconds(50) : .zero)
     case .clusterDown, .readsOnly, .slotNotServed:
       counts.clusterDown += 1
+      refresh(from: cluster)
       return backOff(&request, cluster, after: .milliseconds(250))
     case .crossSlot:
       counts.failed += 1
@@ -169,15 +195,18 @@ public struct SlotMapClient: Sendable {
   /// What the client does when a node does not answer: a dead process refuses at once, a frozen one, and one behind a
   /// cut, keep it waiting.
   public mutating func noAnswer(_ request: inout ClientRequest, _ cluster: borrowing Cluster) -> ClientStep {
-    counts.unanswered += 1
     let isRefused = cluster.isDead(Int(request.target)) && !unreachable.contains(Int(request.target))
-    return backOff(&request, cluster, after: isRefused ? .milliseconds(1) : answerTimeout)
+    return unanswered(&request, cluster, at: cluster.now, after: isRefused ? Self.refusalTime : answerTimeout)
   }
 
-  /// What the client does when a node that holds its request has not answered in time.
-  mutating func gaveUpWaiting(_ request: inout ClientRequest, _ cluster: borrowing Cluster) -> ClientStep {
+  /// What the client does about a refused connection or a timeout, which it notices `delay` after a time.
+  mutating func unanswered(
+    _ request: inout ClientRequest, _ cluster: borrowing Cluster, at time: SimTime, after delay: SimDuration = .zero
+  ) -> ClientStep {
     counts.unanswered += 1
-    return backOff(&request, cluster, after: .zero)
+    isRefreshRequested = true
+    refreshIfDue(from: cluster, at: time)
+    return backOff(&request, cluster, after: delay)
   }
 
   private mutating func redirected(_ request: inout ClientRequest, after pause: SimDuration) -> ClientStep {
@@ -192,15 +221,15 @@ public struct SlotMapClient: Sendable {
   private mutating func backOff(
     _ request: inout ClientRequest, _ cluster: borrowing Cluster, after pause: SimDuration
   ) -> ClientStep {
-    refresh(from: cluster)
     request.failedAttempts += 1
     request.redirections = 0
-    guard Int(request.failedAttempts) <= Self.repeats else {
+    guard Int(request.failedAttempts) <= retries else {
       counts.failed += 1
       return .failed
     }
     choose(&request, cluster)
-    return .again(after: pause)
+    let longest = Double(sign: .plus, exponent: Int(request.failedAttempts), significand: Self.backoff.baseSeconds)
+    return .again(after: pause + .seconds(min(Self.backoff.capSeconds, random.uniform() * longest)))
   }
 
   /// Tries to get a request served now, as far as that goes without a pause.

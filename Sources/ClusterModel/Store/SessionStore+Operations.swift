@@ -1,4 +1,4 @@
-// What happens to a store: faults, partitions, restarts. Reshards are in +Reshard.
+// What happens to a store: faults, partitions, restarts. Reshards are in +Reshard, and manual failovers in +Failover.
 
 import SimEngine
 import TextFormats
@@ -45,14 +45,12 @@ extension SessionStore {
       let members = (0..<cluster.nodeCount).filter { cluster.isRunning($0) }
       let order = members.filter { !cluster.isMaster($0) } + members.filter { cluster.isMaster($0) }
       roll(RollingRestart(nodes: order, downFor: downFor, every: every, handsOver: handsOver))
-    case .handOver(let targets, let mode):
-      // A replica is told itself, as CLUSTER FAILOVER is.
-      for node in nodes(targets) where !handOver(node, mode) { _ = takesOver(node, mode) }
+    case .handOver(let targets, let mode): failOver(targets, mode)
     }
   }
 
   /// The nodes that something happens to: masters are drawn among those that serve slots now.
-  private mutating func nodes(_ targets: StoreOperation.Targets) -> [Int] {
+  mutating func nodes(_ targets: StoreOperation.Targets) -> [Int] {
     switch targets {
     case .nodes(let nodes): return nodes.filter { $0 < cluster.nodeCount }
     case .masters(let count):
@@ -89,14 +87,12 @@ extension SessionStore {
 
   // MARK: Restarts
 
-  private mutating func handOver(_ master: Int, _ mode: HandoverMode) -> Bool {
-    guard cluster.isRunning(master), cluster.isMaster(master) else { return false }
-    let heir = (0..<cluster.nodeCount).first { cluster.isRunning($0) && cluster.masterOf($0) == master }
-    return heir.map { takesOver($0, mode) } ?? false
-  }
-
-  private mutating func takesOver(_ replica: Int, _ mode: HandoverMode) -> Bool {
-    do throws(CommandError) { try cluster.failOver(replica, mode: mode) } catch { return false }
+  /// Whether a running master has begun to hand over to a replica.
+  private mutating func handOver(_ master: Int) -> Bool {
+    guard cluster.isRunning(master), cluster.isMaster(master), let heir = runningReplica(of: master) else {
+      return false
+    }
+    do throws(CommandError) { try cluster.failOver(heir) } catch { return false }
     return true
   }
 
@@ -104,7 +100,7 @@ extension SessionStore {
     var restart = restart
     guard restart.next < restart.nodes.count else { return }
     let node = restart.nodes[restart.next]
-    if restart.handsOver, !restart.hasHandedOver, handOver(node, .handshake) {
+    if restart.handsOver, !restart.hasHandedOver, handOver(node) {
       // Two seconds are enough for a handover; the node is restarted then, whatever came of it.
       restart.hasHandedOver = true
       agenda.add(.roll(restart), at: now + .seconds(2))

@@ -59,7 +59,7 @@ public struct SessionStore: ~Copyable {
   var busyUntil: [SimTime]
   private var worked: [SimDuration]
   /// Commands in the sockets of nodes that stand still, in the order in which they came.
-  private var held: [[UInt32]]
+  private var held: [ArraySlice<UInt32>]
   private var heldCount = 0
   private let service: SimDuration
   private let busyTime: SimDuration
@@ -67,6 +67,7 @@ public struct SessionStore: ~Copyable {
 
   var agenda = StoreAgenda()
   var reshards: [Reshard] = []
+  var requestedFailovers: [RequestedFailover] = []
   var operationStream: RandomStream
   var measures: StoreMeasures
   /// The end of the run: a quiet stretch is not skipped beyond it.
@@ -97,14 +98,16 @@ public struct SessionStore: ~Copyable {
     self.horizon = horizon
     var clients: [SlotMapClient] = []
     for instance in 0..<settings.instances {
-      clients.append(SlotMapClient(cluster, stream: RandomStream(key.child(UInt64(instance) + 1))))
+      var client = SlotMapClient(cluster, stream: RandomStream(key.child(UInt64(instance) + 1)))
+      (client.answerTimeout, client.retries) = (settings.clientTimeout, settings.clientRetries)
+      clients.append(client)
     }
     self.clients = clients
     let room = sized.nodes + sized.spareNodes
     self.cluster = cluster
     busyUntil = [SimTime](repeating: .zero, count: room)
     worked = [SimDuration](repeating: .zero, count: room)
-    held = [[UInt32]](repeating: [], count: room)
+    held = [ArraySlice<UInt32>](repeating: [], count: room)
     restingWrites = [Int64](repeating: 0, count: room)
     service = settings.service
     busyTime = settings.service.scaled(by: 1 / settings.loadShare)
@@ -198,7 +201,7 @@ public struct SessionStore: ~Copyable {
     let slot = HashSlot(resumeKey: command.key).index
     var request = ClientRequest(
       slot: slot, key: Int(command.key >> 14 % UInt64(keysPerSlot)), isWrite: command.isWrite)
-    clients[Int(command.instance)].choose(&request, cluster)
+    clients[Int(command.instance)].beginAttempt(&request, cluster, at: time)
     let entry = PendingCommand(token: command.token, instance: command.instance, request: request, sentAt: time)
     let place = pending.insert(entry)
     queue.schedule(place, at: time + settings.clientLatency)
@@ -209,6 +212,9 @@ public struct SessionStore: ~Copyable {
     var arrival = time
     switch pending[place].stage {
     case .travelling: break
+    case .backingOff:
+      clients[Int(pending[place].instance)].beginAttempt(&pending[place].request, cluster, at: time)
+      pending[place].stage = .travelling
     case .paused(let since):
       arrival = since
       pending[place].stage = .travelling
@@ -220,8 +226,11 @@ public struct SessionStore: ~Copyable {
     let node = Int(pending[place].request.target)
     let isWrite = pending[place].request.isWrite
     guard clients[client].reaches(node, of: cluster) else {
-      if cluster.isFrozen(node), !clients[client].unreachable.contains(node) { return hold(place, at: node, time) }
-      let step = clients[client].noAnswer(&pending[place].request, cluster)
+      if clients[client].unreachable.contains(node) { return awaitTimeout(place, from: time) }
+      if cluster.isFrozen(node) { return hold(place, at: node, time) }
+      guard cluster.isDead(node) else { return awaitTimeout(place, from: time) }
+      let step = clients[client].unanswered(
+        &pending[place].request, cluster, at: time, after: SlotMapClient.refusalTime)
       return follow(step, place, answeredAt: time + settings.clientLatency)
     }
     if isWrite, cluster.holdsWrites(node) {
@@ -233,13 +242,10 @@ public struct SessionStore: ~Copyable {
     let start = max(time, busyUntil[node])
     busyUntil[node] = start + busyTime
     worked[node] += busyTime
-    let timeout = clients[client].answerTimeout
-    if start + service - time > timeout {
+    if start + service - time > clients[client].answerTimeout {
       // The node will do it, but nobody hears of that any more.
       if restsUntil == .zero { _ = cluster.serveUntold(pending[place].request, at: node) }
-      pending[place].stage = .overdue
-      queue.schedule(place, at: time + timeout)
-      return
+      return awaitTimeout(place, from: time)
     }
     var answeredAt = start + service + settings.clientLatency
     let answer: Redirection
@@ -269,8 +275,17 @@ public struct SessionStore: ~Copyable {
     switch step {
     case .served: finish(place, at: answeredAt, isServed: true)
     case .failed: finish(place, at: answeredAt, isServed: false)
-    case .again(let pause): queue.schedule(place, at: answeredAt + pause + settings.clientLatency)
+    case .again(let pause):
+      // Unlike a redirection, a retry goes where the map points after its backoff.
+      if pending[place].request.redirections == 0 { pending[place].stage = .backingOff }
+      queue.schedule(place, at: answeredAt + pause + settings.clientLatency)
     }
+  }
+
+  /// No answer will reach the client in time.
+  private mutating func awaitTimeout(_ place: UInt32, from time: SimTime) {
+    pending[place].stage = .overdue
+    queue.schedule(place, at: time + clients[Int(pending[place].instance)].answerTimeout)
   }
 
   // MARK: Nodes that stand still
@@ -287,7 +302,8 @@ public struct SessionStore: ~Copyable {
   /// The client of a waiting command asks elsewhere.
   private mutating func giveUpWaiting(_ place: UInt32, since: SimTime, at time: SimTime) {
     let node = Int(pending[place].request.target)
-    held[node].removeAll { $0 == place }
+    // The oldest times out first, unless several came at once.
+    if held[node].first == place { held[node].removeFirst() } else { held[node].removeAll { $0 == place } }
     heldCount -= 1
     goesElsewhere(place, at: time)
   }
@@ -295,7 +311,7 @@ public struct SessionStore: ~Copyable {
   private mutating func goesElsewhere(_ place: UInt32, at time: SimTime) {
     pending[place].stage = .travelling
     let client = Int(pending[place].instance)
-    let step = clients[client].gaveUpWaiting(&pending[place].request, cluster)
+    let step = clients[client].unanswered(&pending[place].request, cluster, at: time)
     follow(step, place, answeredAt: time)
   }
 
@@ -379,6 +395,7 @@ public struct SessionStore: ~Copyable {
     var (changesCoverage, endsMigration) = (cluster.mayChangeCoverage, false)
     for event in cluster.events {
       measures.read(event)
+      if !requestedFailovers.isEmpty { followFailovers(event) }
       if event.kind == .electionWon, let master = event.subject { followElection(of: event.node, over: master) }
       changesCoverage = changesCoverage || event.kind.mayChangeCoverage
       if event.kind == .reshardFinished || event.kind == .reshardStopped { endsMigration = true }
@@ -408,13 +425,15 @@ private struct PendingCommand: BitwiseCopyable {
 /// Where a command is.
 private enum CommandStage: BitwiseCopyable {
   case travelling
+  /// Waiting for its retry.
+  case backingOff
   /// In the socket of a node that stands still.
   case held(since: SimTime)
   /// A write at a master that has paused its writes.
   case paused(since: SimTime)
   /// Done at the master, which waits for its replicas' word.
   case confirming(WriteIdentity, since: SimTime)
-  /// Behind more commands than the node gets through before the client gives up.
+  /// Sent to a node that is cut off, or that has more commands than it gets through before the client times out.
   case overdue
 }
 

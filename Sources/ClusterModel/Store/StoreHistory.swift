@@ -8,12 +8,15 @@ package struct ClusterNote: Sendable {
     case suspicionWithdrawn = "suspicion-withdrawn"
     /// A reshard goes on after it was stopped.
     case reshardResumed = "reshard-resumed"
+    /// A manual failover was refused, or ended without a promotion.
+    case failoverFailed = "failover-failed"
   }
 
   package let time: SimTime
   package let node: Int
   package let kind: Kind
   package let subject: Int?
+  package var reason = ""
 }
 
 /// Who served the slots and what clients met, at a finer resolution than that of the time series.

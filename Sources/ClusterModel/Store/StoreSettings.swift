@@ -10,6 +10,9 @@ public struct StoreSettings: Sendable {
   public var instances = 8
   /// One way between a client and a node.
   public var clientLatency = SimDuration.microseconds(250)
+  /// How long a client waits for an answer, and how often it then retries.
+  package var clientTimeout = SlotMapClient.defaultTimeout
+  package var clientRetries = SlotMapClient.defaultRetries
   /// How long a node works on one command; commands of one node wait for each other.
   public var service = SimDuration.microseconds(20)
   /// Share of the whole load that the store is given: nodes are as busy as with all of it.

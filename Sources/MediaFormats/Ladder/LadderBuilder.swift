@@ -25,6 +25,7 @@ struct LadderBuilder {
   /// The tags of the audio tracks that are played, in any language.
   private(set) var playedLanguages: [LanguageTag] = []
   var firstMissing: String? { reader.firstMissing }
+  var liveHints: LiveHints { loader.liveHints ?? presentation.liveHints }
 
   init(_ presentation: Presentation, manifest path: String, audio: AudioPreference, languages: [String]) {
     preference = audio

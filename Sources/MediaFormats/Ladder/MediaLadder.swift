@@ -89,6 +89,7 @@ public struct MediaLadder: Sendable {
   package let notes: [String]
   /// Where the sizes come from, as one line.
   package let sizeNote: String
+  package let liveHints: LiveHints
 
   /// Whether every size is that of a file.
   package var isMeasured: Bool { representations.allSatisfy { $0.segments.allSatisfy { $0.source == .file } } }
@@ -164,6 +165,7 @@ public struct MediaLadder: Sendable {
       notes.append("no audio in '\(language)', so the default track is played; the manifest \(offer)")
     }
     format = presentation.format
+    liveHints = builder.liveHints
     representations =
       try Self.joined(periods.map(\.video), starts: starts, source: path, notes: &notes)
       + Self.joined(periods.map(\.audio), starts: starts, source: path, notes: &notes)

@@ -24,6 +24,7 @@ struct DASHManifest {
     }
     presentation.timeShiftDepth = hint("timeShiftBufferDepth")
     presentation.longestSegment = hint("maxSubsegmentDuration") ?? hint("maxSegmentDuration")
+    presentation.liveHints = LiveHints(mpd: root)
     let base = Self.base(root, "")
     var start: RationalTime? = .zero
     let periods = root.all("Period")

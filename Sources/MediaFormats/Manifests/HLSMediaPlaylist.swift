@@ -25,6 +25,7 @@ public struct HLSMediaPlaylist: Sendable {
   var isIFramesOnly = false
   /// The time of the first segment by the first EXT-X-PROGRAM-DATE-TIME, in seconds since 1970.
   var programDate: Double?
+  var liveHints = LiveHints()
 
   /// True if the playlist still grows.
   var isLive: Bool { !isEnded && playlistType != "VOD" }
@@ -107,7 +108,7 @@ public struct HLSMediaPlaylist: Sendable {
         map = ResourceRange(url: uri, range: part)
       case "EXT-X-STREAM-INF", "EXT-X-MEDIA":
         throw line.error("\(name) belongs to a master playlist, not to one with segments")
-      default: break
+      default: playlist.liveHints.read(tag: name, value, line)
       }
     }
 
@@ -150,6 +151,8 @@ public struct HLSMediaPlaylist: Sendable {
       guard hasTarget else {
         throw InputError(InputPlace(source: source, line: 1, column: 1), "EXT-X-TARGETDURATION is missing")
       }
+      var playlist = playlist
+      playlist.liveHints.isLive = playlist.isLive
       return playlist
     }
 

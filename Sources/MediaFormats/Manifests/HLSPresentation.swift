@@ -20,6 +20,7 @@ enum HLSPresentation {
   static func media(_ playlist: HLSMediaPlaylist, source: String) -> Presentation {
     var presentation = Presentation(format: .hls)
     presentation.isLive = playlist.isLive
+    presentation.liveHints = playlist.liveHints
     presentation.duration = playlist.segments.last.flatMap { $0.start.adding($0.duration) }
     var track = PresentationTrack(kind: .metadata)
     var representation = Representation(id: source.split(separator: "/").last.map(String.init) ?? source, bandwidth: 0)

@@ -35,6 +35,8 @@ public struct Presentation: Sendable {
   var timeShiftDepth: RationalTime?
   /// Duration of the longest segment, where the manifest says so.
   var longestSegment: RationalTime?
+  /// In HLS, those of a master playlist stay empty, because its media playlists have them.
+  var liveHints = LiveHints()
 
   /// Length of a title of which the manifest gives none.
   static let assumedLength = RationalTime(seconds: 600)

@@ -8,6 +8,8 @@ struct SegmentLoader {
   private var indexes: [ResourceRange: [Segment]] = [:]
   private var budget = SegmentBudget()
   private(set) var foundLivePlaylist = false
+  /// Those of the first media playlist that was read.
+  private(set) var liveHints: LiveHints?
 
   init(_ presentation: Presentation, manifest path: String) {
     folder = LocalResources(manifest: path)
@@ -40,6 +42,7 @@ struct SegmentLoader {
       let playlist = try HLSMediaPlaylist(lines: lines, source: path)
       representation.take(playlist.segments.map { $0.relocated(below: url) }, of: playlist)
       if playlist.isLive { foundLivePlaylist = true }
+      liveHints = liveHints ?? playlist.liveHints
     }
     try budget.spend(representation.segments.count, at: representation.place ?? InputPlace(source: path))
   }

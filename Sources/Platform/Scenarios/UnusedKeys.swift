@@ -21,6 +21,8 @@ package struct UnusedKeys {
         ["migration", "bandwidth", "pipeline", "key_bytes"], in: "cluster", "no event scales the cluster",
         if: cluster.reshardTimes(after: scenario.start).isEmpty)
       add(["cluster.pipeline"], "an atomic migration sends no MIGRATE", if: cluster.migration == .atomic)
+      add(["cluster.replica_validity_factor"], "there are no replicas", if: cluster.replicas == 0)
+      add(["cluster.replica_validity_factor"], "the cluster has no events", if: cluster.events.isEmpty)
       add(["cluster.persistence"], "no event restarts a node", if: !cluster.restartsNodes)
     }
     if scenario.kind == .cluster {
@@ -251,7 +253,7 @@ package struct UnusedKeys {
   }
 
   private mutating func addLive() {
-    let readsPlaylists = scenario.player.models.map { $0.abr == .hlsJs }
+    let players = scenario.player.models
     add(["cdn.edge.live", "viewers.live_weight"], "nobody watches a live channel", if: !hasLiveViewers)
     add(["cdn.edge.live.coalescing"], "cdn.edge.coalescing is off", if: !scenario.cdn.edge.cache.coalesces)
     add(
@@ -271,12 +273,13 @@ package struct UnusedKeys {
         ["column", "channel", "time_zone"], in: key + ".audience", "the audience has no table",
         if: !channel.audience.hasTable)
       add(["stay", "kick_off"], in: key + ".audience", "the audience has no curve", if: !hasCurve)
+      let readsPlaylists = players.map { $0.readsPlaylists(on: channel.streamProtocol.format) }
       add(
-        ["parts"], in: key, "only hls.js requests parts, at low latency",
+        ["parts"], in: key, "only HLS players request parts, at low latency",
         if: !channel.isLowLatency || !readsPlaylists.contains(true))
       add(["chunk"], in: key, "the channel delivers whole segments", if: !channel.isLowLatency)
       add(
-        ["clock_error", "manifest_update", "too_early"], in: key, "hls.js goes by its playlists, not by the clock",
+        ["clock_error", "manifest_update", "too_early"], in: key, "HLS players go by their playlists, not by the clock",
         if: !readsPlaylists.contains(false))
     }
   }
@@ -287,6 +290,9 @@ package struct UnusedKeys {
       ["catalog.complexity_cv"], "listed and packaged titles have their own rates", if: !scenario.catalog.listed.isEmpty
     )
     add(["player.abr"], "player.mix replaces it", if: !scenario.player.mix.isEmpty)
+    let stated = scenario.player.models.map(\.parameters)
+    add(["player.buffer"], "every player states its own", if: stated.allSatisfy { $0.buffer != nil })
+    add(["player.startup_buffer"], "every player states its own", if: stated.allSatisfy { $0.startupBuffer != nil })
     add(["player.inference"], "no player has a learned ABR algorithm", if: !isLearned)
     add(["request_timeout", "request_retries"], in: "player", "no site or vendor fails", if: !hasDowntime)
     add(["viewers.services"], "there are no 'services'", if: scenario.services == nil)

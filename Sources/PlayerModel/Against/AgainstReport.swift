@@ -39,12 +39,18 @@ public struct AgainstReport: Sendable {
       throw InputError(InputPlace(source: "--profile"), "only the platform profile is compared with real players")
     }
     try Self.check(log, title, isLive: options.live != nil)
+    let title = options.allowedPart(of: title)
+    if let request = log.requests.first(where: { $0.quality >= title.bitratesKbps.count }) {
+      throw InputError(
+        InputPlace(source: log.source, path: "segment \(request.segment + 1)"),
+        "rung \(request.quality) is above the max_rate of --abr")
+    }
     var options = options
     let replay: DecisionReplay
     if let told = log.stream, let live = options.live?.filled(from: told, of: log) {
       options.live = live
       let stream = try live.stream(of: title)
-      let settings = options.playerSettings(for: title).following(stream, target: live.target)
+      let settings = live.player(options.playerSettings(for: title), on: stream, of: title)
       replay = LiveSizes(title, stream).withViews(stream, audioKbps: options.audioKbps) { title, _ in
         DecisionReplay(log, settings: settings, title: title.view, chunksPerSegment: stream.chunksPerSegment)
       }
@@ -101,7 +107,7 @@ public struct AgainstReport: Sendable {
     func meanKbps(_ qualities: [Int]) -> Double {
       qualities.reduce(0) { $0 + title.bitratesKbps[$1] } / Double(max(1, qualities.count))
     }
-    var fields = [replay.abr.rawValue, "\(replay.decisions.count)", "\(replay.rightCount)"]
+    var fields = [replay.label, "\(replay.decisions.count)", "\(replay.rightCount)"]
     guard let session else { return fields + Array(repeating: "", count: columns.count - fields.count) }
     let simulated = session.log.summary
     let playback = log.playback(segmentSeconds: log.stream?.segmentSeconds ?? title.segmentMs / 1000)

@@ -32,6 +32,7 @@ public struct DecisionReplay: Sendable {
 
   /// The preset.
   public var abr: AbrName { settings.abr }
+  var label: String { settings.label }
 
   private let log: PlayerLog
   private let settings: PlayerSettings
@@ -54,7 +55,7 @@ public struct DecisionReplay: Sendable {
     rule = SessionRule(
       settings.abr, bufferMs: settings.usableCapacity(segmentDuration: title.segmentDuration).milliseconds,
       ladder: title.ladder, options: settings.options)
-    estimator = settings.estimator.makeEstimator()
+    estimator = settings.makeEstimator()
     for index in log.requests.indices { take(index, title) }
   }
 

@@ -6,8 +6,9 @@ internal import SimEngine
 ///
 /// A transfer counts from its request to the end of parsing, less the wait for the first byte, of which no more than the
 /// average wait is taken off. After a request was given up, an estimate that is still too high for the next quality is
-/// forgotten, and that quality's bitrate is believed until the next sample. 29 bytes.
+/// forgotten, and that quality's bitrate is believed until the next sample. 37 bytes.
 public struct HlsJsThroughput: BitwiseCopyable, Sendable {
+  private let raiseShare: Double
   private var fast = CorrectedAverage<Float>()
   private var slow = CorrectedAverage<Float>()
   private var wait = CorrectedAverage<Float>()
@@ -16,7 +17,9 @@ public struct HlsJsThroughput: BitwiseCopyable, Sendable {
   private var hasParsed = false
 
   /// An estimator without samples.
-  public init() {}
+  public init() { self.init(raiseShare: HlsJs.raiseShare) }
+
+  init(raiseShare: Double) { self.raiseShare = raiseShare }
 
   /// Takes in a transfer that ended.
   mutating func record(_ sample: TransferSample) {
@@ -27,8 +30,8 @@ public struct HlsJsThroughput: BitwiseCopyable, Sendable {
       return
     }
     if sample.bytes > 0 { record(sample, parsingMs: 0) } else { recordWait(sample.waitMs) }
-    if (throughputKbps ?? 0) * HlsJs.raiseShare > nextKbps {
-      self = HlsJsThroughput()
+    if (throughputKbps ?? 0) * raiseShare > nextKbps {
+      self = HlsJsThroughput(raiseShare: raiseShare)
       assumedKbps = Float(nextKbps)
       hasParsed = true
     }

@@ -109,6 +109,8 @@ extension PlayTitle {
       notes.append(
         "\(other.id) has different segment boundaries from \(lowest.id), whose segments are used for all rungs")
     }
+    liveHints = ladder.liveHints
+    if liveHints.isLive { liveFormat = ladder.format == .hls ? .hls : .dash }
     ratesIncludeAudio = ladder.format == .hls
     if ladder.format == .hls { variants = zip(representations, bitrates).map(Variant.init) }
     firstVariantKbps = ladder.firstVariant.map { bitrates[$0] }

@@ -34,16 +34,21 @@ extension PlayTitle {
       default: (0, 0, 0, bitratesKbps[quality])
       }
     }
-    let order = variants.indices.sortedOutOfLine { rank($0) < rank($1) }
+    return keeping(variants.indices.sortedOutOfLine { rank($0) < rank($1) })
+  }
+
+  /// The title with some of its qualities, in the given order.
+  func keeping(_ order: [Int]) -> PlayTitle {
+    let count = bitratesKbps.count
     func reordered<Value>(_ values: [Value]) -> [Value] {
-      values.count == order.count ? order.map { values[$0] } : values
+      values.count == count ? order.map { values[$0] } : values
     }
     var title = self
     title.bitratesKbps = reordered(bitratesKbps)
     title.variants = reordered(variants)
     title.variantAudioKbps = reordered(variantAudioKbps)
     title.pixels = reordered(pixels)
-    title.sizesBits = (0..<segmentCount).flatMap { row in order.map { sizesBits[row * order.count + $0] } }
+    title.sizesBits = (0..<segmentCount).flatMap { row in order.map { sizesBits[row * count + $0] } }
     return title
   }
 }

@@ -1,5 +1,6 @@
 // A title with the real size of every segment, as a file described it.
 
+internal import MediaFormats
 public import SimEngine
 
 /// A title on demand: a ladder and a table of segment sizes.
@@ -28,6 +29,9 @@ public struct PlayTitle: Sendable {
   var firstVariantKbps: Double?
   /// Whether `bitratesKbps` include the audio, as the variants of HLS do.
   var ratesIncludeAudio = false
+  /// What its manifest tells live players, and the protocol of a manifest that is live itself.
+  var liveHints = LiveHints()
+  var liveFormat: CMCD.Format?
   /// What a user should know about how the file was read, one line each.
   package var notes: [String] = []
 

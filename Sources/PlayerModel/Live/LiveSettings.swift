@@ -30,6 +30,8 @@ public struct LiveSettings: Sendable, Equatable {
   public var target: SimDuration
   /// How new segments are found.
   public var discovery: SegmentDiscovery
+  /// The protocol that the stream states; `nil` where it is left to the player.
+  package var format: CMCD.Format?
   /// From the moment at which the place of the first picture is chosen to the first request.
   public var joinLead = SimDuration.zero
   /// How old a playlist may be that the player gets; caches keep it for so long, and then ask for the next one.
@@ -52,6 +54,9 @@ public struct LiveSettings: Sendable, Equatable {
     self.target = target
     self.discovery = discovery
   }
+
+  /// Whether the player finds new segments in playlists, and not by its clock.
+  package var readsPlaylists: Bool { discovery == .playlist || discovery == .blockingPlaylist }
 
   /// When a player that has looked for something since `now` finds it, which is there from a later time on.
   func look(from now: SimTime, finds ready: SimTime) -> SimTime {

@@ -1,9 +1,10 @@
 // What `simrun play --live` says of the stream and of the viewer.
 
+internal import MediaFormats
 internal import SimEngine
 internal import TextFormats
 
-/// Options of a live session; what is `nil` follows from title, target and player.
+/// Options of a live session; what is `nil` follows from the manifest, the target and the player.
 public struct LiveOptions: Sendable, Equatable {
   /// `--target`: distance to the live edge, in seconds.
   public var targetSeconds: Double?
@@ -30,10 +31,13 @@ public struct LiveOptions: Sendable, Equatable {
   /// Playing time of a chunk unless told otherwise, in seconds.
   public static let standardChunk = 0.5
 
+  /// Segments that the time-shift window has beyond the delay.
+  private static let spareSegments = 3.0
+
   /// The stream that a title makes for a player.
   ///
   /// A player that reads or fetches whole segments needs three of them between itself and the live edge (RFC 8216bis asks for
-  /// as much); a target below that is one of low latency.
+  /// as much); a `--target` below that is one of low latency. The delay of a manifest never selects chunks.
   /// - Throws: `InputError` naming the option that cannot be followed.
   func stream(of title: PlayTitle) throws(InputError) -> LiveStream {
     func check(_ holds: Bool, _ option: String, _ message: String) throws(InputError) {
@@ -47,8 +51,11 @@ public struct LiveOptions: Sendable, Equatable {
       try check(
         targetSeconds >= 0.1 && targetSeconds <= 3600, "--target", "\(targetSeconds) s is not a valid target latency")
     }
-    let isLowLatency = isLowLatency ?? (targetSeconds.map { $0 < 3 * segment } ?? false)
-    let chunk = isLowLatency ? chunkSeconds ?? min(row < 1 ? row : Self.standardChunk, segment) : segment
+    let hints = title.liveHints
+    let isLowLatency = isLowLatency ?? (hints.hasChunks || targetSeconds.map { $0 < 3 * segment } ?? false)
+    let ownChunk =
+      hints.hasChunks ? Self.chunk(of: hints, segment: segment) : min(row < 1 ? row : Self.standardChunk, segment)
+    let chunk = isLowLatency ? chunkSeconds ?? ownChunk : segment
     let (segmentTime, chunkTime) = (SimDuration.seconds(segment), SimDuration.seconds(chunk))
     try check(
       chunk >= 0.01 && chunk <= segment && segmentTime.nanoseconds % chunkTime.nanoseconds == 0, "--chunk",
@@ -56,17 +63,54 @@ public struct LiveOptions: Sendable, Equatable {
     try check(
       duration.seconds > 0 && duration.seconds <= 86_400, "--duration",
       "the duration must be positive and at most a day")
-    let onAir = onAirSeconds ?? Self.standardOnAir
+    let delay = delaySeconds(hints, isLowLatency: chunk < segment)
+    let reach = (delay ?? 0) + Self.spareSegments * segment
+    // The stream of a manifest is old enough for the manifest's own delay.
+    let isTooYoung = targetSeconds == nil && delay != nil && reach > Self.standardOnAir
+    let onAir = onAirSeconds ?? Self.standardOnAir + (isTooYoung ? (reach / segment).rounded(.up) * segment : 0)
     try check(onAir >= 0 && onAir < 1e9, "--on-air", "\(onAir) s is not a valid stream age")
-    if let targetSeconds, targetSeconds > onAir {
+    if let delay, delay > onAir {
       throw InputError(
-        InputPlace(source: "--target"),
-        "a latency of \(targetSeconds) s is impossible on a stream that is \(onAir) s old",
-        suggestion: "--on-air \(Int(targetSeconds.rounded(.up)) + 60)s")
+        InputPlace(source: targetSeconds == nil ? title.source : "--target"),
+        "a latency of \(delay) s is impossible on a stream that is \(onAir) s old",
+        suggestion: "--on-air \(Int(delay.rounded(.up)) + 60)s")
     }
-    let window = max(60, (joinsBehindSeconds ?? 0).isFinite ? (joinsBehindSeconds ?? 0) + 10 * segment : onAir + 60)
+    let shifted = (joinsBehindSeconds ?? 0).isFinite ? (joinsBehindSeconds ?? 0) + 10 * segment : onAir + 60
+    let window = max(60, shifted, reach)
     return LiveStream(
       begins: .zero - .seconds(onAir), segmentDuration: segmentTime, chunkDuration: chunkTime, window: .seconds(window))
+  }
+
+  /// The chunk duration nearest to the manifest's that divides a segment evenly.
+  private static func chunk(of hints: LiveHints, segment: Double) -> Double {
+    let stated = hints.partSeconds ?? hints.earlySeconds.map { segment - $0 }
+    let wanted = stated.flatMap { $0 > 0 && $0 < segment ? $0 : nil } ?? standardChunk
+    let whole = SimDuration.seconds(segment).nanoseconds
+    let chunks = (2...Int64(segment * 100)).filter { whole % $0 == 0 }.map { Double(whole / $0) / 1e9 }
+    return chunks.min { abs($0 - wanted) < abs($1 - wanted) } ?? segment
+  }
+
+  /// The distance to the live edge: `--target`, or else the manifest's; `nil` leaves it to the player.
+  private func delaySeconds(_ hints: LiveHints, isLowLatency: Bool) -> Double? {
+    targetSeconds ?? (isLowLatency ? hints.partDelaySeconds : nil) ?? hints.delaySeconds
+  }
+
+  /// A player that follows the stream of a title, with the protocol and the delay of its manifest.
+  func player(_ settings: PlayerSettings, on stream: LiveStream, of title: PlayTitle) -> PlayerSettings {
+    settings.following(
+      stream, format: title.liveFormat.flatMap { settings.abr.plays($0) ? $0 : nil },
+      target: delaySeconds(title.liveHints, isLowLatency: stream.isLowLatency).map { .seconds($0) })
+  }
+
+  /// Warns of what the session cannot take from the manifest.
+  func warnOfManifest(of title: PlayTitle, player: AbrName) {
+    for fault in title.liveHints.faults where targetSeconds == nil {
+      InputWarnings.post(fault.place, "\(fault.message), so it is ignored", suggestion: "--target sets the delay")
+    }
+    guard let format = title.liveFormat, !player.plays(format) else { return }
+    let (stated, own) = format == .hls ? ("HLS", "DASH") : ("DASH", "HLS")
+    InputWarnings.post(
+      InputPlace(source: title.source), "\(player.rawValue) cannot play \(stated), so the stream is played as \(own)")
   }
 
   /// The same options, and where they say nothing what a log tells.
@@ -88,6 +132,4 @@ public struct LiveOptions: Sendable, Equatable {
     guard let joinsBehindSeconds else { return .edge }
     return joinsBehindSeconds.isFinite ? .back(.seconds(joinsBehindSeconds)) : .beginning
   }
-
-  var target: SimDuration? { targetSeconds.map { .seconds($0) } }
 }

@@ -3,7 +3,7 @@
 internal import SimEngine
 public import TextFormats
 
-/// A bitrate rule as it is named on a command line: `bola`, `fixed:q=3`, `neural:model=abr.onnx,precision=w8a8`.
+/// A bitrate rule as it is named on a command line: `bola`, `fixed:q=3`, `shaka:buffer=30s`, `neural:model=abr.onnx,precision=w8a8`.
 public struct AbrSpecification: Sendable, Equatable {
   /// The rule.
   public var name: AbrName
@@ -13,11 +13,13 @@ public struct AbrSpecification: Sendable, Equatable {
   public var learned: SharedBitrateModel?
   /// The precision that it runs at; empty for other rules.
   public var precision = ""
+  /// Those of a preset.
+  package var parameters = PlayerParameters()
 
   /// A rule by name.
   public init(_ name: AbrName) { self.name = name }
 
-  /// Reads `NAME`, `fixed:q=K` or `neural:model=FILE[,precision=w8a8]`; the network of the last is loaded.
+  /// Reads `NAME`, `PRESET:NAME=VALUE,...`, `fixed:q=K` or `neural:model=FILE[,precision=w8a8]`; the network of the last is loaded.
   /// - Throws: `InputError` with the nearest name; what loading a network throws.
   public init(parsing text: String, source: String = "--abr") throws {
     try self.init(parsing: text, at: InputPlace(source: source))
@@ -45,7 +47,7 @@ public struct AbrSpecification: Sendable, Equatable {
       return
     }
     guard name == .fixed else {
-      guard parts.count == 1 else { throw InputError(place, "'\(name.rawValue)' takes no parameters") }
+      if parts.count > 1 { self.parameters = try PlayerParameters(parsing: parts[1], of: name, at: place) }
       return
     }
     guard parameters.count == 1, parameters[0].hasPrefix("q=") else {
@@ -57,6 +59,9 @@ public struct AbrSpecification: Sendable, Equatable {
     }
     fixedQuality = quality
   }
+
+  /// The name, with the parameters of a preset.
+  package var label: String { parameters.label(of: name) }
 
   /// What is wrong with the rule for a ladder of so many qualities, if anything is.
   public func objection(toQualities count: Int) -> String? {
@@ -192,6 +197,16 @@ public struct PlayOptions: Sendable, Equatable {
     func isUsable(_ value: Double, from low: Double, to high: Double) -> Bool { value >= low && value <= high }
     if let message = abr.objection(toQualities: title.bitratesKbps.count) { require(false, "--abr", message) }
     abr.warnOfUnusedRungs(among: title.bitratesKbps.count, at: InputPlace(source: "--abr"))
+    if !abr.parameters.isEmpty {
+      require(profile == .platform, "--abr", "only the platform profile takes the parameters of a preset")
+      let isBufferValid = isUsable(bufferSeconds ?? 0, from: 0, to: 1e6)
+      if isBufferValid, let message = playerSettings(for: title).contradictionOfParameters {
+        require(false, "--abr", message)
+      }
+      if bufferSeconds != nil, abr.parameters.buffer != nil {
+        InputWarnings.post(InputPlace(source: "--buffer"), "has no effect, because --abr states a buffer")
+      }
+    }
     let segmentSeconds = live == nil ? title.segmentMs / 1000 : live?.segmentSeconds ?? 1
     if let bufferSeconds {
       require(
@@ -238,7 +253,8 @@ public struct PlayOptions: Sendable, Equatable {
     if let audioKbps {
       require(isUsable(audioKbps, from: 0, to: 1e5), "--audio", "\(audioKbps) kbit/s is not a valid audio bit rate")
     }
-    if live != nil {
+    if let live {
+      live.warnOfManifest(of: title, player: abr.name)
       require(profile == .platform, "--profile", "only the platform profile follows live streams")
       require(seek == nil, "--seek", "use --join to time-shift a live stream")
       require(movieSeconds == nil, "--movie-length", "a live stream has no length; that of the session is --duration")

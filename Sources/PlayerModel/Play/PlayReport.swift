@@ -31,7 +31,7 @@ public struct PlayReport: Sendable {
   /// - Throws: `InputError` naming every option that the profile cannot follow.
   public init(title: PlayTitle, network: RecordedNetwork, options: PlayOptions) throws(InputError) {
     try options.check(title: title)
-    let title = title.ordered(for: options.abr.name)
+    let title = options.allowedPart(of: title.ordered(for: options.abr.name))
     switch options.profile {
     case .sabre:
       let (result, log) = SabreProfile.play(

@@ -42,7 +42,7 @@ extension PlayedSession {
 
   /// Follows a stream.
   init(stream: LiveStream, live options: LiveOptions, title: PlayTitle, trace: NetworkTrace, _ play: PlayOptions) {
-    let settings = play.playerSettings(for: title).following(stream, target: options.target)
+    let settings = options.player(play.playerSettings(for: title), on: stream, of: title)
     let sizes = LiveSizes(title, stream)
     self = sizes.withViews(stream, audioKbps: play.audioKbps) { title, chunkSizes in
       var session = LiveSession(
@@ -51,7 +51,7 @@ extension PlayedSession {
       let (player, follower, log) = session.run()
       let samples = session.latencies
       return PlayedSession(
-        abr: play.abr.name, qoe: SessionQoE(folding: log, lowestKbps: sizes.segments.lowestKbps),
+        abr: settings.label, qoe: SessionQoE(folding: log, lowestKbps: sizes.segments.lowestKbps),
         requests: session.requests.map(\.request), receivedBytes: player.statistics.receivedBytes,
         end: .zero + options.duration,
         live: LivePlaces(

@@ -5,8 +5,8 @@ internal import TextFormats
 
 /// A session that the simulator's own player has played over a recorded network.
 struct PlayedSession {
-  /// The rule or product.
-  let abr: AbrName
+  /// The algorithm or preset, with its parameters.
+  let abr: String
   /// The figures of what the viewer saw.
   let qoe: SessionQoE
   /// Every request.
@@ -32,7 +32,7 @@ struct PlayedSession {
     let settings = options.playerSettings(for: title)
     let segments = options.movieSeconds.map(title.segmentCount(reaching:))
     let network = options.network(trace)
-    abr = options.abr.name
+    abr = settings.label
     live = nil
     let seen: P1203Session
     (qoe, requests, requestsBeforeSeek, receivedBytes, end, events, levels, seen) = title.withView(
@@ -58,7 +58,7 @@ struct PlayedSession {
 
   /// A session that has been played.
   init(
-    abr: AbrName, qoe: SessionQoE, requests: [TraceRequest], receivedBytes: Int64, end: SimTime, live: LivePlaces?,
+    abr: String, qoe: SessionQoE, requests: [TraceRequest], receivedBytes: Int64, end: SimTime, live: LivePlaces?,
     events: [SessionRecord], levels: [PlayedTimeline.Level]
   ) {
     self.abr = abr
@@ -92,7 +92,7 @@ struct PlayedSession {
   /// The session as a log of its requests.
   var log: PlayerLog {
     PlayerLog(
-      source: abr.rawValue,
+      source: abr,
       requests: zip(requests, outcomes).map { request, outcome in
         PlayerLog.Request(
           segment: request.segment, quality: request.quality, bytes: request.receivedBytes,
@@ -111,7 +111,7 @@ extension PlayOptions {
 
   /// The player that these options describe, in the simulator's own semantics.
   func playerSettings(for title: PlayTitle) -> PlayerSettings {
-    var settings = PlayerSettings.standard(for: abr.name).startingWith(firstVariantKbps: title.firstVariantKbps)
+    var settings = PlayerSettings.standard(for: abr.name)
     apply(to: &settings.options)
     if let seconds = bufferSeconds {
       settings.bufferCapacity = .seconds(seconds)
@@ -122,7 +122,17 @@ extension PlayOptions {
     case .sliding(let windows): settings.estimator = .recent(.mean, window: windows[0])
     case nil: break
     }
-    return settings
+    settings.apply(abr.parameters)
+    return settings.startingWith(firstVariantKbps: title.firstVariantKbps)
+  }
+
+  /// The renditions of a title that the player's `max_rate` allows; warns if that is all of them.
+  func allowedPart(of title: PlayTitle) -> PlayTitle {
+    guard abr.parameters.maxRateKbps != nil else { return title }
+    let settings = playerSettings(for: title)
+    let count = title.withView(audioKbps: audioKbps) { settings.allowedQualities(of: $0.ladder) }
+    if count == title.bitratesKbps.count { InputWarnings.post(InputPlace(source: "--abr"), settings.idleMaxRate) }
+    return title.keeping(Array(0..<count))
   }
 }
 
@@ -149,7 +159,7 @@ extension PlayedSession {
     func count(_ outcome: PlayerLog.Outcome) -> String { "\(outcomes.count { $0 == outcome })" }
     let number = NumberText.shortest
     return [
-      abr.rawValue, "\(qualities.count)", "\(requests.count)", count(.abandoned), count(.replaced), number(startup),
+      abr, "\(qualities.count)", "\(requests.count)", count(.abandoned), count(.replaced), number(startup),
       number(qoe.playTime.seconds), number(qoe.stallTime.seconds), number(qoe.rebufferRatio), "\(qoe.stallCount)",
       number(qoe.seekTime.seconds), number(qoe.meanBitrateKbps), "\(qoe.switches)", "\(receivedBytes)",
       number(end.seconds), number(qoe.score(.linear)), number(qoe.score(.logarithmic)), number(qoe.score(.hd)),

@@ -89,6 +89,8 @@ public struct PlayerSettings: Sendable, Equatable {
   public var watchedLevel = SimDuration.seconds(10)
   /// Timeout and retries of a request that gets no response.
   package var retries = RequestRetries()
+  /// The stated parameters of a preset, which `apply` has worked into the other settings.
+  package internal(set) var parameters = PlayerParameters()
   /// How the player keeps its place in a live stream; `nil` for a title on demand.
   public internal(set) var live: LiveSettings?
   /// An upper bound on `bufferCapacity`, set by the deprecated `liveLatency`.
@@ -102,6 +104,18 @@ public struct PlayerSettings: Sendable, Equatable {
   /// A low-latency player cannot buffer what does not exist yet, which is what caps its rule.
   public func usableCapacity(segmentDuration: SimDuration) -> SimDuration {
     max(segmentDuration * 2, min(bufferCapacity, live?.target ?? capacityLimit))
+  }
+
+  /// The highest level that playback may wait for, because the buffer is sure to reach it.
+  func highestThreshold(segmentDuration: SimDuration) -> SimDuration {
+    let capacity = usableCapacity(segmentDuration: segmentDuration)
+    return takesAnyRoom && parameters.startupBuffer != nil ? capacity : capacity - segmentDuration
+  }
+
+  /// An estimator without samples.
+  func makeEstimator() -> ThroughputEstimator {
+    guard let factor = parameters.safetyFactor, estimator == .hlsJs else { return estimator.makeEstimator() }
+    return .hlsJs(HlsJsThroughput(raiseShare: HlsJs.raiseShare(keeping: factor)))
   }
 
   /// Whether the estimate replaces `initialThroughputKbps` after this many bytes and this much transfer time.

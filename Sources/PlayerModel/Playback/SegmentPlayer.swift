@@ -56,6 +56,8 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   private var hasPart = false
   /// Whether the last segment ended a stall.
   private var hasJustResumed = false
+  /// Whether the buffer has been full since the last segment, for a player that then waits for its refill level.
+  private var isDraining = false
   private let firstQuality: Int8
   /// Total time from first to last byte of all transfers, in milliseconds.
   private var transferMs: Float = 0
@@ -73,15 +75,14 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   ) {
     firstQuality = Int8(remembered.map { min($0, title.ladder.top) } ?? -1)
     let capacity = settings.usableCapacity(segmentDuration: title.segmentDuration)
-    // A mark that the buffer cannot reach would never let the session play.
-    let highestMark = capacity - title.segmentDuration
+    let highestMark = settings.highestThreshold(segmentDuration: title.segmentDuration)
     let first = title.segment(at: offset)
     let border = title.start(ofSegment: first)
     buffer = PlaybackBuffer(
       at: time, offset: border, startThreshold: min(settings.startThreshold, highestMark),
       resumeThreshold: min(settings.resumeThreshold, highestMark))
     statistics = PlaybackStatistics(offset: border)
-    estimate = EstimatorState(settings.estimator.makeEstimator())
+    estimate = EstimatorState(settings.makeEstimator())
     rule = RuleState(
       SessionRule(settings.abr, bufferMs: capacity.milliseconds, ladder: title.ladder, options: settings.options))
     nextSegment = Int32(first)
@@ -140,6 +141,10 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   private mutating func waitForRoom(at now: SimTime, settings: PlayerSettings, title: TitleView) -> SimTime? {
     let capacity = settings.bufferTarget(quality: Int(quality), title: title)
     var excess = buffer.level(at: now) + title.duration(ofSegment: segment) - capacity
+    if let refillLevel = settings.parameters.refillBelow, excess > .zero || isDraining {
+      isDraining = true
+      excess = buffer.level(at: now) - refillLevel
+    }
     guard excess > .zero else { return nil }
     if settings.fullBufferInterval > .zero {
       excess = settings.fullBufferInterval * Int64((excess / settings.fullBufferInterval).rounded(.up))
@@ -316,6 +321,7 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
       statistics.replaced(quality: transfer.quality, end: end, segmentDuration: title.segmentDuration)
     }
     hasPart = false
+    isDraining = false
     hasJustResumed = if case .resumed = transition { true } else { false }
     nextSegment = Int32(transfer.segment + 1)
     if rule.learnsFromSegments {

@@ -43,6 +43,8 @@ enum HlsJs {
   static let keepShare = 0.95
   /// Share of the estimate that a higher quality needs (`abrBandWidthUpFactor`).
   static let raiseShare = 0.7
+  /// The same for a stated `abrBandWidthFactor`; a higher share for switching up than for staying would oscillate.
+  static func raiseShare(keeping keepShare: Double) -> Double { min(raiseShare, keepShare) }
   /// Buffered segments from which AVERAGE-BANDWIDTH replaces BANDWIDTH.
   static let segmentsForAverage = 2.0
   /// Longest stall that is accepted where none can be avoided, in milliseconds (`maxStarvationDelay`).

@@ -19,17 +19,39 @@ extension PlayerSettings {
     _ stream: LiveStream, target: SimDuration? = nil, playlistLife: SimDuration = .zero,
     manifestInterval: SimDuration = .seconds(60), refusesEarly: Bool = false
   ) -> PlayerSettings {
+    following(
+      stream, format: nil, target: target, playlistLife: playlistLife, manifestInterval: manifestInterval,
+      refusesEarly: refusesEarly)
+  }
+
+  /// The same for a stream that may state its protocol; on HLS every player reads playlists.
+  package func following(
+    _ stream: LiveStream, format: CMCD.Format?, target: SimDuration?, playlistLife: SimDuration = .zero,
+    manifestInterval: SimDuration = .seconds(60), refusesEarly: Bool = false
+  ) -> PlayerSettings {
     var settings = self
-    var live = abr == .hlsJs ? Self.byPlaylist(stream, target) : byClock(stream, target)
+    var live = readsPlaylists(on: format) ? Self.byPlaylist(stream, target) : Self.byClock(stream, target)
+    if stream.isLowLatency { addCatchUp(to: &live) }
+    live.format = format
     live.playlistLife = playlistLife
     live.manifestInterval = manifestInterval
-    live.asksInVain = refusesEarly && abr != .hlsJs
+    live.asksInVain = refusesEarly && !live.readsPlaylists
     settings.live = live
     settings.retries = retries.live(for: abr, isLowLatency: stream.isLowLatency)
     settings.options.live = live.delivery
     settings.options.liveTarget = live.target
+    // A new rendition needs its playlist, which the preset of hls.js counts already.
+    if live.readsPlaylists, abr != .hlsJs { settings.openingRequests += 1 }
+    // Media3 waits for at most half its target latency (`DefaultLoadControl.shouldStartPlayback`).
+    if abr == .media3, let level = parameters.startupBuffer { settings.startThreshold = min(level, live.target / 2) }
     return settings
   }
+
+  /// Whether the player reloads playlists on a live stream of a protocol; `nil` for a stream that states none.
+  package func readsPlaylists(on format: CMCD.Format?) -> Bool { format == .hls || abr == .hlsJs }
+
+  /// The protocol that the player reports; `nil` if neither the stream nor the player determines it.
+  package var format: CMCD.Format? { live?.format ?? abr.onlyFormat }
 
   /// This live player behind a cache that takes time to get manifests.
   package func fetchingManifests(_ fetch: ManifestFetch) -> PlayerSettings {
@@ -46,19 +68,21 @@ extension PlayerSettings {
         delivery: .segments, target: target ?? stream.segmentDuration * HlsJs.delaySegments, discovery: .playlist)
   }
 
-  private func byClock(_ stream: LiveStream, _ target: SimDuration?) -> LiveSettings {
+  private static func byClock(_ stream: LiveStream, _ target: SimDuration?) -> LiveSettings {
     var live = LiveSettings(
       delivery: stream.isLowLatency ? .chunks : .segments,
       target: target ?? stream.segmentDuration * DashJs.delaySegments,
       discovery: .clock(every: stream.isLowLatency ? .zero : DashJs.fullBufferInterval))
     live.joinLead = DashJs.joinLead
-    guard stream.isLowLatency else { return live }
+    return live
+  }
+
+  private func addCatchUp(to live: inout LiveSettings) {
     switch abr {
-    case .media3, .stagefright, .shaka: return live
+    case .hlsJs, .media3, .stagefright, .shaka: return
     case .lolPlus: live.catchUp = .curveWithBuffer(range: DashJs.catchUpRange)
     default: live.catchUp = .curve(range: DashJs.catchUpRange)
     }
     live.jumpsBeyond = DashJs.jumpsBeyond
-    return live
   }
 }

@@ -70,9 +70,11 @@ extension PlayerSettings {
 
   /// This player for a master playlist whose first variant has a bit rate, which hls.js takes as its first estimate.
   ///
+  /// A stated first estimate prevents that, whatever its value (controller/level-controller.ts).
+  ///
   /// - Parameter kbps: `nil` where there is no master playlist.
   package func startingWith(firstVariantKbps kbps: Double?) -> PlayerSettings {
-    guard abr == .hlsJs, let kbps else { return self }
+    guard abr == .hlsJs, parameters.firstEstimateKbps == nil, let kbps else { return self }
     var settings = self
     settings.initialThroughputKbps = max(initialThroughputKbps, min(kbps, HlsJs.mostInitialKbps))
     return settings

@@ -18,6 +18,8 @@ enum Shaka {
   static let initialKbps = 1600.0
   /// Share of the estimate that is used (`abr.bandwidthDowngradeTarget`).
   static let share = 0.95
+  /// The share below which `abr.bandwidthUpgradeTarget` leaves estimates for which no variant is chosen.
+  static let upgradeShare = 0.85
   /// Shortest time between two choices, in milliseconds (`abr.switchInterval`).
   static let switchIntervalMs: Float = 8000
 }

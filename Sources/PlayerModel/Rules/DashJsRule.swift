@@ -10,7 +10,7 @@ internal import SimEngine
 /// * SwitchHistoryRule: after a step down, for eight decisions not above the highest quality left in them.
 ///
 /// After a request was given up the quality may only fall for ten seconds. Whenever the quality changes, buffered segments
-/// are fetched again from the one on the screen on, if that one is lower. The numbers are those of `DashJs`. State: 40
+/// are fetched again from the one on the screen on, if that one is lower. The numbers are those of `DashJs`. State: 48
 /// bytes.
 ///
 /// On a live stream the throughput's rule speaks with an empty buffer too, and every look at the schedule while the next
@@ -33,6 +33,7 @@ public struct DashJsRule: AdaptationRule {
   /// Qualities before and after the latest decisions, a byte each, the latest lowest.
   private var before: UInt64 = 0
   private var after: UInt64 = 0
+  private let safetyFactor: Double
   private var sinceAbandonedMs = Float.infinity
   private var placeholderMs: Float = 0
   /// Buffer level at which BOLA takes over.
@@ -50,11 +51,12 @@ public struct DashJsRule: AdaptationRule {
   /// A rule before the first request.
   ///
   /// - Parameter live: how a live stream comes; `nil` for a title on demand.
-  public init(live: LiveDelivery? = nil) { self.init(live: live, target: nil) }
+  public init(live: LiveDelivery? = nil) { self.init(live: live, target: nil, safetyFactor: nil) }
 
   /// A rule for a live stream with a target latency.
-  init(live: LiveDelivery?, target: SimDuration?) {
+  init(live: LiveDelivery?, target: SimDuration?, safetyFactor: Double? = nil) {
     delivery = live
+    self.safetyFactor = safetyFactor ?? DashJs.safetyFactor
     bolaLevelMs = Float(min(DashJs.bolaLevelMs, target?.milliseconds ?? .infinity))
   }
 
@@ -75,7 +77,7 @@ public struct DashJsRule: AdaptationRule {
     var choice: Int?
     func cap(_ quality: Int) { choice = min(choice ?? quality, quality) }
     if mayRise, !isEmpty || delivery != nil {
-      let safe = ladder.highestQuality(atMostKbps: DashJs.safetyFactor * estimateKbps)
+      let safe = ladder.highestQuality(atMostKbps: safetyFactor * estimateKbps)
       cap(usesBola ? chooseByBuffer(context, safe: safe, last: last) : safe)
     }
     if exemptSegments == 0, !isLowLatency {

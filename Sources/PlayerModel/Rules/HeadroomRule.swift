@@ -7,7 +7,7 @@
 /// * kept: the last quality while `b <= keepShare * throughput`;
 /// * a rise needs `raiseBuffer` of media, a fall happens only below `fallBuffer`.
 ///
-/// `b` includes the audio. State: 8 bytes; the presets are shared.
+/// `b` includes the audio. State: 16 bytes; the presets are shared.
 public struct HeadroomRule: AdaptationRule {
   /// A player's numbers.
   public enum Preset: UInt8, BitwiseCopyable, Sendable, CaseIterable {
@@ -27,24 +27,31 @@ public struct HeadroomRule: AdaptationRule {
     var fallBufferMs: Double
   }
 
+  /// The share of the throughput that a new quality may use.
+  private let share: Double
   private let preset: Preset
   private var lastQuality: Int16 = -1
   /// Media from the playhead to the live edge, in milliseconds; infinite on demand.
   var liveEdgeMs = Float.infinity
 
   /// A rule with a player's numbers.
-  public init(_ preset: Preset) { self.preset = preset }
+  public init(_ preset: Preset) { self.init(preset, share: nil) }
+
+  init(_ preset: Preset, share: Double?) {
+    self.preset = preset
+    self.share = share ?? 0.7
+  }
 
   private func numbers(segmentMs: Double) -> Numbers {
     switch preset {
     case .media3:
       // AdaptiveTrackSelection.minDurationForQualityIncreaseUs: no buffer can reach beyond the live edge.
       Numbers(
-        keepShare: 0.7, raiseShare: 0.7, raiseBufferMs: min(10_000, 0.75 * (Double(liveEdgeMs) - segmentMs)),
+        keepShare: share, raiseShare: share, raiseBufferMs: min(10_000, 0.75 * (Double(liveEdgeMs) - segmentMs)),
         fallBufferMs: 25_000)
     case .stagefright:
       Numbers(
-        keepShare: 1, raiseShare: 0.7, raiseHeadroom: 1.2, raiseBufferMs: min(15_000, 1.75 * segmentMs),
+        keepShare: 1, raiseShare: share, raiseHeadroom: 1.2, raiseBufferMs: min(15_000, 1.75 * segmentMs),
         fallBufferMs: min(20_000, 2.25 * segmentMs))
     }
   }

@@ -4,13 +4,15 @@
 ///
 /// A quality passes if a share of the estimate carries its bitrate, a smaller share for qualities above the last one,
 /// and if its segment, after its playlist where that is not there yet, arrives while the buffer lasts. Where none passes,
-/// a stall of one segment, 4 s at most, is accepted. The numbers are those of `HlsJs`. State: 9 bytes.
+/// a stall of one segment, 4 s at most, is accepted. The numbers are those of `HlsJs`. State: 15 bytes.
 ///
 /// The bitrate is the declared average if two segments are buffered and no stall is accepted, and otherwise the peak.
 ///
 /// On a live stream it does not matter when the segment arrives. With parts the first rise fetches the segment on the screen
 /// again.
 public struct HlsJsRule: AdaptationRule {
+  /// The share of the estimate that keeps a quality.
+  private let keepShare: Double
   /// Qualities whose playlist is there, a bit each.
   private var playlists: UInt32 = 0
   /// The quality loaded last; -1 before the first segment.
@@ -22,7 +24,12 @@ public struct HlsJsRule: AdaptationRule {
   /// A rule before the first request.
   ///
   /// - Parameter live: how a live stream comes; `nil` for a title on demand.
-  public init(live: LiveDelivery? = nil) { delivery = live }
+  public init(live: LiveDelivery? = nil) { self.init(live: live, keepShare: nil) }
+
+  init(live: LiveDelivery?, keepShare: Double?) {
+    delivery = live
+    self.keepShare = keepShare ?? HlsJs.keepShare
+  }
 
   /// The next quality by the rule above.
   public func choose(_ context: DecisionContext) -> Decision {
@@ -36,10 +43,11 @@ public struct HlsJsRule: AdaptationRule {
   }
 
   private func highest(of ladder: LadderView, _ context: DecisionContext, withinMs: Double) -> Int? {
+    let raiseShare = HlsJs.raiseShare(keeping: keepShare)
     for quality in stride(from: ladder.top, through: 0, by: -1) {
       // The declared rate of a variant includes its audio.
       let kbps = ladder.bitrateKbps(quality) + ladder.audioKbps
-      let usableKbps = context.throughputKbps * (quality > Int(last) ? HlsJs.raiseShare : HlsJs.keepShare)
+      let usableKbps = context.throughputKbps * (quality > Int(last) ? raiseShare : keepShare)
       guard usableKbps >= kbps else { continue }
       if delivery != nil { return quality }
       let waits = playlists & 1 << UInt32(quality) == 0 ? 2.0 : 1.0

@@ -63,6 +63,14 @@ public enum AbrName: String, CaseIterable, Sendable, BitwiseCopyable {
     }
   }
 
+  /// Whether the player can play a stream of a protocol.
+  package func plays(_ format: CMCD.Format) -> Bool {
+    switch self {
+    case .dashJs, .lolPlus, .l2a: format != .hls
+    default: onlyFormat == nil || onlyFormat == format
+    }
+  }
+
   /// The rule or product of a name.
   ///
   /// A product is named with its version, `dash.js@5.1`; without one the newest is meant.
@@ -104,6 +112,8 @@ public struct RuleOptions: Sendable, Equatable {
   public var live: LiveDelivery?
   /// Target latency of a live stream; `nil` for a title on demand.
   package var liveTarget: SimDuration?
+  /// The share of the estimate that a preset uses; `nil` for its own.
+  var presetSafetyFactor: Double?
 
   /// The documented defaults.
   public init() {}
@@ -162,10 +172,12 @@ public enum SessionRule: AdaptationRule {
     case .robustMpc: self = .robustMpc(RobustMpcRule(ties: .last))
     case .robustMpcStrict: self = .robustMpc(RobustMpcRule(ties: .first))
     case .fixed: self = .fixed(FixedRule(quality: options.fixedQuality))
-    case .dashJs: self = .dashJs(DashJsRule(live: options.live, target: options.liveTarget))
-    case .hlsJs: self = .hlsJs(HlsJsRule(live: options.live))
-    case .shaka: self = .shaka(ShakaRule())
-    case .media3: self = .headroom(HeadroomRule(.media3))
+    case .dashJs:
+      self = .dashJs(
+        DashJsRule(live: options.live, target: options.liveTarget, safetyFactor: options.presetSafetyFactor))
+    case .hlsJs: self = .hlsJs(HlsJsRule(live: options.live, keepShare: options.presetSafetyFactor))
+    case .shaka: self = .shaka(ShakaRule(share: options.presetSafetyFactor))
+    case .media3: self = .headroom(HeadroomRule(.media3, share: options.presetSafetyFactor))
     case .stagefright: self = .headroom(HeadroomRule(.stagefright))
     case .bba2: self = .bba2(Bba2Rule())
     case .lolPlus: self = .lolPlus(LolPlusRule())

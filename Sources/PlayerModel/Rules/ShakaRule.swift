@@ -5,10 +5,12 @@
 /// The buffer plays no part in the choice, which is made as soon as there is an estimate and then once in eight seconds,
 /// while a segment loads too. The first choice cuts the running request whenever it differs, because a switch drops the
 /// prefetched segment (media/segment_prefetch.js). A later one does so here if its own segment would be there before the
-/// buffer is empty, or has fewer bytes than are left. The numbers are those of `Shaka`. State: 6 bytes.
+/// buffer is empty, or has fewer bytes than are left. The numbers are those of `Shaka`. State: 14 bytes.
 ///
 /// Its rates are the declared peaks: unlike 4.16, it takes BANDWIDTH from a master playlist (hls/hls_parser.js).
 public struct ShakaRule: AdaptationRule {
+  /// The share of the estimate that is used.
+  private let share: Double
   private var sinceChoiceMs = Float.infinity
   /// The quality chosen last; -1 before the first choice.
   private var current: Int8 = -1
@@ -16,13 +18,15 @@ public struct ShakaRule: AdaptationRule {
   private var hasMeasured = false
 
   /// A rule before the first request.
-  public init() {}
+  public init() { self.init(share: nil) }
+
+  init(share: Double?) { self.share = share ?? Shaka.share }
 
   /// The next quality by the rule above.
   public mutating func choose(_ context: DecisionContext) -> Decision {
     if sinceChoiceMs >= Shaka.switchIntervalMs {
       // Shaka chooses among variants, whose rates include the audio.
-      let budgetKbps = Shaka.share * context.throughputKbps - context.ladder.audioKbps
+      let budgetKbps = share * context.throughputKbps - context.ladder.audioKbps
       current = Int8(clamping: context.ladder.highestQuality(atMostKbps: budgetKbps))
       // What comes before the first measurement is no choice.
       if hasMeasured { sinceChoiceMs = 0 }
@@ -41,7 +45,7 @@ public struct ShakaRule: AdaptationRule {
     guard hasMeasured else { return firstChoice(progress) }
     let ladder = progress.ladder
     let kbps = progress.receivedBits / transferMs
-    let choice = ladder.highestQuality(atMostKbps: Shaka.share * kbps - ladder.audioKbps)
+    let choice = ladder.highestQuality(atMostKbps: share * kbps - ladder.audioKbps)
     let bits =
       progress.sizeBits * (ladder.bitrateKbps(choice) + ladder.audioKbps)
       / (ladder.bitrateKbps(progress.quality) + ladder.audioKbps)
@@ -60,7 +64,7 @@ public struct ShakaRule: AdaptationRule {
     if progress.firstByteMs > 0 { estimate.record(kbps: 0, transferMs: progress.firstByteMs, latencyMs: 0) }
     estimate.record(kbps: progress.receivedBits / transferMs, transferMs: transferMs, latencyMs: 0)
     guard let kbps = estimate.throughputKbps, progress.receivedBits < progress.sizeBits else { return nil }
-    let choice = progress.ladder.highestQuality(atMostKbps: Shaka.share * kbps - progress.ladder.audioKbps)
+    let choice = progress.ladder.highestQuality(atMostKbps: share * kbps - progress.ladder.audioKbps)
     return choice == progress.quality ? nil : choice
   }
 

@@ -18,7 +18,7 @@ enum PlayPage {
     to folder: OutputDirectory
   ) throws {
     let trace = trace(timeline, title: title, network: network.scaled(by: options.networkMultiplier))
-    let player = options.abr.name.rawValue
+    let player = options.abr.label
     let pictures = SessionPicture(trace)?.pictures(named: "session", subject: "The session") ?? []
     let page = ReportPage(
       title: "One session with \(player)", subtitle: "\(title.source) over \(network.source)",

@@ -80,7 +80,7 @@ enum CompareVerb {
     "rank-by", "M",
     "Ranking criterion: cost (per month), origin, quality, stalls or any metric; for a cluster-only scenario unavailability, "
       + "failures, losses, writes, reshard or gossip. By default the first that applies; settings of ingest or the services "
-      + "are ranked by their time to publish or their latency.")
+      + "are ranked by their time to publish or their latency, and those of players by quality.")
 
   static let planOption = Option.flag(
     PlacementPlan.option, "Write placement.csv, the coming night of hot-title placement, even for a large platform.")

@@ -14,7 +14,9 @@ enum PlayVerb {
       row with all figures.
 
       Profiles: platform is the simulator's own player; sabre and pensieve agree exactly with these reference \
-      simulators, quirks included. Player presets are named with their version, for example dash.js@5.1.
+      simulators, quirks included. Player presets are named with their version, for example dash.js@5.1, and \
+      take parameters, for example shaka:first_estimate=5Mbit/s,buffer=30s. docs/reference/players.md names the real \
+      setting behind each.
 
       A title file is JSON with three members: segment_duration_ms, bitrates_kbps (lowest first) and \
       segment_sizes_bits, one list per segment with one size per bit rate. scenarios/media/seven-rungs.json is one; a \
@@ -26,8 +28,9 @@ enum PlayVerb {
       whole session is played over the real player's network. docs/reference/players.md shows how to record such a \
       log in a browser.
 
-      With --live the title loops as a live stream. The viewer joins --target behind the live edge, and the table \
-      reports the latency. Targets below three segments use low-latency chunked delivery. docs/models/live.md \
+      With --live the title loops as a live stream. The viewer joins at the manifest's delay or --target behind the \
+      live edge, and the table reports the latency. A low-latency manifest, or a --target below three segments, selects \
+      chunked delivery. docs/models/live.md \
       explains what each player does.
       """,
     options: [
@@ -44,7 +47,8 @@ enum PlayVerb {
       .value(
         "abr", "A", standard: "bola",
         "ABR algorithm or player preset: \(AbrName.allCases.map(\.rawValue).joined(separator: ", ")); fixed:q=K; "
-          + "neural:model=FILE[,precision=w8a8]."),
+          + "neural:model=FILE[,precision=w8a8]; PRESET:NAME=VALUE,... with "
+          + "\(PlayerParameters.Name.allCases.map(\.rawValue).joined(separator: ", "))."),
       .choice(
         "profile", PlayOptions.Profile.allCases.map(\.rawValue), standard: PlayOptions.Profile.platform.rawValue,
         "Simulator semantics to follow."),
@@ -73,12 +77,16 @@ enum PlayVerb {
       .value("channels", "N", "Audio channels that the player prefers, for example 6 for 5.1; 2 by default."),
       .value("movie-length", "DURATION", "Length of the title; shorter tables repeat."),
       .flag("live", "Play the title as a live stream."),
-      .value("target", "DURATION", "Target live latency, for example 3s; the player's own by default."),
+      .value(
+        "target", "DURATION",
+        "Target live latency, for example 3s; by default the manifest's, or else the player's own."),
       .value("segment", "DURATION", "Live segment duration; by default chosen from the title and the target."),
-      .value("chunk", "DURATION", "Duration of a chunk, and of a row in a table of sizes; 500ms by default."),
+      .value(
+        "chunk", "DURATION",
+        "Duration of a chunk, and of a row in a table of sizes; by default the manifest's, or 500ms."),
       .choice(
         "delivery", ["segments", "chunks"],
-        "Deliver complete segments or low-latency chunks; by default chosen from the target."),
+        "Deliver complete segments or low-latency chunks; by default chosen from the manifest and --target."),
       .value("duration", "DURATION", "Length of a live session; 95s by default."),
       .value("on-air", "DURATION", "Age of the stream when the viewer joins; 61s by default."),
       .value("join", "DURATION", "Join this far behind the live edge, or at the 'beginning', and stay time-shifted."),

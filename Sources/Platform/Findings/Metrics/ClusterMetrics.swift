@@ -196,3 +196,13 @@ package struct NodeMetrics: MetricGroup {
     Double($0)
   }
 }
+
+/// The events `failover` that promoted nobody.
+package struct FailedFailoverMetrics: MetricGroup {
+  package typealias Subject = Int
+
+  package let count = Measure<Int>(
+    "cluster_failed_failovers", "manual failovers that did nothing, by their reason", better: .less, in: .eachSummary,
+    .namesParts, .line(.warning, "a failover event did nothing: {where}")
+  ) { Double($0) }
+}

@@ -46,8 +46,10 @@ package struct MetricTables: OptionSet, Hashable, Sendable {
   package static let eachSeries = MetricTables(rawValue: 8)
   /// summary.csv, a row a class of devices.
   package static let devices = MetricTables(rawValue: 16)
+  /// summary.csv, a row a player of the mix.
+  package static let players = MetricTables(rawValue: 32)
 
-  fileprivate static let each: [MetricTables] = [.summary, .series, .eachSummary, .eachSeries, .devices]
+  fileprivate static let each: [MetricTables] = [.summary, .series, .eachSummary, .eachSeries, .devices, .players]
 }
 
 /// How a metric is declared: all but its component, and how it is computed.

@@ -74,6 +74,7 @@ package enum Metrics {
   package static let searchIndex = MetricList("search", SearchIndexMetrics())
 
   package static let cluster = MetricList("cluster", ClusterMetrics())
+  package static let failedFailovers = MetricList("cluster", FailedFailoverMetrics())
   package static let nodes = MetricList("cluster", NodeMetrics())
   package static let ingest = MetricList("ingest", IngestMetrics())
   package static let publication = MetricList("ingest", PublicationMetrics())
@@ -100,7 +101,8 @@ package enum Metrics {
     gatewayLatency.all, gateway.all,
     relationalCalls.all,
     relationalLatency.all, relational.all, historyCalls.all, historyLatency.all, hints.all, history.all,
-    searchCalls.all, searchLatency.all, search.all, searchIndex.all, cluster.all, nodes.all, ingest.all,
+    searchCalls.all, searchLatency.all, search.all, searchIndex.all, cluster.all, failedFailovers.all, nodes.all,
+    ingest.all,
     publication.all, premiere.all, earlyPlays.all, engine.all, cacheRuns.all, visitLimits.all, viewerSample.all,
     samplingErrors.all, MonthPeakMetrics.all,
   ].flatMap { $0 }

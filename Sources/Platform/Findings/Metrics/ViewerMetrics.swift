@@ -23,7 +23,8 @@ package struct ViewerMetrics: MetricGroup {
     "sessions_before_release", "sessions that arrived before their title's release"
   ) { Double($0.totals.arrivedEarly) }
   package let leftAtStartup = Measure<SiteSpan>(
-    "left_at_startup", "sessions abandoned before video start", better: .less, in: [.summary, .series], .comparison,
+    "left_at_startup", "sessions abandoned before video start", better: .less, in: [.summary, .series, .players],
+    .comparison,
     .line(.lostViewers, "{} before video start"), .chart(.abandonment, as: "before video start"), .samplingError
   ) { Double($0.totals.lostAtStartup) }
   package let startFailures = Measure<SiteSpan>(
@@ -37,11 +38,12 @@ package struct ViewerMetrics: MetricGroup {
     better: .less, .comparison, .line(.neverPlayed, "{} exits before video start"), .samplingError
   ) { Double($0.totals.lostAtStartup - $0.totals.startFailures) / Double($0.totals.starts + $0.totals.lostAtStartup) }
   package let leftInStall = Measure<SiteSpan>(
-    "left_in_stall", "sessions abandoned while rebuffering", better: .less, in: [.summary, .series], .comparison,
+    "left_in_stall", "sessions abandoned while rebuffering", better: .less, in: [.summary, .series, .players],
+    .comparison,
     .line(.lostViewers, "{} while rebuffering"), .chart(.abandonment, as: "while rebuffering"), .samplingError
   ) { Double($0.totals.lostInStall) }
   package let leftAfterJump = Measure<SiteSpan>(
-    "left_after_jump", "sessions abandoned after a seek", better: .less, in: [.summary, .series],
+    "left_after_jump", "sessions abandoned after a seek", better: .less, in: [.summary, .series, .players],
     .line(.lostViewers, "{} after a seek"), .chart(.abandonment, as: "after a seek"), .samplingError, .quietAtZero
   ) { Double($0.totals.lostAfterJump) }
   package let concurrencyMean = Measure<SiteSpan>(
@@ -108,7 +110,7 @@ package struct ArrivalMetrics: MetricGroup {
   package typealias Subject = DeviceCounters
 
   package let sessions = Measure<DeviceCounters>(
-    "sessions", "sessions", in: [.summary, .devices], .line(.viewers, "{} sessions"), .chart(.deviceSessions)
+    "sessions", "sessions", in: [.summary, .devices, .players], .line(.viewers, "{} sessions"), .chart(.deviceSessions)
   ) { Double($0.arrivals) }
 }
 
@@ -117,8 +119,9 @@ package struct StartupDelayMetrics: MetricGroup {
   package typealias Subject = SiteSpan
 
   package let mean = Measure<SiteSpan>(
-    "startup_mean_s", "mean start-up time", unit: "s", better: .less, in: [.summary, .series], .comparedOverTime,
-    .chart(.startup, as: "mean"), .samplingError
+    "startup_mean_s", "mean start-up time", unit: "s", better: .less, in: [.summary, .series, .players],
+    .comparedOverTime,
+    .chart(.startup, as: "mean"), .chart(.playerStartup), .samplingError
   ) { Double($0.totals.startupNs) / 1e9 / Double($0.totals.starts) }
   package let median = Measure<SiteSpan>(
     "startup_p50_s", "median start-up time", unit: "s", better: .less, .comparison, .line(.startup, "p50 {}"),
@@ -138,32 +141,33 @@ package struct PlaybackMetrics: MetricGroup {
   package typealias Subject = DeviceCounters
 
   package let rebufferRatio = Measure<DeviceCounters>(
-    "rebuffer_ratio", "rebuffering", better: .less, in: [.summary, .series, .eachSummary, .devices], .comparison,
+    "rebuffer_ratio", "rebuffering", better: .less, in: [.summary, .series, .eachSummary, .devices, .players],
+    .comparison,
     .ranked(.stalls), .comparedOverTime,
     .line(.rebuffering, "{} of the time"), .chart(.rebuffering, as: "stalled"),
-    .chart(.deviceRebuffering), .samplingError
+    .chart(.deviceRebuffering), .chart(.playerRebuffering), .samplingError
   ) { Double($0.stallNs) / (Double($0.stallNs) + Double($0.playNs)) }
   package let meanBitrate = Measure<DeviceCounters>(
     "mean_bitrate_kbps", "mean bit rate", unit: "kbit/s", better: .more,
-    in: [.summary, .series, .eachSummary, .devices],
+    in: [.summary, .series, .eachSummary, .devices, .players],
     .comparison, .comparedOverTime, .line(.bitrate, "{} on average"),
-    .chart(.bitrate, as: "mean"), .chart(.deviceBitrate), .samplingError
+    .chart(.bitrate, as: "mean"), .chart(.deviceBitrate), .chart(.playerBitrate), .samplingError
   ) { $0.playedKbit / (Double($0.playNs) / 1e9) }
   /// P.1203 of every session that was seen, without its random forest.
   package let opinion = Measure<DeviceCounters>(
-    "mos", "mean opinion score (MOS)", better: .more, in: [.summary, .eachSummary, .devices], .comparison,
-    .ranked(.quality), .line(.quality, "MOS {}/5"), .chart(.deviceOpinion), .samplingError
+    "mos", "mean opinion score (MOS)", better: .more, in: [.summary, .eachSummary, .devices, .players], .comparison,
+    .ranked(.quality), .line(.quality, "MOS {}/5"), .chart(.deviceOpinion), .chart(.playerOpinion), .samplingError
   ) { $0.scores / Double($0.ratedSessions) }
   /// On the scale of VMAF, on which the scenario gives it.
   package let pictureQuality = Measure<DeviceCounters>(
     "picture_quality", "estimated video quality (VMAF)", better: .more,
-    in: [.summary, .series, .eachSummary, .devices],
+    in: [.summary, .series, .eachSummary, .devices, .players],
     .comparison, .comparedOverTime, .line(.quality, "estimated video quality {}/100"), .chart(.pictureQuality),
     .samplingError,
     .cacheRuns
   ) { PictureScore.quality(opinion: $0.playedScore / (Double($0.playNs) / 1e9)) }
   package let hoursPlayed = Measure<DeviceCounters>(
-    "hours_played", "hours watched", unit: "h", better: .more, in: [.summary, .devices], .samplingError
+    "hours_played", "hours watched", unit: "h", better: .more, in: [.summary, .devices, .players], .samplingError
   ) { Double($0.playNs) / 3.6e12 }
 }
 
@@ -172,11 +176,12 @@ package struct PlayerMetrics: MetricGroup {
   package typealias Subject = SiteSpan
 
   package let stalls = Measure<SiteSpan>(
-    "stalls_per_hour", "stalls per hour", unit: "1/h", better: .less, .line(.rebuffering, "{} stalls per hour"),
+    "stalls_per_hour", "stalls per hour", unit: "1/h", better: .less, in: [.summary, .players],
+    .line(.rebuffering, "{} stalls per hour"),
     .samplingError
   ) { Double($0.totals.stalls) / $0.hoursPlayed }
   package let switches = Measure<SiteSpan>(
-    "switches_per_hour", "quality switches per hour", unit: "1/h", better: .less, .comparison,
+    "switches_per_hour", "quality switches per hour", unit: "1/h", better: .less, in: [.summary, .players], .comparison,
     .line(.bitrate, "{} switches per hour"), .samplingError
   ) { Double($0.totals.switches) / $0.hoursPlayed }
   package let downloadMedian = Measure<SiteSpan>(

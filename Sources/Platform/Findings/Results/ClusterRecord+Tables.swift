@@ -35,7 +35,11 @@ extension ClusterRecord {
     span.busiestNode.peak = steps.map(busiestNode).max() ?? .nan
     span.openOutage = openOutage
     span.reshards = reshards(of: scenario)
+    let reasons = notes.filter { $0.kind == .failoverFailed }.map(\.reason)
     return Metrics.cluster.rows(of: span, in: .summary)
+      + Set(reasons).sorted().flatMap { reason in
+        Metrics.failedFailovers.rows(of: reasons.count { $0 == reason }, entity: reason, in: .eachSummary)
+      }
   }
 
   /// A reshard that begins in the warm-up counts in full, and the time of overlapping ones counts once.
@@ -91,7 +95,7 @@ extension ClusterRecord {
       events.map {
         let value = $0.kind == .writesLost ? scale.scaled($0.value) : $0.value
         return row($0.time, $0.node, $0.kind.rawValue, $0.subject, value: value, reason: $0.reason)
-      } + notes.map { row($0.time, $0.node, $0.kind.rawValue, $0.subject) }
+      } + notes.map { row($0.time, $0.node, $0.kind.rawValue, $0.subject, reason: $0.reason) }
     return ComponentTable(.clusterEvents, rows: rows.sorted { $0.time < $1.time }.map(\.fields))
   }
 

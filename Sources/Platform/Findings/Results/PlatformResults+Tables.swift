@@ -36,7 +36,7 @@ extension PlatformResults {
     }
     rows += Metrics.forecasts.rows(of: whole.hitForecast, entity: "hits", in: .eachSummary)
     rows += Metrics.forecasts.rows(of: whole.missForecast, entity: "misses", in: .eachSummary)
-    rows += deviceRows + codecRows + frameRows
+    rows += deviceRows + playerRows(seconds: whole.seconds) + codecRows + frameRows
     rows += Metrics.edge.rows(of: edge, in: .summary) + Metrics.outages.rows(of: whole, in: .summary)
     rows += linkRows(edge) + engineRows + viewerSampleRows + recordRows
     for site in ownSites {

@@ -16,12 +16,15 @@ extension ClusterTable {
     settings.cluster.rules = rules == .fixed ? .fixed : .version7_0
     settings.cluster.requiresFullCoverage = requiresFullCoverage
     settings.cluster.allowsReadsWhenDown = allowsReadsWhenDown
+    settings.cluster.replicaValidityFactor = replicaValidityFactor
     settings.cluster.persistence = persistence
     settings.cluster.timing.latency = latency
     settings.cluster.timing.jitterMean = jitter
     settings.cluster.timing.loss = loss
     settings.instances = instances
     settings.clientLatency = clientLatency
+    settings.clientTimeout = clientTimeout
+    settings.clientRetries = clientRetries
     settings.service = service
     settings.loadShare = loadShare
     settings.keys = Int64(keys > 0 ? keys : memberships)
@@ -83,7 +86,7 @@ extension ClusterHappening {
     case .scaleOut: .scaleOut(masters: masters)
     case .scaleIn: .scaleIn(masters: masters)
     case .rollingRestart: .rollingRestart(downFor: lasting, every: every, handsOver: handsOver)
-    case .failover: .handOver(targets, mode: .handshake)
+    case .failover: .handOver(targets, mode: mode)
     }
   }
 }

@@ -42,6 +42,8 @@ public struct ClusterTable: SettingsGroup, Equatable {
   public var requiresFullCoverage = true
   /// `cluster-allow-reads-when-down`.
   public var allowsReadsWhenDown = false
+  /// `cluster-replica-validity-factor`.
+  package var replicaValidityFactor = ClusterSettings().replicaValidityFactor
   /// Whether quiet stretches are skipped over.
   public var aggregation = Aggregation.automatic
   /// One way between two nodes.
@@ -54,6 +56,9 @@ public struct ClusterTable: SettingsGroup, Equatable {
   public var instances = 24
   /// One way between an instance and a node.
   public var clientLatency = SimDuration.microseconds(250)
+  /// How long an instance waits for an answer, and how often it then retries.
+  package var clientTimeout = SlotMapClient.defaultTimeout
+  package var clientRetries = SlotMapClient.defaultRetries
   /// How long a node works on one command.
   public var service = SimDuration.microseconds(20)
   /// Keys of the whole store; 0 for one a membership.
@@ -94,6 +99,11 @@ public struct ClusterTable: SettingsGroup, Equatable {
         "cluster-require-full-coverage: one unserved slot takes the cluster down."
       )
       .flag("reads_when_down", \.allowsReadsWhenDown, "cluster-allow-reads-when-down.")
+      .integer(
+        "replica_validity_factor", \.replicaValidityFactor, 0...1_000_000,
+        "cluster-replica-validity-factor: a replica that has lost its master for more node timeouts does not stand "
+          + "for election; 0: it always does."
+      )
       .choice(
         "persistence", \.persistence, "What a restarted node has: every write, all but the last second, or nothing."
       )
@@ -114,6 +124,14 @@ public struct ClusterTable: SettingsGroup, Equatable {
       .integer("instances", \.instances, 1...10_000, "Gateway instances, each with its own slot map.")
       .duration(
         "client_latency", \.clientLatency.nanoseconds, 0...second, "One-way latency between an instance and a node."
+      )
+      .duration(
+        "client_timeout", \.clientTimeout.nanoseconds, 1_000_000...(3_600 * second),
+        "How long an instance waits for a node, as socket_timeout in redis-py."
+      )
+      .integer(
+        "client_retries", \.clientRetries, 0...100,
+        "Retries after a timeout, a refused connection or CLUSTERDOWN, as Retry in redis-py."
       )
       .duration("service", \.service.nanoseconds, 0...second, "Service time of one command.")
       .integer("keys", \.keys, 0...10_000_000_000, "Keys in the store; 0: one per membership.")
@@ -217,7 +235,7 @@ public struct ClusterHappening: SettingsGroup, Equatable {
       case .slowDown: ["masters", "nodes", "for", "delay"]
       case .scaleOut, .scaleIn: ["masters"]
       case .rollingRestart: ["for", "every", "hand_over"]
-      case .failover: ["masters", "nodes"]
+      case .failover: ["masters", "nodes", "mode"]
       }
     }
   }
@@ -242,6 +260,8 @@ public struct ClusterHappening: SettingsGroup, Equatable {
   public var isOneWay = false
   /// Whether masters hand over before they are restarted.
   public var handsOver = false
+  /// The option of `CLUSTER FAILOVER`.
+  package var mode = HandoverMode.handshake
 
   /// A master dies at midnight.
   public init() {}
@@ -260,6 +280,11 @@ public struct ClusterHappening: SettingsGroup, Equatable {
       .fraction("clients", \.clients, "Share of the gateway instances on the nodes' side of a partition.")
       .flag("one_way", \.isOneWay, "Whether the partition is asymmetric: the nodes still receive from the others.")
       .flag("hand_over", \.handsOver, "Whether masters fail over manually before they restart.")
+      .marked(.choice)
+      .choice(
+        "mode", \.mode,
+        "Option of CLUSTER FAILOVER: default needs the master, force only a majority of the masters, and takeover nobody."
+      )
       .marked(.choice)
       .required("at", "action")
       .check { happening, places in happening.contradictions(places) }

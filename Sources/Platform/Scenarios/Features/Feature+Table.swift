@@ -56,7 +56,7 @@ extension Feature {
       "Live channels and their audiences",
       keys: inGroup(
         "live[]", "name", "start", "day", "length", "every", "segment", "chunk", "delay", "window", "latency",
-        "delivery",
+        "delivery", "protocol",
         "parts",
         "manifest_update")
         + inGroup(

@@ -1,5 +1,5 @@
 import CDNModel
-import PlayerModel
+package import PlayerModel
 public import SimEngine
 public import TextFormats
 
@@ -15,6 +15,16 @@ public struct LiveChannelSettings: SettingsGroup, Equatable {
     case segments
     /// Chunk by chunk.
     case chunks
+  }
+
+  /// The streaming protocol.
+  package enum StreamProtocol: String, CaseIterable, Sendable {
+    /// HLS for hls.js, and DASH for all other players.
+    case auto
+    case hls, dash
+
+    /// `nil` where it is left to the player.
+    package var format: CMCD.Format? { self == .auto ? nil : self == .hls ? .hls : .dash }
   }
 
   /// What the parts are that HLS players ask for at low latency.
@@ -54,6 +64,7 @@ public struct LiveChannelSettings: SettingsGroup, Equatable {
   public var latency = SimDuration.seconds(6)
   /// How the newest media is handed out.
   public var delivery = Delivery.auto
+  package var streamProtocol = StreamProtocol.auto
   /// What parts are.
   public var parts = Parts.objects
   /// How far the clocks of players are from the origin's: the standard deviation.
@@ -112,6 +123,11 @@ public struct LiveChannelSettings: SettingsGroup, Equatable {
       .duration(
         "latency", \.latency.nanoseconds, 100_000_000...3_600_000_000_000,
         "Target glass-to-glass latency of the players."
+      )
+      .choice(
+        "protocol", \.streamProtocol,
+        "hls: every player reloads playlists; dash: every player finds segments by the clock; auto: HLS for hls.js, "
+          + "and DASH for the others."
       )
       .choice(
         "delivery", \.delivery,
@@ -396,6 +412,13 @@ extension Scenario {
       contradictionsOfLength(of: channel) { object("\(key).\($0)", $1, $2) }
       contradictionsOfBreaks(of: channel, from: begins, to: min(end, ends)) { object("\(key).\($0)", $1, $2) }
       guard channel.audience.viewers > 0 else { continue }
+      if let format = channel.streamProtocol.format,
+        let unable = player.used(player.liveModels).first(where: { !$0.abr.plays(format) })
+      {
+        object(
+          "\(key).protocol", "\(unable.abr.rawValue) cannot play \(channel.streamProtocol.rawValue.uppercased())",
+          "choose another player, or \"auto\" for a channel that has both protocols")
+      }
       if let curve = AudienceCurve(of: channel, in: self) {
         if curve.knots.allSatisfy({ $0.viewers == 0 }) {
           object(

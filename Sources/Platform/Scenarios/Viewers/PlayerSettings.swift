@@ -41,7 +41,9 @@ public struct PlayerSettings: SettingsGroup, Equatable {
       .text(
         "abr", \.abr,
         "ABR algorithm or player preset: \(AbrName.allCases.map(\.rawValue).joined(separator: ", ")), with "
-          + "fixed:q=K and neural:model=FILE[,precision=w8a8]. On live channels, bola runs as dynamic."
+          + "fixed:q=K and neural:model=FILE[,precision=w8a8]. A preset takes parameters, as in "
+          + "media3:buffer=30s,refill_below=15s: \(PlayerParameters.Name.allCases.map(\.rawValue).joined(separator: ", ")). "
+          + "On live channels, bola runs as dynamic."
       )
       .marked(.called("ABR algorithm"))
       .assumed("the player {}", under: .any, unless: "mix")
@@ -112,7 +114,11 @@ public struct PlayerSettings: SettingsGroup, Equatable {
           findings.append(InputDiagnostic(place: places["abr"], message: "\(error)"))
         }
         guard findings.isEmpty else { return findings }
-        for model in player.models {
+        for (index, model) in player.models.enumerated() {
+          if let message = model.contradictionOfParameters {
+            findings.append(places.finding(player.mix.isEmpty ? "abr" : "mix[\(index)].player", message))
+            continue
+          }
           if model.startThreshold > model.bufferCapacity {
             findings.append(
               places.finding("startup_buffer", "exceeds the buffer capacity, so playback would never start"))
@@ -131,7 +137,15 @@ extension PlayerSettings {
   /// The players that these settings describe, those of `mix` in their order, or the only one.
   ///
   /// - Precondition: the settings have been checked.
-  package var models: [PlayerModel.PlayerSettings] { mix.isEmpty ? [model(abr)] : mix.map { model($0.player) } }
+  package var models: [PlayerModel.PlayerSettings] { names.map(model) }
+
+  /// Their names, as the scenario spells them.
+  package var names: [String] { mix.isEmpty ? [abr] : mix.map(\.player) }
+
+  /// Those of a list with an element for each player that belong to a player with a share.
+  package func used<Value>(_ values: [Value]) -> [Value] {
+    mix.isEmpty ? values : zip(values, mix).filter { $1.share > 0 }.map(\.0)
+  }
 
   /// The same on a live channel, where the default is `dynamic`.
   ///
@@ -143,7 +157,7 @@ extension PlayerSettings {
 
   /// Time that each player takes for a choice on a device; zero for rules that ask no network.
   package func decisionTimes(device: String) -> [SimDuration] {
-    (mix.isEmpty ? [abr] : mix.map(\.player)).map { name in
+    names.map { name in
       guard let rule = try? AbrSpecification(parsing: name), rule.learned != nil else { return .zero }
       return inference.time(precision: rule.precision, device: device)
     }
@@ -175,6 +189,7 @@ extension PlayerSettings {
       model.bufferGrowth = .none
     }
     if let startupBuffer { model.startThreshold = SimDuration(nanoseconds: startupBuffer) }
+    model.apply(specification.parameters)
     if let resumeBuffer { model.resumeThreshold = SimDuration(nanoseconds: resumeBuffer) }
     if let setupRoundTrips { model.setupRoundTrips = setupRoundTrips }
     if let watchedLevel { model.watchedLevel = SimDuration(nanoseconds: watchedLevel) }

@@ -17,7 +17,8 @@ public struct PlayerShare: SettingsGroup, Equatable {
   public static var settings: SettingsTable<PlayerShare> {
     SettingsTable<PlayerShare>("One player of the mix.")
       .text(
-        "player", \.player, "A preset or ABR algorithm, as in player.abr: dash.js@5.1, hls.js@1.6, shaka@5.2, media3."
+        "player", \.player,
+        "A preset or ABR algorithm, as in player.abr: dash.js@5.1, hls.js@1.6, shaka@5.2, media3:buffer=30s."
       )
       .number("share", \.share, 0...1_000_000, "Its weight on its devices; the weights need not add up to 1.")
       .texts("devices", \.devices, 0...32, "Names of the viewers.devices that it runs on; if omitted, all of them.")

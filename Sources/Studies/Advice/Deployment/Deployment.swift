@@ -22,8 +22,8 @@ package struct Deployment {
   private static let fileName = schema.fileName
 
   package static let schema = TableSchema(
-    "deploy", "how to get a design on real cache servers",
-    notes: "It is written if server settings or placement are compared.", fields: columns.flatMap(\.fields))
+    "deploy", "how to get a design on real cache servers and players",
+    notes: "It is written if server settings, placement or players are compared.", fields: columns.flatMap(\.fields))
 
   private static var columns: [RecordColumn<Step>] {
     [
@@ -62,6 +62,7 @@ package struct Deployment {
     self.areDesignsGiven = areDesignsGiven
     links = files[decision.name(decision.reference)].flatMap { LinkExpiry($0.scenario) }
     addDirectives(ranked, of: decision)
+    addPlayerSettings(of: decision)
     for candidate in ranked where plan == nil {
       plan = try files[decision.name(candidate)].flatMap {
         try PlacementPlan($0, isRequested: isPlanRequested, previous: previousPlan)
@@ -76,7 +77,17 @@ package struct Deployment {
   package var facts: [Fact] {
     steps.filter {
       $0.fact.label == PlacementPlan.label || $0.saving == 0 || !($0.saving < 12 * $0.decision.negligibleSaving)
-    }.map(\.fact)
+    }.map(\.fact).filter { $0.label != PlayerSetup.label }
+  }
+
+  /// The lines with which a comparison of players ends.
+  var playerFacts: [Fact] { steps.map(\.fact).filter { $0.label == PlayerSetup.label } }
+
+  private mutating func addPlayerSettings(of decision: Decision) {
+    guard decision.candidates.variedPaths.contains(where: { $0.hasPrefix("player") }), decision.runs.count > 1,
+      let winner = Recommendation(decision: decision).winner, let file = files[decision.name(winner)]
+    else { return }
+    steps += PlayerSetup.facts(of: file.scenario.player).map { Step(decision: decision, candidate: winner, fact: $0) }
   }
 
   package static func facts(storedIn folder: ResultFolder) throws -> [Fact] {

@@ -109,10 +109,15 @@ extension ComparisonResults {
     return [cluster.unavailable, cluster.lostWrites, cluster.failedCommands, cluster.reshardTime]
   }
 
-  /// What viewers see, if all choices are settings of the player.
-  var playerOutcomes: [Metric] {
+  /// Whether all choices are settings of the player.
+  var variesPlayersOnly: Bool {
     let paths = decidingPaths
-    guard !paths.isEmpty, paths.allSatisfy({ $0 == "player" || $0.hasPrefix("player.") }) else { return [] }
+    return !paths.isEmpty && paths.allSatisfy { $0 == "player" || $0.hasPrefix("player.") }
+  }
+
+  /// What viewers see, if that is so.
+  var playerOutcomes: [Metric] {
+    guard variesPlayersOnly else { return [] }
     return [Metrics.playback.opinion, Metrics.playback.rebufferRatio, Metrics.startupDelays.mean].filter(contains)
   }
 

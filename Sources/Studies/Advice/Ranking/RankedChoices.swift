@@ -55,11 +55,13 @@ package struct RankedChoices {
   ///   - metrics: the columns; by default those that are declared for it.
   ///   - asked: the metric that decides on the order; by default the first column of which more or less is better.
   package init(_ results: ComparisonResults, metrics: [Metric] = [], rankedBy asked: Metric? = nil) {
+    let asked = asked ?? (metrics.isEmpty ? results.playerCriterion : nil)
     fileColumns = Self.columns(of: results, metrics: metrics, rankedBy: asked)
     let ofParts = results.partCriterion
     var columns = fileColumns
     if metrics.isEmpty, let first = (asked == nil ? ofParts : nil) ?? columns.first {
-      columns = ([first] + results.outcomeColumns + results.playerOutcomes + columns).withoutRepeats
+      columns =
+        ([first] + results.outcomeColumns + results.playerOutcomes + results.playerDetails + columns).withoutRepeats
     }
     let showsBill = ofParts == nil || (metrics + columns.prefix(1)).contains { $0.unit.hasPrefix("$") }
     self.showsBill = showsBill

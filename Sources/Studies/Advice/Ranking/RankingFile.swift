@@ -18,7 +18,7 @@ extension RankedChoices {
       .number(Metrics.all.count { $0.name == metric.name } > 1 ? metric.fullName : metric.name, metric.phrase)
     }
     // The outcomes of players are in compare.csv; here they would move the columns of the settings.
-    let outcomes = columns.filter { !(fileColumns + results.playerOutcomes).contains($0) }
+    let outcomes = columns.filter { !(fileColumns + results.playerOutcomes + results.playerDetails).contains($0) }
     var fields = TableSchema.ranking.fields + outcomes.map(field)
     fields.insert(
       contentsOf: fileColumns.map(field), at: TableSchema.ranking.names.firstIndex(of: "cure_per_month") ?? 0)
@@ -103,7 +103,8 @@ extension ComparisonResults {
     results.takeScope(
       scenario: folder.manifest?["scenario"], warnings: RunWarning.list(folder.manifest?["warnings"]) ?? [])
     let metric = Metrics.all.first { $0.fullName == ranking.first?["ranked_by"] }
-    let usual = results.partCriterion == nil ? results.defaultColumns : RankedChoices(results).columns
+    let usual =
+      results.partCriterion ?? results.playerCriterion == nil ? results.defaultColumns : RankedChoices(results).columns
     return (results, metric == usual.first ? nil : metric)
   }
 }

@@ -25,20 +25,24 @@ extension RankedChoices {
     screen.gap()
     let shown = isVerbose ? Array(rows.indices) : shownRows
     let preferred: [ObjectionDetail] = isVerbose ? [.figures] : [.figures, .kinds]
-    let detail = preferred.first { table(objections: $0, keepsOutcomes: true).fits(screen.width) } ?? .markOnly
-    let ranking = table(objections: detail)
-    screen.table(ranking, rows: shown + (rows.count..<ranking.rows.count), continues: isVerbose)
+    let ofPlayers = playerTable
+    let detail =
+      preferred.first { ofPlayers == nil && table(objections: $0, keepsOutcomes: true).fits(screen.width) } ?? .markOnly
+    let ranking = ofPlayers ?? table(objections: detail)
+    screen.table(ranking, rows: shown + (rows.count..<ranking.rows.count), continues: isVerbose || ofPlayers != nil)
     if shown.count < rows.count { screen.paragraph("... and \(rows.count - shown.count) more in \(Self.fileName)") }
     screen.gap()
     let marked = detail == .markOnly ? shown.map { rows[$0] } : []
     if isVerbose { for line in objectionLines(of: marked) { screen.paragraph(line, hanging: 2) } }
-    let doubts = (isVerbose ? [] : objectionSummary(of: marked)) + [legend("*")].compactMap(\.self) + doubts
+    let legends = [legend("*"), ofPlayers.map { _ in "Traffic is per month." }].compactMap(\.self)
+    let doubts = (isVerbose ? [] : objectionSummary(of: marked)) + legends + doubts
     if !doubts.isEmpty { screen.paragraph(doubts.joined(separator: " ")) }
     if isVerbose { for note in notes { screen.paragraph(note, hanging: 2) } }
     for remark in remarks { screen.lines(remark) }
     // The caller reports failed plug-ins as errors.
     let warnings = warnings.filter { $0.code != RunWarning.failedPlugin }
     for line in warnings.lines(isComplete: isVerbose, naming: subject) { screen.paragraph(line, hanging: 2) }
+    screen.facts(deployment.playerFacts)
     return screen
   }
 

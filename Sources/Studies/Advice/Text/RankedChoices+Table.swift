@@ -82,7 +82,7 @@ extension RankedChoices {
     hasMarks ? "\(mark) marks the best, and what is not significantly worse." : nil
   }
 
-  private var referenceName: String { isAgainstToday ? "today" : "baseline" }
+  var referenceName: String { isAgainstToday ? "today" : "baseline" }
 
   /// A narrow table drops the columns with the lowest value first.
   private func importance(of metric: Metric) -> Int {
@@ -94,7 +94,7 @@ extension RankedChoices {
   }
 
   /// Writes the values of a column with three digits and their unit.
-  private func format(_ metric: Metric, _ values: [Double]) -> (Double) -> String {
+  func format(_ metric: Metric, _ values: [Double]) -> (Double) -> String {
     if metric.unit == "$" { return { $0.isFinite ? results.currency.text($0) : "" } }
     if JudgedPart.heading(metric) != nil, metric.unit != "bytes" {
       let text = MetricText(metric.name, unit: metric.unit)
@@ -118,11 +118,13 @@ extension RankedChoices {
       Metrics.regional.byteHitRatio: "regional hits", Metrics.bounds.closedShare: "gap closed",
       Metrics.origin.bytes: "origin", Metrics.upstream.bytes: "upstream", Metrics.playback.opinion: "MOS",
       Metrics.playback.rebufferRatio: "rebuffering", Metrics.playback.pictureQuality: "est. quality",
-      Metrics.startupDelays.mean: "start-up",
+      Metrics.startupDelays.mean: "start-up", Metrics.playback.meanBitrate: "bit rate",
+      Metrics.player.switches: "switches",
     ]
     let measured = results.values(of: Metrics.cost.hours).joined().first(where: \.isFinite).map {
       DisplayNumber.duration($0 * 3_600)
     }
+    if metric == Metrics.usage.traffic { return "traffic" }
     if let name = names[metric] { return name + (measured.flatMap { metric.unit == "bytes" ? ", \($0)" : nil } ?? "") }
     guard !metric.name.hasPrefix(Metrics.monthlyCost.total.name), metric.component == Metrics.cost.total.component,
       metric.unit == "$", metric != Metrics.cost.perViewerHour, let measured
@@ -150,7 +152,7 @@ extension RankedChoices {
     return sign + DisplayNumber.percent(share, decimals: share < 1 ? 1 : 0)
   }
 
-  private func remark(_ row: Row, _ detail: ObjectionDetail) -> String {
+  func remark(_ row: Row, _ detail: ObjectionDetail) -> String {
     let objection: String? = row.objection.map {
       switch detail {
       case .figures: $0.text

@@ -103,7 +103,7 @@ package struct Recommendation {
     let facts: [(String, String?)] = [
       ("Popularity", popularity), ("Quality", quality(winner)), ("Simpler", simpler), ("Marginal", marginal(winner)),
       ("Viewers", effectOnViewers(winner)),
-      ("Trade-off", timeoutCosts(winner)), ("Certainty", certainty),
+      ("Trade-off", timeoutCosts(winner) ?? playerCosts(winner)), ("Certainty", certainty),
       ("Limit", limits(winner)),
       ("Capacity", capacity(winner)), ("Break-even", priceRanges), ("Range", endOfRange(winner)),
     ]

@@ -20,6 +20,7 @@ extension MetricSummary {
     ("nothing-placed-yet", [Metrics.record.unplaced]),
     ("nginx-inactive", [Metrics.nginx.inactive]), ("nginx-keys-zone", [Metrics.nginx.zone]),
     ("unknown-logged-cache", [Metrics.loggedCache.mismatch]),
+    (RunWarning.failedFailover, [Metrics.failedFailovers.count]),
     (RunWarning.coldCache, Metrics.coldCaches.all),
   ]
 
@@ -32,6 +33,9 @@ extension MetricSummary {
   package func warnings(of configuration: String) -> [RunWarning] {
     Self.warningKinds.compactMap { code, metrics in
       if code == RunWarning.unusedCapacity { return unused.map { RunWarning(code, configuration: configuration, $0) } }
+      if code == RunWarning.failedFailover {
+        return failedFailovers.map { RunWarning(code, configuration: configuration, $0) }
+      }
       let affected = ofRuns(showing: metrics)
       var advice = Self.advice[code].map { "; \($0)" } ?? ""
       var text = affected.line(.warning, of: metrics) ?? affected.line(.coldCache, of: metrics)
@@ -61,6 +65,14 @@ extension MetricSummary {
     default:
       return nil
     }
+  }
+
+  /// The first reasons why manual failovers did nothing.
+  private var failedFailovers: String? {
+    let reasons = parts(Metrics.failedFailovers.count).map(\.entity)
+    guard !reasons.isEmpty else { return nil }
+    return "a failover event did nothing: " + reasons.prefix(2).joined(separator: "; ")
+      + (reasons.count > 2 ? "; cluster_events.csv has the other reasons" : "")
   }
 
   /// What is paid for and carries nothing, with a clause for each cause.
@@ -104,6 +116,7 @@ extension RunWarning {
     return RunWarning(code, configuration: configuration, "\(text); this concerns \(Self.negligible)")
   }
 
+  static let failedFailover = "failover-failed"
   static let unusedCapacity = "paid-but-unused"
   package static let coldCache = "cold-cache"
   package static let failedPlugin = "plugin-failed"

@@ -53,6 +53,7 @@ package enum SessionTables {
       .count("seeks", "The number of seeks.") { $0.seeks },
       .number("mos", "The mean opinion score of ITU-T P.1203, from 1 to 5.") { $0.opinion },
       .cells([.weight]) { [.number(weights[$0.site])] },
+      .text("player", "The preset or ABR algorithm with its parameters, as the scenario names it.") { $0.player },
     ]
   }
 

@@ -20,7 +20,9 @@ extension ScenarioFile {
     ]
     // The bill of every mode rests on a cache run. The other codes of the table follow from the metrics of a run.
     let ofTable = Feature.warnings(in: .cacheRun).withoutRepeats.compactMap { checks[$0] }
-    return (ofTable + [\.warningOfEndlessEvent]).compactMap { configurations.lazy.compactMap($0).first }
+    return (ofTable + [\.warningOfEndlessEvent, \.warningOfIgnoredPlaylistKeys, \.warningOfIdleMaxRate]).compactMap {
+      configurations.lazy.compactMap($0).first
+    }
   }
 
   /// What a cache misses once weighs more among fewer viewers, and it has fewer requests to learn from.

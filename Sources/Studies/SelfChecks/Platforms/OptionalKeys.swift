@@ -51,7 +51,15 @@ struct OptionalKeys {
     maybe("viewers.access.0.rate_cv", "0.3", "0.7", chance: 0.4)
     maybe("viewers.seeks", #"{"per_hour":3}"#)
     maybe("viewers.diurnal", "evening")
-    set("player.abr", "bola", "throughput", "media3", "shaka@5.2", "hls.js@1.6")
+    drawPlayer(pick(["bola", "throughput", "media3", "shaka@5.2", "hls.js@1.6"]))
+  }
+
+  /// A preset may get parameters, and then share a mix with its default.
+  private mutating func drawPlayer(_ name: String) {
+    var draws = PlayerDraws(seed: platform.seed)
+    let player = draws.withParameters(name)
+    guard player != name, draws.sharesMix() else { return settings.append("player.abr=\(player)") }
+    settings.append(#"player.mix=[{"player":"\#(name)","share":1},{"player":"\#(player)","share":2}]"#)
   }
 
   private mutating func drawCatalog() {

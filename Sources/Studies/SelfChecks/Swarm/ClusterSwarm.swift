@@ -36,6 +36,9 @@ struct ClusterSwarm {
     fields.append("\"migration\": \"\(pick(["key-by-key", "atomic"]))\"")
     fields.append("\"bandwidth\": \"\(pick(["10Gbit/s", "100Mbit/s"]))\"")
     fields.append("\"persistence\": \"\(pick(["every-write", "every-second", "none"]))\"")
+    fields.append("\"client_timeout\": \"\(pick(["100ms", "1s", "5s"]))\"")
+    fields.append("\"client_retries\": \(pick(["0", "3", "10"]))")
+    fields.append("\"replica_validity_factor\": \(pick(["0", "1", "10"]))")
     return "{ \(fields.joined(separator: ", ")) }"
   }
 
@@ -71,6 +74,7 @@ struct ClusterSwarm {
       if action == "partition" {
         fields += ["\"clients\": \(pick(["0", "0.3"]))", "\"one_way\": \(pick(["true", "false"]))"]
       }
+      if action == "failover" { fields.append("\"mode\": \"\(pick(["default", "force", "takeover"]))\"") }
       if action == "slow-down" { fields.append("\"delay\": \"\(pick(["5ms", "400ms"]))\"") }
     }
     return "{ \(fields.joined(separator: ", ")) }"

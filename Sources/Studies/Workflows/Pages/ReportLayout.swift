@@ -130,7 +130,8 @@ extension FigureLayout {
     // `tv` for `device-tv`, but `edge-3` as it is.
     let words = key.entity.split(separator: "-", maxSplits: 1)
     let name = words.count == 2 && Int(words[1]) == nil ? String(words[1]) : key.entity
-    return name.replacing("_", with: " ")
+    // The parameters of a player keep their spelling.
+    return name.contains("=") ? name : name.replacing("_", with: " ")
   }
 }
 

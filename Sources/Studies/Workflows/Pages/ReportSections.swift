@@ -5,7 +5,7 @@ import Findings
 
 /// The sections of the report of a run, in the order of a viewer's question: what do I see, why, and what does it cost.
 enum ReportSections {
-  static let all = [viewers, startup, devices, frames, days, delivery, links, services, cluster, ingest, cost]
+  static let all = [viewers, startup, players, devices, frames, days, delivery, links, services, cluster, ingest, cost]
 
   /// What a page begins with: the first three of these that a run has.
   static let atAGlance: [FigureLayout] = {
@@ -53,6 +53,23 @@ enum ReportSections {
       FigureLayout(
         .startupLost, "Abandonment by start-up phase", axis: "share of sessions abandoned", by: "part", form: .bars,
         entities: .every),
+    ])
+
+  private static let players = SectionLayout(
+    "Players", "What the viewers of each player in the mix got; their devices may differ too.",
+    [
+      FigureLayout(
+        .playerOpinion, "Mean opinion score by player", axis: "mean opinion score", of: "1 to 5", by: "player",
+        form: .bars, entities: .each("player")),
+      FigureLayout(
+        .playerStartup, "Start-up time by player", axis: "mean start-up time", by: "player", form: .bars,
+        entities: .each("player")),
+      FigureLayout(
+        .playerRebuffering, "Rebuffering by player", axis: "share of viewing time", by: "player", form: .bars,
+        entities: .each("player")),
+      FigureLayout(
+        .playerBitrate, "Bit rate by player", axis: "nominal bit rate", by: "player", form: .bars,
+        entities: .each("player")),
     ])
 
   private static let devices = SectionLayout(

@@ -37,7 +37,7 @@ extension SiteAudience {
     let title = live.title(of: viewer.choice, profile)
     let settings = profile.settings(of: viewer.choice)
     // Who reads playlists requests only what they list.
-    let clockError = settings.pointee.abr == .hlsJs ? .zero : live.programme.clockError(of: viewer.state)
+    let clockError = settings.pointee.live?.readsPlaylists == true ? .zero : live.programme.clockError(of: viewer.state)
     let follower = LiveFollower(
       joining: &viewer.player, from: live.programme.entry(of: viewer.state), clockError: clockError, at: time,
       settings: settings.pointee, title: title)

@@ -62,6 +62,8 @@ package struct SiteCounters: RunningTotals {
   package var seekNs: Int64 = 0
   /// Playback by device class, where there are several.
   package var devices: [DeviceCounters]
+  /// The viewers of each player, where there is a mix.
+  package var players: [PlayerCounters] = []
   /// Bytes asked of the cache by codec of the video, where there are several.
   package var codecBytes: [Int64]
 

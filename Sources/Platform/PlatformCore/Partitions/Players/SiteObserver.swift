@@ -48,6 +48,7 @@ struct SiteObserver {
     // Where there is but one of each, the site's totals are those of the device and the codec.
     let (devices, codecs) = (profile.devices.count, profile.catalog.codecRates.count)
     totals = SiteCounters(devices: devices > 1 ? devices : 0, codecs: codecs > 1 ? codecs : 0, servers: servers)
+    totals.players = Array(repeating: PlayerCounters(), count: profile.mixCount)
   }
 
   // MARK: - Viewers
@@ -57,6 +58,12 @@ struct SiteObserver {
   mutating func count(for streams: ViewerStreams, _ change: (inout SiteCounters) -> Void) {
     change(&totals)
     if !subsamples.isEmpty { change(&subsamples[streams.subsample].totals) }
+  }
+
+  /// Counts something of a viewer for the viewer's player, if there is a mix.
+  @inline(__always)
+  private mutating func count(forPlayerOf choice: Viewer.Choice, _ change: (inout PlayerCounters) -> Void) {
+    if !totals.players.isEmpty { change(&totals.players[profile.mixIndex(ofPlayer: choice.playerIndex)]) }
   }
 
   /// Brings the time that viewers have spent at the site up to `now`; called before their number changes.
@@ -74,6 +81,7 @@ struct SiteObserver {
     if viewer.streams.returns > 0 { totals.returns += 1 }
     if viewer.streams.returns == 1 { totals.firstReturns += 1 }
     if !totals.devices.isEmpty { totals.devices[Int(viewer.choice.device)].arrivals += 1 }
+    count(forPlayerOf: viewer.choice) { $0.playback.arrivals += 1 }
   }
 
   /// Counts what a viewer has played, and waited for, up to `time`.
@@ -131,6 +139,11 @@ struct SiteObserver {
     }
     viewer.rating.played(seconds: Double(playNs) * 1e-9, score: score)
     viewer.rating.stalled(seconds: Double(stallNs) * 1e-9, begun: Int(now.stalls - before.stalls))
+    count(forPlayerOf: viewer.choice) { player in
+      player.playback.played(ns: playNs, stalledNs: stallNs, kbit: now.playedKbit - before.playedKbit, score: score)
+      player.stalls += Int64(now.stalls - before.stalls)
+      player.switches += Int64(now.switches - before.switches)
+    }
     if !totals.devices.isEmpty {
       totals.devices[Int(viewer.choice.device)].played(
         ns: playNs, stalledNs: stallNs, kbit: now.playedKbit - before.playedKbit, score: score)
@@ -141,6 +154,10 @@ struct SiteObserver {
   private mutating func rate(_ viewer: Viewer) {
     guard let score = viewer.score(profile.catalog) else { return }
     count(for: viewer.streams) { ($0.ratedSessions, $0.scores) = ($0.ratedSessions + 1, $0.scores + score) }
+    count(forPlayerOf: viewer.choice) { player in
+      player.playback.ratedSessions += 1
+      player.playback.scores += score
+    }
     guard !totals.devices.isEmpty else { return }
     totals.devices[Int(viewer.choice.device)].ratedSessions += 1
     totals.devices[Int(viewer.choice.device)].scores += score
@@ -148,6 +165,7 @@ struct SiteObserver {
 
   mutating func started(_ viewer: ViewerHandle, after delay: SimDuration, delayedAfter: SimDuration?) {
     count(for: viewer.streams) { ($0.starts, $0.startupNs) = ($0.starts + 1, $0.startupNs + delay.nanoseconds) }
+    count(forPlayerOf: viewer.choice) { ($0.starts, $0.startupNs) = ($0.starts + 1, $0.startupNs + delay.nanoseconds) }
     startupDelays.add(delay)
     if subsamplesQuantiles { subsamples[viewer.streams.subsample].startupDelays.add(delay) }
     guard let delayedAfter else { return }
@@ -175,6 +193,7 @@ struct SiteObserver {
       case .active: break
       }
     }
+    count(forPlayerOf: viewer.choice) { $0.count(ending) }
     rate(viewer.state)
     list(viewer.state, ending)
     forget(viewer)
@@ -213,7 +232,7 @@ struct SiteObserver {
   /// Lists a sampled session as it ended.
   private mutating func list(_ viewer: Viewer, _ ending: SessionRecord.Ending) {
     guard viewer.samples.contains(.session) else { return }
-    sessions.append(SessionRecord(viewer, ending: ending, catalog: profile.catalog, devices: profile.devices))
+    sessions.append(SessionRecord(viewer, ending: ending, profile: profile))
     if viewer.samples.contains(.trace) { traces.end(viewer, as: sessions[sessions.count - 1], profile) }
   }
 
@@ -230,7 +249,7 @@ struct SiteObserver {
     guard viewer.samples.contains(.requests) else { return }
     let choice = viewer.choice
     requests.sends(
-      viewer.state, slot: viewer.slot, profile.title(of: choice), profile.settings(of: choice).pointee.abr.onlyFormat,
+      viewer.state, slot: viewer.slot, profile.title(of: choice), profile.settings(of: choice).pointee.format,
       at: time)
   }
 

@@ -31,6 +31,8 @@ public struct SessionRecord: Sendable {
   public var accessClass: Int
   /// Name of the device class.
   public var device: String
+  /// The player, as the scenario names it.
+  package var player: String
   /// Codec of the video.
   public var codec: String
   /// Jumps within the title.
@@ -58,8 +60,8 @@ public struct SessionRecord: Sendable {
   /// How it ended.
   public var ending: Ending
 
-  init(_ viewer: Viewer, ending: Ending, catalog: Catalog, devices: [DeviceClass]) {
-    let statistics = viewer.player.statistics
+  init(_ viewer: Viewer, ending: Ending, profile: PlayerProfile) {
+    let (catalog, statistics) = (profile.catalog, viewer.player.statistics)
     site = Int(viewer.name.home)
     number = viewer.name.number
     arrivedAt = viewer.arrivedAt
@@ -67,7 +69,8 @@ public struct SessionRecord: Sendable {
     process = title >= catalog.firstLiveTitle ? "live" : catalog.isPremiere(title) ? "premiere" : "regular"
     if viewer.streams.watchesHighlights { process = "highlights" }
     accessClass = Int(viewer.choice.accessClass)
-    device = devices[Int(viewer.choice.device)].name
+    device = profile.devices[Int(viewer.choice.device)].name
+    player = profile.playerNames[viewer.choice.playerIndex]
     codec = catalog.codecNames[Int(viewer.choice.codec)]
     seeks = Int(viewer.seeks)
     roundTrip = viewer.roundTrip

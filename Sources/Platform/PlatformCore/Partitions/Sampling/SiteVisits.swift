@@ -211,6 +211,9 @@ final class SiteVisits {
       for (device, arrivals) in zip(own.devices.indices, sessions.deviceArrivals) {
         all.devices[device].arrivals = own.devices[device].arrivals + arrivals
       }
+      for (player, arrivals) in zip(own.players.indices, sessions.playerArrivals) {
+        all.players[player].playback.arrivals = own.players[player].playback.arrivals + arrivals
+      }
       let active = snapshot.active + visits.active
       var delivered = visits.delivered
       delivered.add(snapshot.delivered, times: 1)

@@ -7,6 +7,7 @@ struct VisitCounters: RunningTotals {
   var arrivals: Int64 = 0
   var alreadyThere: Int64 = 0
   var deviceArrivals: [Int64] = []
+  var playerArrivals: [Int64] = []
   var sessionNs = 0.0
   var steeredAway: Int64 = 0
   var steeredHere: Int64 = 0

@@ -151,6 +151,7 @@ struct VisitSessions {
     if let index = batchOfPlace[place] { return index }
     var batch = VisitBatch(place: place, titles: noPlays)
     batch.counters.deviceArrivals = profile.devices.map { _ in 0 }
+    batch.counters.playerArrivals = Array(repeating: 0, count: profile.mixCount)
     batches.append(batch)
     batchOfPlace[place] = batches.count - 1
     return batches.count - 1
@@ -276,6 +277,9 @@ extension VisitSessions: VisitSink {
     guard arrival.at >= .zero else { return batches[index].counters.alreadyThere += 1 }
     batches[index].counters.arrivals += Int64(arrival.weight)
     batches[index].counters.deviceArrivals[arrival.plan.device] += Int64(arrival.weight)
+    if profile.mixCount > 0 {
+      batches[index].counters.playerArrivals[profile.mixIndex(ofPlayer: arrival.plan.player)] += Int64(arrival.weight)
+    }
     batches[index].titles.countPlay(of: title, side: steering.titles?.hotSets[home].side(of: title, at: arrival.at))
   }
 

@@ -11,7 +11,12 @@ final class PlayerProfile: Sendable {
   let devices: [DeviceClass]
   /// The players that there are, at least one; `Viewer.choice` says which a viewer has.
   let players: [PlayerModel.PlayerSettings]
-  /// The same in one place: live viewers ask several times a segment, and settings are too large to copy.
+  /// Their names.
+  let playerNames: [String]
+  /// The number of players in the mix, and 0 for a single one, whose figures are those of the site.
+  let mixCount: Int
+  private let hasRateCaps: Bool
+  /// The players in one place: live viewers ask several times a segment, and settings are too large to copy.
   private nonisolated(unsafe) let settings: UnsafeMutablePointer<PlayerModel.PlayerSettings>
   /// Time that each player of a title on demand takes for a choice, by device class.
   private let decisionTimes: [[SimDuration]]
@@ -41,7 +46,15 @@ final class PlayerProfile: Sendable {
   init(scenario: Scenario, catalog: Catalog) {
     self.catalog = catalog
     devices = DeviceClass.classes(of: scenario.viewers, catalog: catalog)
-    players = scenario.player.models + scenario.livePlayers
+    let players = scenario.player.models + scenario.livePlayers
+    self.players = players
+    let names = scenario.player.names
+    playerNames = players.enumerated().map { index, player in
+      let name = names[index % names.count]
+      return index >= names.count && player.abr == .dynamic ? player.abr.rawValue : name
+    }
+    mixCount = names.count > 1 ? names.count : 0
+    hasRateCaps = players.contains { $0.parameters.maxRateKbps != nil }
     settings = .allocate(capacity: players.count)
     for (index, player) in players.enumerated() { (settings + index).initialize(to: player) }
     decisionTimes = devices.map { scenario.player.decisionTimes(device: $0.name) }
@@ -82,6 +95,11 @@ final class PlayerProfile: Sendable {
   func settings(of choice: Viewer.Choice) -> UnsafePointer<PlayerModel.PlayerSettings> {
     UnsafePointer(settings + choice.playerIndex)
   }
+
+  /// The position of a player in the mix, on demand or live.
+  /// - Precondition: there is a mix.
+  @inline(__always)
+  func mixIndex(ofPlayer player: Int) -> Int { player < mixCount ? player : player % mixCount }
 
   /// A viewer's player as it begins: its rule is as fast as the device.
   func player(of choice: Viewer.Choice) -> PlayerModel.PlayerSettings {
@@ -125,11 +143,18 @@ extension PlayerProfile {
   /// The number of renditions that a session may request.
   @inline(__always)
   func qualities(of plan: SessionPlan) -> Int {
-    guard let listed = plan.qualities else {
-      return devices[plan.device].qualities(title: plan.title, catalog: catalog)
-    }
-    // Templates and later episodes take the limit over from another title.
-    return min(Int(listed), catalog.renditionCount(ofTitle: plan.title))
+    // Templates and later episodes take a listed limit over from another title.
+    let count =
+      plan.qualities.map { min(Int($0), catalog.renditionCount(ofTitle: plan.title)) }
+      ?? devices[plan.device].qualities(title: plan.title, catalog: catalog)
+    guard hasRateCaps else { return count }
+    return min(count, allowedQualities(title: plan.title, device: plan.device, player: plan.player))
+  }
+
+  @inline(never)
+  private func allowedQualities(title: Int, device: Int, player: Int) -> Int {
+    catalog.allowedQualities(
+      ofTitle: title, codec: devices[device].codec(title: title, catalog: catalog), settings[player])
   }
 
   /// A viewer keeps the language from episode to episode.

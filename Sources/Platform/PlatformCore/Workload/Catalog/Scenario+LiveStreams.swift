@@ -61,7 +61,8 @@ extension Scenario {
         if !model.abr.isProduct, player.startupBuffer == nil { settings.startThreshold = .zero }
         if !model.abr.isProduct, player.resumeBuffer == nil { settings.resumeThreshold = .zero }
         return settings.following(
-          stream, target: channel.latency, playlistLife: playlistLife, manifestInterval: channel.manifestUpdate,
+          stream, format: channel.streamProtocol.format, target: channel.latency, playlistLife: playlistLife,
+          manifestInterval: channel.manifestUpdate,
           refusesEarly: channel.tooEarly == .refused
         ).fetchingManifests(fetch)
       }

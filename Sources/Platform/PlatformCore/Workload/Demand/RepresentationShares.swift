@@ -3,7 +3,7 @@ package import Scenarios
 import ViewingData
 
 /// Shares of the viewers by the file of a title that suits them best: their device's codec and the highest rendition
-/// that device and access carry.
+/// that device, access and player allow.
 package struct RepresentationShares {
   private let catalog: Catalog
   /// Shares by file, for each `Catalog.fileSet`.
@@ -24,6 +24,7 @@ package struct RepresentationShares {
     let byAverage = Self.shareChoosingByAverage(scenario.player)
     let devices = DeviceClass.classes(of: viewers, catalog: catalog)
     let groups = Self.groups(of: viewers, devices: devices, renditions: catalog.renditionCount)
+    let caps = devices.map { Self.rateCaps(of: scenario.player, on: $0.name) }
     func shares(_ title: Int, complexity: Double) -> [Double] {
       var shares = [Double](repeating: 0, count: catalog.representationCount)
       let encode = catalog.encode(ofTitle: title)
@@ -34,7 +35,10 @@ package struct RepresentationShares {
           let best = (0..<min(qualities, encode.renditionCount)).last {
             fits(rates[$0] * catalog.codecRates[codec] * complexity, group.bitsPerSecond)
           }
-          shares[catalog.representation(rendition: best ?? 0, codec: codec)] += share
+          for (player, part) in caps[group.device] {
+            let allowed = player.map { catalog.allowedQualities(ofTitle: title, codec: codec, $0) } ?? .max
+            shares[catalog.representation(rendition: min(best ?? 0, allowed - 1), codec: codec)] += share * part
+          }
         }
         let averageShare = encode.averageRates.isEmpty ? 0 : group.share * byAverage
         add(group.share - averageShare, choosingBy: encode.nominalRates)
@@ -42,13 +46,28 @@ package struct RepresentationShares {
       }
       return shares + encode.trackShares
     }
-    if knowsComplexity {
-      byTitle = (0..<catalog.titleCount).map { shares($0, complexity: catalog.complexity(ofTitle: $0)) }
+    // A cap excludes other renditions of each title.
+    if knowsComplexity || caps.joined().contains(where: { $0.player != nil }) {
+      byTitle = (0..<catalog.titleCount).map {
+        shares($0, complexity: knowsComplexity ? catalog.complexity(ofTitle: $0) : 1)
+      }
       return
     }
     for title in 0..<catalog.titleCount where byFileSet[catalog.fileSet(ofTitle: title)] == nil {
       byFileSet[catalog.fileSet(ofTitle: title)] = shares(title, complexity: 1)
     }
+  }
+
+  /// The players of a device that have a `max_rate`, with their shares; `nil` stands for all others.
+  private static func rateCaps(of settings: Scenarios.PlayerSettings, on device: String)
+    -> [(player: PlayerModel.PlayerSettings?, share: Double)]
+  {
+    let weights =
+      settings.mix.isEmpty ? [1] : settings.mix.map { $0.devices.isEmpty || $0.devices.contains(device) ? $0.share : 0 }
+    let total = weights.reduce(0, +)
+    let capped = zip(settings.models, weights).filter { $0.parameters.maxRateKbps != nil && $1 > 0 }
+    guard !capped.isEmpty else { return [(nil, 1)] }
+    return capped.map { ($0, $1 / total) } + [(nil, max(0, 1 - capped.reduce(0) { $0 + $1.1 } / total))]
   }
 
   /// The share of the players that choose a rendition by its declared average, and not by its peak.

@@ -1,0 +1,17 @@
+package import PlayerModel
+
+extension Catalog {
+  /// How many of the lowest renditions of a title a player's `max_rate` allows.
+  func allowedQualities(ofTitle title: Int, codec: Int, _ player: PlayerSettings) -> Int {
+    player.allowedQualities(of: view(title: title, codec: codec, qualities: renditionCount(ofTitle: title)).ladder)
+  }
+
+  /// Whether a player's `max_rate` excludes any rendition of any title.
+  package func hasRenditions(excludedBy player: PlayerSettings) -> Bool {
+    titles.indices.contains { title in
+      codecRates.indices.contains {
+        allowedQualities(ofTitle: title, codec: $0, player) < renditionCount(ofTitle: title)
+      }
+    }
+  }
+}

@@ -1,0 +1,41 @@
+import Foundation
+import Testing
+
+@Suite("Comparisons of players, and failovers that do nothing")
+struct PlayerComparisonTests {
+  private static let small =
+    "\(Tool.path("scenarios/smoke.json")) --set duration=8min --set warmup=2min --set viewers.memberships=1000 "
+    + "--set viewers.premiere=null --replications 2 -j 1 -o o"
+
+  @Test("players are ranked by MOS, and the result ends with the winner's real settings")
+  func ranking() throws {
+    let scratch = try Scratch()
+    let winner = "shaka:first_estimate=2Mbit/s"
+    let output = try scratch.shell(
+      "simrun compare \(Self.small) --set player.abr=fixed:q=0 --vary player.abr=\(winner),media3:buffer=30s,max_rate=1Mbit/s"
+    ).output
+    let lines = OneScreenTests.check(output)
+    #expect(lines[0].contains("2 designs ranked by quality"), "\(output)")
+    for heading in ["MOS", "rebuffering", "start-up", "bit rate", "switches", "traffic"] {
+      #expect(output.contains("  \(heading)"), "\(heading)")
+    }
+    #expect(lines.contains { $0.hasPrefix("1  \(winner) ") }, "\(output)")
+    let settings = "abr.defaultBandwidthEstimate=2000000, abr.useNetworkInformation=false"
+    #expect(lines[lines.count - 2] == "Settings  shaka@5.2: \(settings)")
+    let files = try scratch.files("o")
+    #expect(files["ranking.csv"]?.contains("player.mos") == true && files["report.html"]?.contains(settings) == true)
+  }
+
+  @Test("a failover event that does nothing has a warning and a row with the reason")
+  func idleFailover() throws {
+    let scratch = try Scratch()
+    _ = try scratch.write(
+      """
+      {"name": "c", "kind": "cluster", "duration": "60s", "cluster": {"masters": 3, "events": [
+        {"at": "00:00:10", "action": "kill", "nodes": [4]}, {"at": "00:00:20", "action": "failover", "nodes": [1]}]}}
+      """, to: "c.json")
+    let output = try scratch.shell("simrun run c.json -j 1 --no-html -o o 2>&1").output
+    #expect(output.contains("warning: a failover event did nothing: node 1 has no running replica"), "\(output)")
+    #expect(try scratch.files("o")["cluster_events.csv"]?.contains("failover-failed,,0,node 1 has no running") == true)
+  }
+}
