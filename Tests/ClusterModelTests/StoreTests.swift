@@ -232,6 +232,7 @@ struct StoreTests {
     ]) { $0.cluster.replicaValidityFactor = setting.factor }
     store.advance(through: .seconds(60))
     #expect(store.cluster.isMaster(4) == setting.recovers && (store.openOutage == nil) == setting.recovers)
+    #expect(store.totals().elections == (setting.recovers ? 1 : 0))
     guard setting.factor > 0 else { return }
     let reasons = store.notes.filter { $0.kind == .failoverFailed }.map(\.reason)
     #expect(reasons == (setting.recovers ? [] : [#"the master of node 4 is down, which needs "mode": "force""#]))
@@ -240,7 +241,7 @@ struct StoreTests {
   @Test(
     "a failover that does nothing says why",
     arguments: [
-      ([4], 1, HandoverMode.handshake, "node 1 has no running replica"), ([4], 4, .force, "node 4 is not running"),
+      ([4], 1, HandoverMode.handshake, "node 1 is a master without"), ([4], 4, .force, "node 4 is not running"),
       ([0, 1], 4, .force, "no majority"),
     ])
   func idleFailover(killed: [Int], node: Int, mode: HandoverMode, reason: String) throws {
@@ -322,7 +323,7 @@ struct StoreTests {
   }
 
   @Test(
-    "a node that stands still answers when it goes on, unless that is later than clients wait", arguments: [0.6, 3])
+    "a node that stands still answers when it goes on, unless that is later than clients wait", arguments: [0.6, 3, 7])
   func stoppedNode(seconds: Double) throws {
     var store = try store(
       [StoreOperation(at: .seconds(20), .freeze(.nodes([1]), frozenFor: .seconds(seconds)))], timeoutMs: 10_000)
@@ -331,7 +332,7 @@ struct StoreTests {
     let totals = store.totals()
     #expect(totals.failedCommands == 0)
     #expect(store.cluster.brokenCount() == nil)
-    if seconds < 1 {
+    if seconds < 5 {
       #expect(totals.clients.unanswered == 0)
       let longest = store.writeLatency.quantile(1)
       #expect(longest > seconds * 0.97 && longest < seconds * 1.05, "\(longest)")
@@ -432,6 +433,7 @@ struct StoreTests {
       try self.store([StoreOperation(at: .seconds(20), .scaleOut(masters: 1))] + faults, timeoutMs: 15_000) {
         $0.migration.isAtomic = true
         $0.replicasAwaited = replicasAwaited
+        ($0.clientTimeout, $0.clientRetries) = (.seconds(1), 3)
       }
     }
     var calm = try growing([])

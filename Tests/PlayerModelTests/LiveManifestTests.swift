@@ -53,7 +53,8 @@ struct LiveManifestTests {
     #expect(try follow(chunked, .dashJs) { $0.isLowLatency = false }.live.delivery == .segments)
   }
 
-  @Test("every player reads the playlists of HLS, at their hold-back", arguments: [AbrName.hlsJs, .media3, .shaka, .bola])
+  @Test(
+    "every player reads the playlists of HLS, at their hold-back", arguments: [AbrName.hlsJs, .media3, .shaka, .bola])
   func holdBack(abr: AbrName) throws {
     let control = "HOLD-BACK=20,PART-HOLD-BACK=3"
     let whole = try follow(playlist(control), abr).live
@@ -68,7 +69,8 @@ struct LiveManifestTests {
     var options = PlayOptions(abr: AbrSpecification(.media3))
     options.live = LiveOptions()
     let report = try PlayReport(
-      title: mpd(#"suggestedPresentationDelay="PT2M""#), network: #require(try RecordedNetwork(constantRate: "20Mbit/s")),
+      title: mpd(#"suggestedPresentationDelay="PT2M""#),
+      network: #require(try RecordedNetwork(constantRate: "20Mbit/s")),
       options: options)
     let latency = try #require(report.columns.firstIndex(of: "latency_median_s").flatMap { Double(report.row[$0]) })
     #expect((120...122).contains(latency))

@@ -9,7 +9,8 @@ import TextFormats
 struct PresetParameterTests {
   private static let rungs: [Double] = [300, 700, 1200, 2000, 3500, 5000, 8000]
   private static let title = PlayTitle(
-    source: "title", segmentMs: 4000, bitratesKbps: rungs, sizesBits: (0..<150).flatMap { _ in rungs.map { $0 * 4000 } })
+    source: "title", segmentMs: 4000, bitratesKbps: rungs, sizesBits: (0..<150).flatMap { _ in rungs.map { $0 * 4000 } }
+  )
   private static let presets = ["dash.js", "hls.js", "shaka", "media3"]
 
   private func play(_ abr: String, at rate: String = "50Mbit/s", title: PlayTitle = title, buffer: Double? = nil) throws
@@ -81,7 +82,8 @@ struct PresetParameterTests {
     settings.apply(try AbrSpecification(parsing: "media3:buffer=30s,refill_below=15s").parameters)
     Self.title.withView { title in
       var player = SegmentPlayer(at: .zero, settings: settings, title: title)
-      while case .request(let segment, let quality, _) = player.nextRequest(at: .zero, settings: settings, title: title) {
+      while case .request(let segment, let quality, _) = player.nextRequest(at: .zero, settings: settings, title: title)
+      {
         let transfer = SegmentTransfer(
           segment: segment, quality: quality, requestedAt: .zero, firstByteAt: .zero, receivedBytes: 1000)
         player.completed(transfer, at: .zero, settings: settings, title: title)
@@ -126,7 +128,8 @@ struct PresetParameterTests {
   @Test(
     "a default that replaces nothing else changes nothing",
     arguments: [
-      "dash.js:first_estimate=1Mbit/s,safety_factor=0.9", "hls.js:safety_factor=0.95", "shaka:safety_factor=0.95,buffer=10s",
+      "dash.js:first_estimate=1Mbit/s,safety_factor=0.9", "hls.js:safety_factor=0.95",
+      "shaka:safety_factor=0.95,buffer=10s",
       "media3:first_estimate=1Mbit/s,safety_factor=0.7,buffer=50s,refill_below=50s,startup_buffer=1s",
     ])
   func defaults(abr: String) throws {
@@ -138,7 +141,8 @@ struct PresetParameterTests {
     arguments: [
       ("hls.js:startup_buffer=4s", "lacks"), ("shaka:refill_below=5s", "lacks"), ("dash.js:refill_below=5s", "lacks"),
       ("hls.js:refill_below=5s", "lacks"), ("stagefright:buffer=20s", "takes no parameters"),
-      ("bola:buffer=20s", "takes no parameters"), ("shaka:bufer=20s", "did you mean 'buffer'"), ("shaka:", "NAME=VALUE"),
+      ("bola:buffer=20s", "takes no parameters"), ("shaka:bufer=20s", "did you mean 'buffer'"),
+      ("shaka:", "NAME=VALUE"),
       ("shaka:buffer=20s,buffer=30s", "twice"), ("shaka:buffer=20", "buffer:"), ("shaka:safety_factor=0", "not from"),
       ("media3:refill_below=1min", "exceeds the buffer"), ("shaka:startup_buffer=11s", "exceeds the buffer"),
       ("media3:refill_below=5s,startup_buffer=6s", "exceeds refill_below"),

@@ -34,7 +34,8 @@ struct ClusterAnswerTests {
   @Test("a comparison of timeouts shows their gossip and false failovers")
   func timeouts() throws {
     let text = try said(
-      "simrun compare c.json --no-html --replications 2 --vary cluster.node_timeout=1s,15s --set "
+      "simrun compare c.json --no-html --replications 2 --vary cluster.node_timeout=1s,15s "
+        + "--set cluster.client_timeout=1s --set "
         + #"'cluster.events=[{"at": "00:00:10", "action": "freeze", "for": "6s"}]'"#)
     #expect(text.contains("times the gossip, and 1 false failover instead of 0; the best without any is"), "\(text)")
     #expect(text.contains("gossip false failovers"), "\(text)")

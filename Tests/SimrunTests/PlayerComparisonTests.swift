@@ -12,9 +12,10 @@ struct PlayerComparisonTests {
     let scratch = try Scratch()
     let winner = "shaka:first_estimate=2Mbit/s"
     let output = try scratch.shell(
-      "simrun compare \(Self.small) --set player.abr=fixed:q=0 --vary player.abr=\(winner),media3:buffer=30s,max_rate=1Mbit/s"
+      "simrun compare \(Self.small) --vary player.abr=\(winner),media3:buffer=30s,max_rate=1Mbit/s"
     ).output
     let lines = OneScreenTests.check(output)
+    try #require(lines.count >= 5)
     #expect(lines[0].contains("2 designs ranked by quality"), "\(output)")
     for heading in ["MOS", "rebuffering", "start-up", "bit rate", "switches", "traffic"] {
       #expect(output.contains("  \(heading)"), "\(heading)")
@@ -35,7 +36,9 @@ struct PlayerComparisonTests {
         {"at": "00:00:10", "action": "kill", "nodes": [4]}, {"at": "00:00:20", "action": "failover", "nodes": [1]}]}}
       """, to: "c.json")
     let output = try scratch.shell("simrun run c.json -j 1 --no-html -o o 2>&1").output
-    #expect(output.contains("warning: a failover event did nothing: node 1 has no running replica"), "\(output)")
-    #expect(try scratch.files("o")["cluster_events.csv"]?.contains("failover-failed,,0,node 1 has no running") == true)
+    #expect(
+      output.contains("warning: a failover event did nothing: node 1 is a master without a running replica"),
+      "\(output)")
+    #expect(try scratch.files("o")["cluster_events.csv"]?.contains("failover-failed,,0,node 1 is a master") == true)
   }
 }

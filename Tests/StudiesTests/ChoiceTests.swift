@@ -102,7 +102,7 @@ struct ChoiceTests {
   func undecided() {
     func told(_ dearer: [Double]) -> (text: String, row: ComparisonResults.Row?) {
       let results = results(
-        ["player.abr=bola", "player.abr=throughput"], cost: [dearer, [100, 200]], quality: [[4, 4], [4, 4]])
+        ["cdn.edge.policy=lru", "cdn.edge.policy=s3fifo"], cost: [dearer, [100, 200]], quality: [[4, 4], [4, 4]])
       return (RankedChoices(results).screen(name: "x").text, results.rows(metrics: [Metrics.cost.total]).last)
     }
     // 8 +- 12.7: one side of a t distribution would call it certain.
@@ -112,7 +112,7 @@ struct ChoiceTests {
     let clear = told([107.9, 208.1])
     #expect(clear.row.map { ($0.pHolm ?? 1) < 0.05 } == true)
     #expect(
-      clear.text.contains("Recommended: ABR algorithm throughput") && clear.text.matches(of: #/[0-9]\*/#).count == 1)
+      clear.text.contains("Recommended: edge cache policy S3-FIFO") && clear.text.matches(of: #/[0-9]\*/#).count == 1)
   }
 
   @Test("clusters are ranked by what they failed to do, but platforms that have one by what viewers see")

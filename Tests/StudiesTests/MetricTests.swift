@@ -23,7 +23,7 @@ struct MetricShowingTests {
     for metric in metrics {
       // The rows of the whole platform stand in one place, those of its parts in another.
       let whole: MetricTables = isSummary ? .summary : .series
-      let parts: MetricTables = isSummary ? [.eachSummary, .devices] : .eachSeries
+      let parts: MetricTables = isSummary ? [.eachSummary, .devices, .players] : .eachSeries
       let needed = if case .whole = layout.entities { whole } else { parts }
       #expect(!metric.tables.isDisjoint(with: needed), "\(metric.fullName) in \(chart.rawValue)")
     }

@@ -30,17 +30,23 @@ extension SessionStore {
   /// Returns why no failover has begun; `nil` if one has.
   private mutating func requestFailover(of node: Int, _ mode: HandoverMode) -> String? {
     guard let replica = cluster.isMaster(node) ? runningReplica(of: node) : node else {
-      return "node \(node) has no running replica"
+      return "node \(node) is a master without a running replica"
     }
     guard cluster.isRunning(replica) else { return "node \(replica) is not running" }
-    if let master = cluster.masterOf(replica), cluster.servedSlots(master) == 0, mode != .takeover {
+    let master = cluster.masterOf(replica)
+    if let master, cluster.servedSlots(master) == 0, mode != .takeover {
       return "node \(master) has no slots to take over"
     }
     do throws(CommandError) { try cluster.failOver(replica, mode: mode) } catch {
       return "the master of node \(replica) is down, which needs \(Self.setting(.force))"
     }
     requestedFailovers.removeAll { $0.replica == replica }
-    if mode != .takeover { requestedFailovers.append(RequestedFailover(replica: replica)) }
+    if mode == .takeover {
+      // It counts as a failover like any other.
+      cluster.note(.electionWon, replica, about: master, value: cluster.configEpoch(replica), reason: "without a vote")
+    } else {
+      requestedFailovers.append(RequestedFailover(replica: replica))
+    }
     return nil
   }
 

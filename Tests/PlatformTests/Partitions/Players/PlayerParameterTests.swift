@@ -27,7 +27,9 @@ struct PlayerParameterTests {
     #expect(try byKeys.digest != run("player.abr=media3").digest)
   }
 
-  @Test("two variants of a preset share a mix, and each has its metrics", arguments: ["fidelity=exact", "viewers.sample_rate=3"])
+  @Test(
+    "two variants of a preset share a mix, and each has its metrics",
+    arguments: ["fidelity=exact", "viewers.sample_rate=3"])
   func mix(mode: String) throws {
     let results = try run(
       "fidelity=fast", mode, "output.session_sample=1",
@@ -35,7 +37,8 @@ struct PlayerParameterTests {
     let (usual, capped) = ("player-media3", "player-\(Self.capped)")
     #expect(results.value("mean_bitrate_kbps", entity: usual) > 3_500)
     #expect((1_400...1_500).contains(results.value("mean_bitrate_kbps", entity: capped)))
-    #expect(results.value("startup_mean_s", entity: capped) > 0 && results.value("switches_per_hour", entity: capped) > 0)
+    #expect(
+      results.value("startup_mean_s", entity: capped) > 0 && results.value("switches_per_hour", entity: capped) > 0)
     for metric in ["sessions", "hours_played", "left_at_startup"] {
       let parts = results.value(metric, entity: usual) + results.value(metric, entity: capped)
       #expect(abs(parts - results.value(metric)) <= 1e-6 * parts, "\(metric)")
@@ -73,16 +76,19 @@ struct PlayerParameterTests {
   }
 
   private func channel(_ format: String) -> String {
-    #"live=[{"name": "tv", "protocol": "\#(format)", "segment": "4s", "latency": "14s", "window": "5min", "audience": {"viewers": 20}}]"#
+    #"live=[{"name": "tv", "protocol": "\#(format)", "segment": "4s", "latency": "14s", "audience": {"viewers": 20}}]"#
   }
 
   @Test("on HLS, old playlists stall every player", arguments: ["media3", "shaka", "stagefright", "bola"])
   func stalePlaylists(player: String) throws {
     let stalls = try ["hls", "auto"].map {
-      try run("viewers.memberships=0", channel($0), "player.abr=\(player)", "cdn.edge.live.playlist_ttl=1min")
-        .value("rebuffer_ratio")
+      try run(
+        "viewers.memberships=0", channel($0), "player.abr=\(player)", "cdn.edge.live.playlist_ttl=2min",
+        #"viewers.patience={"stall_mean": "1h", "lost_per_second": 0}"#
+      )
+      .value("rebuffer_ratio")
     }
-    #expect(stalls[0] > 0.1 && stalls[1] < 0.01, "\(stalls)")
+    #expect(stalls[0] > 0.4 && stalls[1] < 0.01, "\(stalls)")
   }
 
   @Test(
