@@ -67,6 +67,14 @@ struct PlayerParameterTests {
     #expect(RepresentationShares(scenario, catalog: catalog) { $0 <= $1 }.shares(ofTitle: 0).prefix(3) == [0, 1, 0])
   }
 
+  @Test("the sums that are written out cover every counter of a player")
+  func sums() {
+    var counters = PlayerCounters()
+    withUnsafeMutableBytes(of: &counters) { _ = $0.initializeMemory(as: UInt8.self, repeating: 1) }
+    let sum = PlayerCounters() + counters
+    #expect("\(sum)" == "\(counters)" && "\(sum - counters)" == "\(PlayerCounters())")
+  }
+
   @Test("contradicting levels are refused at their player")
   func contradiction() {
     let error = #expect(throws: InputError.self) {

@@ -15,6 +15,22 @@ package struct PlayerCounters: RunningTotals {
 
   package init() {}
 
+  // Every snapshot of a sampled site is scaled by repeated sums, which are much slower through the layout.
+  package mutating func add(_ other: PlayerCounters) { add(other, sign: 1) }
+  package mutating func subtract(_ earlier: PlayerCounters) { add(earlier, sign: -1) }
+
+  @inline(__always)
+  private mutating func add(_ other: PlayerCounters, sign: Int64) {
+    playback.add(other.playback, sign: sign)
+    stalls += sign * other.stalls
+    switches += sign * other.switches
+    starts += sign * other.starts
+    startupNs += sign * other.startupNs
+    lostAtStartup += sign * other.lostAtStartup
+    lostInStall += sign * other.lostInStall
+    lostAfterJump += sign * other.lostAfterJump
+  }
+
   mutating func count(_ ending: SessionRecord.Ending) {
     switch ending {
     case .leftAtStartup: lostAtStartup += 1
@@ -33,5 +49,21 @@ package struct PlayerCounters: RunningTotals {
     (totals.stalls, totals.switches, totals.starts, totals.startupNs) = (stalls, switches, starts, startupNs)
     (totals.lostAtStartup, totals.lostInStall, totals.lostAfterJump) = (lostAtStartup, lostInStall, lostAfterJump)
     return totals
+  }
+}
+
+extension DeviceCounters {
+  package mutating func add(_ other: DeviceCounters) { add(other, sign: 1) }
+  package mutating func subtract(_ earlier: DeviceCounters) { add(earlier, sign: -1) }
+
+  @inline(__always)
+  fileprivate mutating func add(_ other: DeviceCounters, sign: Int64) {
+    arrivals += sign * other.arrivals
+    playNs += sign > 0 ? other.playNs : -other.playNs
+    stallNs += sign > 0 ? other.stallNs : -other.stallNs
+    playedKbit += Double(sign) * other.playedKbit
+    playedScore += Double(sign) * other.playedScore
+    ratedSessions += sign * other.ratedSessions
+    scores += Double(sign) * other.scores
   }
 }
