@@ -61,11 +61,13 @@ package struct RankedChoices {
   ///   - metrics: the columns; by default those that are declared for it.
   ///   - asked: the metric that decides on the order; by default the first column of which more or less is better.
   package init(_ results: ComparisonResults, metrics: [Metric] = [], rankedBy asked: Metric? = nil) {
+    let asked = asked ?? (metrics.isEmpty ? results.playerCriterion : nil)
     fileColumns = Self.columns(of: results, metrics: metrics, rankedBy: asked)
     let ofParts = results.partCriterion
     var columns = fileColumns
     if metrics.isEmpty, let first = (asked == nil ? ofParts : nil) ?? columns.first {
-      columns = ([first] + results.outcomeColumns + results.playerOutcomes + columns).withoutRepeats
+      columns =
+        ([first] + results.outcomeColumns + results.playerOutcomes + results.playerDetails + columns).withoutRepeats
     }
     // Bounds are known only for the measured period.
     for pair in Self.ofMonth.dropFirst(results.hasBounds ? 1 : 0)

@@ -227,6 +227,10 @@ final class SiteVisits {
         let further = scaled.devices[device].furtherAttempts - own.devices[device].furtherAttempts
         all.devices[device].arrivals = own.devices[device].arrivals + arrivals + further
       }
+      for (player, arrivals) in zip(own.players.indices, sessions.playerArrivals) {
+        let further = scaled.players[player].playback.furtherAttempts - own.players[player].playback.furtherAttempts
+        all.players[player].playback.arrivals = own.players[player].playback.arrivals + arrivals + further
+      }
       let active = snapshot.active + visits.active
       var delivered = visits.delivered
       delivered.add(snapshot.delivered, times: 1)
