@@ -7,6 +7,7 @@ import TextFormats
 package enum Metrics {
   package static let arrivals = MetricList("viewers", ArrivalMetrics())
   package static let viewers = MetricList("viewers", ViewerMetrics())
+  package static let people = MetricList("viewers", PeopleMetrics())
   package static let serviceUse = MetricList("viewers", ServiceUseMetrics())
   package static let startupParts = MetricList("viewers", StartupPartMetrics())
   package static let startupDelays = MetricList("player", StartupDelayMetrics())
@@ -75,6 +76,7 @@ package enum Metrics {
   package static let searchIndex = MetricList("search", SearchIndexMetrics())
 
   package static let cluster = MetricList("cluster", ClusterMetrics())
+  package static let failedFailovers = MetricList("cluster", FailedFailoverMetrics())
   package static let nodes = MetricList("cluster", NodeMetrics())
   package static let ingest = MetricList("ingest", IngestMetrics())
   package static let publication = MetricList("ingest", PublicationMetrics())
@@ -88,7 +90,8 @@ package enum Metrics {
 
   /// All of them, in the order of the tables.
   package static let all: [Metric] = [
-    arrivals.all, viewers.all, serviceUse.all, startupParts.all, startupDelays.all, playback.all, player.all,
+    arrivals.all, viewers.all, people.all, serviceUse.all, startupParts.all, startupDelays.all, playback.all,
+    player.all,
     live.all, liveAudience.all, forecasts.all, frames.all, record.all, usage.all, today.all,
     edge.all, upstream.all, bounds.all, edgeDays.all, coldCaches.all, outages.all, codecs.all, regional.all,
     regionalDays.all, monthCaches.all, nginx.all, loggedCache.all, placement.all,
@@ -101,7 +104,8 @@ package enum Metrics {
     gatewayLatency.all, gateway.all,
     relationalCalls.all,
     relationalLatency.all, relational.all, historyCalls.all, historyLatency.all, hints.all, history.all,
-    searchCalls.all, searchLatency.all, search.all, searchIndex.all, cluster.all, nodes.all, ingest.all,
+    searchCalls.all, searchLatency.all, search.all, searchIndex.all, cluster.all, failedFailovers.all, nodes.all,
+    ingest.all,
     publication.all, premiere.all, earlyPlays.all, engine.all, cacheRuns.all, visitLimits.all, viewerSample.all,
     samplingErrors.all, MonthPeakMetrics.all,
   ].flatMap { $0 }

@@ -69,6 +69,7 @@ extension RankedChoices {
   /// A comparison of parts without a price shows only the results of these parts.
   private func isShown(_ metric: Metric) -> Bool {
     if hasOwnColumns { return true }
+    if Self.ofMonth.contains(where: { $0.measured == metric && columns.contains($0.month) }) { return false }
     if JudgedPart.gatewayMetrics.contains(metric) { return !results.contains(Metrics.serviceUse.wait) }
     return showsBill || JudgedPart.heading(metric) != nil
       || (results.outcomeColumns + Metrics.earlyPlays.all).contains(metric)
@@ -82,7 +83,7 @@ extension RankedChoices {
     hasMarks ? "\(mark) marks the best, and what is not significantly worse." : nil
   }
 
-  private var referenceName: String { isAgainstToday ? "today" : "baseline" }
+  var referenceName: String { isAgainstToday ? "today" : "baseline" }
 
   /// A narrow table drops the columns with the lowest value first.
   private func importance(of metric: Metric) -> Int {
@@ -90,11 +91,11 @@ extension RankedChoices {
     if !hasOwnColumns, JudgedPart.heading(metric) != nil { return results.outcomeColumns.contains(metric) ? 5 : 4 }
     if hasOwnColumns || [Metrics.monthlyCost.total, Metrics.playback.pictureQuality].contains(metric) { return 3 }
     if [Metrics.regional.byteHitRatio, Metrics.upstream.bytes].contains(metric) { return 0 }
-    return metric.shown.contains(.ranked(.origin)) ? 1 : 2
+    return metric.shown.contains(.ranked(.origin)) || metric == Metrics.monthCaches.originBytes ? 1 : 2
   }
 
   /// Writes the values of a column with three digits and their unit.
-  private func format(_ metric: Metric, _ values: [Double]) -> (Double) -> String {
+  func format(_ metric: Metric, _ values: [Double]) -> (Double) -> String {
     if metric.unit == "$" { return { $0.isFinite ? results.currency.text($0) : "" } }
     if JudgedPart.heading(metric) != nil, metric.unit != "bytes" {
       let text = MetricText(metric.name, unit: metric.unit)
@@ -113,16 +114,20 @@ extension RankedChoices {
 
   /// What stands above a metric's values: `cost a month` or `cost of 4 h`, because money is for a time.
   package func heading(_ metric: Metric) -> String {
+    if metric == Metrics.monthCaches.originBytes { return "origin a month" }
     let names = [
-      Metrics.monthlyCost.total: "cost a month", Metrics.edge.byteHitRatio: "byte hit ratio",
+      Metrics.monthlyCost.total: "cost a month", Metrics.monthCaches.byteHitRatio: "byte hit ratio",
+      Metrics.edge.byteHitRatio: "byte hit ratio",
       Metrics.regional.byteHitRatio: "regional hits", Metrics.bounds.closedShare: "gap closed",
       Metrics.origin.bytes: "origin", Metrics.upstream.bytes: "upstream", Metrics.playback.opinion: "MOS",
       Metrics.playback.rebufferRatio: "rebuffering", Metrics.playback.pictureQuality: "est. quality",
-      Metrics.startupDelays.mean: "start-up",
+      Metrics.startupDelays.mean: "start-up", Metrics.playback.meanBitrate: "bit rate",
+      Metrics.player.switches: "switches",
     ]
     let measured = results.values(of: Metrics.cost.hours).joined().first(where: \.isFinite).map {
       DisplayNumber.duration($0 * 3_600)
     }
+    if metric == Metrics.usage.traffic { return "traffic" }
     if let name = names[metric] { return name + (measured.flatMap { metric.unit == "bytes" ? ", \($0)" : nil } ?? "") }
     guard !metric.name.hasPrefix(Metrics.monthlyCost.total.name), metric.component == Metrics.cost.total.component,
       metric.unit == "$", metric != Metrics.cost.perViewerHour, let measured
@@ -150,7 +155,7 @@ extension RankedChoices {
     return sign + DisplayNumber.percent(share, decimals: share < 1 ? 1 : 0)
   }
 
-  private func remark(_ row: Row, _ detail: ObjectionDetail) -> String {
+  func remark(_ row: Row, _ detail: ObjectionDetail) -> String {
     let objection: String? = row.objection.map {
       switch detail {
       case .figures: $0.text

@@ -20,7 +20,10 @@ extension ScenarioFile {
     ]
     // The bill of every mode rests on a cache run. The other codes of the table follow from the metrics of a run.
     let ofTable = Feature.warnings(in: .cacheRun).withoutRepeats.compactMap { checks[$0] }
-    return (ofTable + [\.warningOfSlowLiveOrigin, \.warningOfEndlessEvent]).compactMap {
+    let others: [(ScenarioFile) -> RunWarning?] = [
+      \.warningOfSlowLiveOrigin, \.warningOfEndlessEvent, \.warningOfIgnoredPlaylistKeys, \.warningOfIdleMaxRate,
+    ]
+    return (ofTable + others).compactMap {
       configurations.lazy.compactMap($0).first
     }
   }

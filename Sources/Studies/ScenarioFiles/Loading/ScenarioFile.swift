@@ -86,6 +86,13 @@ package struct ScenarioFile: Sendable {
     return shortened
   }
 
+  /// A variant that has a text of its own.
+  func reading(_ text: JSONText) throws -> ScenarioFile {
+    var base = self
+    base.writtenPeriod = nil
+    return try Self.load(text, [], variantOf: base, inputs: inputCache)
+  }
+
   private static func load(
     _ text: JSONText, _ overrides: [ScenarioOverride], variantOf base: ScenarioFile?, inputs: InputCache
   ) throws -> ScenarioFile {
@@ -241,7 +248,10 @@ package struct ScenarioFile: Sendable {
     do {
       return try read()
     } catch let error as FileError where error.operation == .find {
-      throw FileError(.find, path: error.path, reason: "\(error.reason), referenced by \(place)")
+      let advice = ExampleScenarios.mediaFolder(of: error.path).map {
+        "; a copy of an example needs its folder \($0)/ beside it, and 'simrun init NAME' copies both"
+      }
+      throw FileError(.find, path: error.path, reason: "\(error.reason), referenced by \(place)\(advice ?? "")")
     }
   }
 

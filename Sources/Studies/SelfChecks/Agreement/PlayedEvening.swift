@@ -127,6 +127,7 @@ extension OptionalKeys {
     maybe("live.0.audience.at", "20:06")
     maybe("live.0.latency", "4s", "12s", "30s", chance: 0.6)
     maybe("live.0.parts", "ranges")
+    maybe("live.0.protocol", "hls")
     maybe("live.0.audience.from_beginning", "0.2")
     maybe("live.0.audience.drop_out", "0.4")
     if length != nil { maybe("live.0.audience.half_time", #"{"at":"20:14","length":"4min"}"#, chance: 0.3) }

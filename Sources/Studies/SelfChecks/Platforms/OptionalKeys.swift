@@ -51,7 +51,15 @@ struct OptionalKeys {
     maybe("viewers.access.0.rate_cv", "0.3", "0.7", chance: 0.4)
     maybe("viewers.seeks", #"{"per_hour":3}"#)
     maybe("viewers.diurnal", "evening")
-    set("player.abr", "bola", "throughput", "media3", "shaka@5.2", "hls.js@1.6")
+    drawPlayer(pick(["bola", "throughput", "media3", "shaka@5.2", "hls.js@1.6"]))
+  }
+
+  /// A preset may get parameters, and then share a mix with its default.
+  private mutating func drawPlayer(_ name: String) {
+    var draws = PlayerDraws(seed: platform.seed)
+    let player = draws.withParameters(name)
+    guard player != name, draws.sharesMix() else { return settings.append("player.abr=\(player)") }
+    settings.append(#"player.mix=[{"player":"\#(name)","share":1},{"player":"\#(player)","share":2}]"#)
   }
 
   private mutating func drawCatalog() {
@@ -84,6 +92,8 @@ struct OptionalKeys {
     maybe("network.backhaul_latency", "3ms", "40ms")
     maybe("network.tcp", #"{"initial_window":32}"#, #"{"header_bytes":0}"#, #"{"restart_after_idle":"1s"}"#)
     maybe("network.origin_link", "null")
+    // By the seed, so that the other draws stay the same; `drawLiveTrouble` has the full ones.
+    if platform.seed.isMultiple(of: 7), !platform.sites.isEmpty { settings.append("network.backhaul_link=40Gbit/s") }
   }
 
   private mutating func drawCaches() {

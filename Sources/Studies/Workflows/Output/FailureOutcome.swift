@@ -9,6 +9,8 @@ struct FailureOutcome {
   struct Effect {
     let measure: FailureMeasure
     let isAtReceivers: Bool
+    /// Whether it is that of all viewers while links stay full after the failure.
+    let isOfRecovery: Bool
     /// Whether it was measured after the failure.
     let isAfter: Bool
     let expected: Double
@@ -56,6 +58,8 @@ struct FailureOutcome {
   let effects: [Effect]
   /// The counts of lost viewers of all groups; empty if they do not show a loss.
   private let losses: [Effect]
+  /// The same for those who gave up at least once; empty unless viewers come back.
+  private let firstLosses: [Effect]
   /// The viewers who gave up but are not lost, beyond the usual ones, and the peaks of the recovery if there were any.
   let returned: Double
   private let recovery: [Effect]
@@ -64,6 +68,8 @@ struct FailureOutcome {
   /// The sites that it hit, and those that took their viewers.
   let sites: Sites?
   let receivers: Sites?
+  /// Whether its counts were scaled from a slice to the whole platform.
+  let isScaled: Bool
   /// Whether providers carried viewers meanwhile.
   let hasProviders: Bool
   /// The share of the capacity that it left; `nil` for none.
@@ -92,15 +98,19 @@ struct FailureOutcome {
     effects = Self.significant(
       among: measured.filter { !$0.measure.isOne(of: FailureMeasure.ofPeople + FailureMeasure.ofRecovery) })
     let finalLosses = rowsOf([.finalLosses])
-    let losses = Self.beyondNoise(finalLosses.isEmpty ? measured.filter(\.measure.isLoss) : finalLosses)
+    let attempts = measured.filter(\.measure.isLoss)
+    // The results of earlier releases count people only where viewers come back.
+    let losses = Self.beyondNoise(finalLosses.isEmpty ? attempts : finalLosses, besides: attempts)
     self.losses = losses
-    let gaveUp: Double = Self.beyondNoise(rowsOf([.firstLosses])).reduce(0) { $0 + $1.excess }
+    firstLosses = Self.beyondNoise(rowsOf([.firstLosses]), besides: attempts)
+    let gaveUp: Double = firstLosses.reduce(0) { $0 + $1.excess }
     returned = max(0, losses.reduce(gaveUp) { $0 - $1.excess })
     recovery = returned > 0 ? rowsOf(FailureMeasure.ofRecovery) : []
     // Workers reach the viewers only through their titles, which are compared in every mode.
     let isOfIngestAlone = groups.isEmpty && rows.contains { $0["metric"] == FailureMeasure.lateTitles.name }
     let isCacheRun = figures.mean(Metrics.cacheRuns.cachesOnly) != nil
     obstacle = isOfIngestAlone ? nil : isCacheRun ? .noPlayers : Self.obstacle(in: rows, period)
+    isScaled = Self.platformFactor(rows) > 1.001
     self.sites = sites("affected")
     receivers = sites("receiving")
     hasProviders = sites("third-party") != nil
@@ -116,27 +126,32 @@ struct FailureOutcome {
     return tested.mean("window_s") > max(60, period.upperBound - period.lowerBound) ? .longWindows : nil
   }
 
+  private static func platformFactor(_ rows: [TableRecord]) -> Double { rows[0].number("platform_factor") ?? 1 }
+
   private static func effects(in rows: [TableRecord]) -> [Effect] {
     rows.grouped(by: "group", "phase", "metric").compactMap { rows in
       FailureMeasure.all.first { $0.name == rows[0]["metric"] }.map {
-        Effect(
-          measure: $0, isAtReceivers: rows[0]["group"] != "affected", isAfter: rows[0]["phase"] == "after",
-          expected: rows.mean("expected"), observed: rows.mean("observed"),
-          viewers: Double.maximum(0, rows.mean("viewers")),
-          halfWidth: Double.maximum(0, rows.mean("sampling_half_width_95")) / Double(rows.count).squareRoot(),
-          noise: rows.mean("noise"), isSignificant: rows.mean("is_significant") > 0.5)
+        let (whole, factor) = (platformFactor(rows), $0.isCount ? platformFactor(rows) : 1)
+        return Effect(
+          measure: $0, isAtReceivers: rows[0]["group"] != "affected", isOfRecovery: rows[0]["group"] == "all",
+          isAfter: rows[0]["phase"] == "after",
+          expected: factor * rows.mean("expected"), observed: factor * rows.mean("observed"),
+          viewers: whole * Double.maximum(0, rows.mean("viewers")),
+          halfWidth: factor * Double.maximum(0, rows.mean("sampling_half_width_95")) / Double(rows.count).squareRoot(),
+          noise: factor * rows.mean("noise"), isSignificant: rows.mean("is_significant") > 0.5)
       }
     }
   }
 
   /// All counts are added up before they are tested, so that a noisy one does not count as zero.
   ///
-  /// A loss that one group shows beyond doubt is not hidden by the noise of the others.
-  private static func beyondNoise(_ counts: [Effect]) -> [Effect] {
+  /// A loss that one group, or one kind of attempt, shows beyond doubt is not hidden by the noise of the others.
+  private static func beyondNoise(_ counts: [Effect], besides attempts: [Effect]) -> [Effect] {
     let sum: Double = counts.reduce(0) { $0 + $1.excess }
     let variance: Double = counts.reduce(0) { $0 + $1.noise * $1.noise }
     let least: Double = counts.reduce(0) { $0 + $1.measure.leastChange(from: $1.expected) }
-    return sum > (counts.contains(where: \.isSignificant) ? 0 : max(variance.squareRoot(), least)) ? counts : []
+    return sum > ((counts + attempts).contains(where: \.isSignificant) ? 0 : max(variance.squareRoot(), least))
+      ? counts : []
   }
 
   private static func significant(among measured: [Effect]) -> [Effect] {
@@ -163,6 +178,9 @@ struct FailureOutcome {
   /// The viewers who left or never played, beyond the usual ones.
   var lost: Double { losses.reduce(lostToLatePublication) { $0 + $1.excess } }
 
+  /// Whether most of them were lost after the failure, on links that stayed full.
+  var losesMostInRecovery: Bool { losses.filter(\.isOfRecovery).reduce(0) { $0 + $1.excess } > lost / 2 }
+
   /// The viewers at the places where playback got worse; `nil` where the results do not say.
   var affected: Double? {
     let sum = [false, true].reduce(0) { sum, isAtReceivers in
@@ -170,8 +188,8 @@ struct FailureOutcome {
       let (starts, others) = (own.filter(\.measure.concernsStart), own.filter { !$0.measure.concernsStart })
       let watching = others.map(\.viewers).max() ?? 0
       var turnedAway = starts.filter(\.measure.isLoss).reduce(0) { $0 + $1.excess }
-      // Someone who returns may be turned away several times.
-      if returned > 0 { turnedAway = min(turnedAway, starts.map(\.viewers).max() ?? 0) }
+      // Someone who returns or is replaced may be turned away several times.
+      turnedAway = min(turnedAway, starts.map(\.viewers).max() ?? 0)
       return sum + (watching > 0 ? watching + turnedAway : starts.map(\.viewers).max() ?? 0)
     }
     return sum > 0 ? max(sum, lost + returned) : nil
@@ -197,7 +215,16 @@ struct FailureOutcome {
       return text + (noun.isEmpty ? "" : " \(noun)\(text == "1" ? "" : "s")") + (text == "1" ? " was" : " were")
     }
     let comeback = returned >= 0.5 ? DisplayNumber.count(returned.rounded(toDigits: 3)) + " returned" : nil
-    if lost < 0.5, let comeback { return "viewers gave up, but \(comeback)" }
+    func interval(of counts: [Effect], at total: Double) -> String {
+      let percent = (100 * counts.reduce(0) { $0 + $1.halfWidth * $1.halfWidth }.squareRoot() / total).rounded()
+      return percent >= 1 ? " (+- \(DisplayNumber.count(percent)) %)" : ""
+    }
+    if lost < 0.5, comeback != nil {
+      let number = DisplayNumber.count(returned.rounded(toDigits: 3))
+      return
+        "\(number) viewer\(number == "1" ? "" : "s") gave up\(interval(of: firstLosses, at: returned)) but returned"
+        + (affected.map { ", and \(count($0)) affected" } ?? "")
+    }
     if losses.isEmpty, !effects.contains(where: \.measure.concernsViewers) {
       return "\(count(lost, "play")) lost to late publication"
     }
@@ -209,11 +236,8 @@ struct FailureOutcome {
     }
     if lost < 0.5, !positions.isEmpty { return positions.joined(separator: ", and ") }
     guard lost >= 0.5 else { return affected.map { "\(count($0, "viewer")) affected" } ?? "viewers noticed it" }
-    let halfWidth = losses.reduce(0) { $0 + $1.halfWidth * $1.halfWidth }.squareRoot()
-    let percent = (100 * halfWidth / lost).rounded()
-    let interval = percent >= 1 ? " (+- \(DisplayNumber.count(percent)) %)" : ""
     let rest = positions.isEmpty ? affected.map { ["\(count($0)) affected"] } ?? [] : positions
-    let people = "\(count(lost, "viewer")) lost\(interval)" + (comeback.map { ", \($0)" } ?? "")
+    let people = "\(count(lost, "viewer")) lost\(interval(of: losses, at: lost))" + (comeback.map { ", \($0)" } ?? "")
     return ([people] + rest).joined(separator: ", and ")
   }
 

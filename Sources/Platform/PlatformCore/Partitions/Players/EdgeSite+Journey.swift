@@ -76,7 +76,13 @@ extension EdgeSiteState {
   /// The first frame is shown.
   mutating func playbackStarts(_ viewer: ViewerHandle, after delay: SimDuration) {
     audience.observer.started(viewer, after: delay, delayedAfter: sessionSetup.delayedAfter)
+    endAbsence(of: viewer, at: viewer.arrivedAt + delay)
+    if viewer.streams.isReplacement { audience.observer.totals.firstReturns += 1 }
     keepWatching(viewer, from: viewer.arrivedAt + delay)
+  }
+
+  private mutating func endAbsence(of viewer: ViewerHandle, at now: SimTime) {
+    audience.observer.setMissing(false, &viewer.state.streams, home: viewer.name.home, at: now)
   }
 
   /// Plans what viewers do while they watch.
@@ -217,9 +223,9 @@ extension EdgeSiteState {
       planNextEpisode(of: viewer, at: now)
     } else {
       if audience.isLive(viewer) { audience.observer.totals.live.gaveUp += 1 }
-      planReplacement(of: viewer, at: now)
-      planReturn(of: viewer, at: now)
+      givesUp(viewer, waitingFor: part, at: now)
     }
+    endAbsence(of: viewer, at: now)
     // A viewer who has come back was counted as unserved at the first attempt.
     if ending != .watched, viewer.streams.returns == 0 || viewer.player.buffer.hasStarted,
       isLost || viewer.isRetrying, let end = endOfOutage(at: now)
