@@ -46,7 +46,8 @@ struct ClusterAnswerTests {
     let command = "simrun cluster failover --runs 5 --node-timeout"
     let rows = try said("\(command) 2s")
     #expect(try rows.hasPrefix("run,pfail_first_ms,") && rows == said("\(command) 2000"))
-    let screen = try said("script -qec '\(command) 2s' /dev/null < /dev/null")
+    // CI hides the progress line, which appears only on a slow machine.
+    let screen = try said("CI=1 script -qec '\(command) 2s' /dev/null < /dev/null")
     #expect(screen.contains(#/^Time until the slots are served again: median [34]\.?\d* s, p95/#), "\(screen)")
   }
 }
