@@ -29,8 +29,8 @@ extension Law {
       }
       let (sites, vendor) = (platform.sites.count, platform.vendors.first?.name ?? "origin")
       let failing = sites == 0 ? pick(vendor, "origin") : pick(platform.name(ofSite: 0), "all", "origin")
-      outage = "\(failing):at=20:20,on=\(platform.weekday),for=\(pick("30s", "2min", "5min"))"
-      settings += ["viewers.patience.return_share=\(pick(0, 0.5, 0.8))", "network.origin_link=\(pick(600, 900))Mbit/s"]
+      outage = "\(failing):at=20:20,on=\(platform.weekday),for=\(pick("10s", "10s", "3min"))"
+      settings += ["viewers.patience.return_share=\(pick(0, 0.5, 0.8))", "network.origin_link=\(pick(200, 300, 900))Mbit/s"]
       let isSliced = sites == 4 && platform.hasEqualSites && platform.vendors.isEmpty
       settings += isSliced ? ["scale.fraction=0.5"] : pick([], [], ["scale.viewers=0.5"])
       isOfOneSite = isSliced && failing == platform.name(ofSite: 0)
@@ -86,7 +86,7 @@ extension Law {
     let incident = Incident(trial)
     let lockedOut = try trial.simrun(
       "run", incident.platform.with { ($0.event, $0.hasServices) = (.match, true) }, days: nil,
-      set: incident.settings + ["services.gateway.rate_limit=1/s", "services.gateway.rate_burst=1", "warmup=0s"])
+      set: incident.settings + ["services.gateway.rate_limit=0.05/s", "services.gateway.rate_burst=1", "warmup=0s"])
     let answer = try incident.answer
     let played = CommandResults(folder: "\(answer.folder)/played", output: answer.output)
     for results in [lockedOut, played] {
