@@ -8,7 +8,7 @@ struct BuildScriptTests {
 
   init() throws {
     scratch = try Scratch()
-    let tools = "bash sh env make sed grep cat mktemp mkdir rm sleep tee sort"
+    let tools = "bash sh env make sed grep cat mktemp mkdir rm tee sort"
     let setup = try Tool.shell(
       "mkdir bin && for tool in \(tools); do ln -s \"$(command -v $tool)\" bin/; done "
         + "&& cp -r '\(Tool.path("Makefile"))' '\(Tool.path("scripts"))' .", in: scratch.path)

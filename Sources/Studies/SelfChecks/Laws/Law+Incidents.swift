@@ -30,7 +30,9 @@ extension Law {
       let (sites, vendor) = (platform.sites.count, platform.vendors.first?.name ?? "origin")
       let failing = sites == 0 ? pick(vendor, "origin") : pick(platform.name(ofSite: 0), "all", "origin")
       outage = "\(failing):at=20:20,on=\(platform.weekday),for=\(pick("10s", "10s", "3min"))"
-      settings += ["viewers.patience.return_share=\(pick(0, 0.5, 0.8))", "network.origin_link=\(pick(200, 300, 900))Mbit/s"]
+      settings += [
+        "viewers.patience.return_share=\(pick(0, 0.5, 0.8))", "network.origin_link=\(pick(200, 300, 900))Mbit/s",
+      ]
       let isSliced = sites == 4 && platform.hasEqualSites && platform.vendors.isEmpty
       settings += isSliced ? ["scale.fraction=0.5"] : pick([], [], ["scale.viewers=0.5"])
       isOfOneSite = isSliced && failing == platform.name(ofSite: 0)
@@ -44,7 +46,7 @@ extension Law {
       get throws { try trial.simrun("what-if", platform, set: settings, with: ["--outage", outage, "--play"]) }
     }
 
-    /// A plain run of a side of the question, from before the failure until long after it.
+    /// A plain run of a side of the question with every player, from before the failure until long after it.
     func run(_ side: String) throws -> CommandResults {
       let text = try JSONText(readingFile: "\(answer.folder)/\(side).json").root.value
       var scenario = text
@@ -58,7 +60,7 @@ extension Law {
       }
       let period = [
         "fidelity=fast", "weekday=\(platform.weekday)", "start=20:00", "warmup=20min", "duration=200min",
-        "cdn.history=2d",
+        "cdn.history=2d", "viewers.sample_rate=1",
       ]
       return try trial.simrun(
         "run", file: trial.file(scenario.text(indented: true) + "\n", suffix: "json"), days: nil, set: period)

@@ -65,8 +65,10 @@ package struct EndSummary: Sendable {
       .filter { !$0.text.isEmpty }
     let today =
       interruption != nil || isChanged ? [] : TodayCheck(figures).facts()
-    screen.facts(
-      summary.topics + today + facts + Assumptions.ofRun(figures, defaults: defaults).facts(isBrief: isBrief))
+    // Beside a failover and a failure that viewers noticed, the advice needs the room more than the defaults do.
+    let isCrowded = !isVerbose && failover != nil && effects.isNoticed
+    let assumed = Assumptions.ofRun(figures, defaults: defaults).facts(isBrief: isBrief || isCrowded)
+    screen.facts(summary.topics + today + facts + assumed)
     screen.gap()
 
     var end = Screen(width: width)

@@ -177,7 +177,7 @@ struct RunSummary {
       ("{} object{s} lost", Metrics.objectStore.objectsLost),
     ].filter { figures.mean($0.1) ?? 0 > 0 }
     // Live viewers try again.
-    let areLost = figures.mean(Metrics.liveAudience.mostMissing) ?? 0 == 0
+    let areLost = figures.mean(Metrics.liveAudience.mostMissing) ?? 0 == 0 || figures.mean(lost) == 0
     let rest = phrases(
       [("{} viewer{s} \(areLost ? "lost" : "turned away")", lost), ("mean wait {}", services.wait)] + data)
     return rest.map { [starts, $0].compactMap(\.self).joined(separator: ", ") }
