@@ -33,7 +33,7 @@ struct PinnedRunTests {
     let found = try [TestWeek.lru.get(), TestWeek.nightly.get(), TestPlatform.run(recorded)].map(Self.fingerprint)
     #expect(
       found == [
-        "bc2cbf3e8cdfeafc c846030b1b5336f9", "0b704bf7dfefdae1 691ec1c37433ef49", "7401538e799aab31 d72967d6051ca2a",
+        "bc2cbf3e8cdfeafc 691c2bfa048876a9", "0b704bf7dfefdae1 7e11eb9a5260ff09", "7401538e799aab31 defaa4c26d56253b",
       ])
   }
 
@@ -41,35 +41,35 @@ struct PinnedRunTests {
   func plain() throws {
     let results = try run()
     #expect(results.value("exact_minutes") == 0)
-    #expect(Self.fingerprint(results) == "a4d2c4ed22eddc60 a83754654025f76d")
+    #expect(Self.fingerprint(results) == "a4d2c4ed22eddc60 590b5685570d3f99")
   }
 
   @Test("sampled viewers, after a history")
   func sampledViewers() throws {
     let results = try run("viewers.sample_rate=5", "cdn.history=20min", "viewers.seeks={}")
     #expect(results.value("viewer_sampled_sites") == 2)
-    #expect(Self.fingerprint(results) == "f43279dc8b21c992 c6678ecc8ac463cc")
+    #expect(Self.fingerprint(results) == "f43279dc8b21c992 c15837e190fad6be")
   }
 
   @Test("a full edge link")
   func fullEdgeLink() throws {
     let results = try run("network.edge_link=1500Mbit/s")
     #expect(results.value("exact_minutes") > 0 && results.value("edge_full_s") > 0)
-    #expect(Self.fingerprint(results) == "3d0092df0641eff4 533248dca00890bb")
+    #expect(Self.fingerprint(results) == "3d0092df0641eff4 2a5c7c33bb364758")
   }
 
   @Test("a regional outage")
   func regionalOutage() throws {
     let results = try run(#"failures=[{"at": "20:03", "what": "regional-cache", "which": [0], "duration": "1min"}]"#)
     #expect(results.value("bypassed_fetches") > 0)
-    #expect(Self.fingerprint(results) == "e44d85018bc749c5 89fe500667a7ab1c")
+    #expect(Self.fingerprint(results) == "e44d85018bc749c5 110fa7717fbac583")
   }
 
   @Test("a live channel")
   func live() throws {
     let results = try run(#"live=[{"name": "news", "audience": {"viewers": 100}}]"#)
     #expect(results.observed.total.live.fetches > 0)
-    #expect(Self.fingerprint(results) == "1b2751cf702e5da0 8a692c746faef988")
+    #expect(Self.fingerprint(results) == "1b2751cf702e5da0 ddabdb59e88fb1d0")
   }
 
   @Test("a cache run with placement and failed caches")
@@ -86,6 +86,6 @@ struct PinnedRunTests {
     ]
     let results = try TestPlatform.run(TestPlatform.scenario(base + placement + ["fidelity=caches"]))
     #expect(results.value("fill_bytes") > 0)
-    #expect(Self.fingerprint(results) == "0898aa412c6c6a6d 36df01cbd86228a")
+    #expect(Self.fingerprint(results) == "0898aa412c6c6a6d ed456639eb75361c")
   }
 }

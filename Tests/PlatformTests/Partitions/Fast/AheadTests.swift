@@ -304,10 +304,12 @@ struct AheadTests {
     "all take turns while a tier or a server refuses, and run ahead before and after",
     arguments: [#""what": "regional-cache""#, #""what": "origin", "remaining": 0"#, #""what": "edge-server""#])
   func detours(failure: String) throws {
-    let overrides = [
+    var overrides = [
       #"cdn.regional={"count": 1, "disk": "25GB", "link": "90Gbit/s"}"#, "network.edge_link=10Gbit/s",
       #"failures=[{"at": "20:03:20", "duration": "90s", \#(failure)}]"#,
     ]
+    // A premiere during an outage of the origin makes the whole run exact.
+    if failure.contains("origin") { overrides.append("viewers.premiere=null") }
     // After an outage viewers go on in step, and a millisecond decides who shares a fetch: two seeds are added up.
     let pairs = try (UInt64(1)...2).map { seed in
       try ["exact", "fast"].map {

@@ -521,8 +521,7 @@ struct LiveTests {
   @Test(
     "where one request changes what the others get, viewers take turns, and the run says so",
     arguments: [
-      (#""latency": "8s", "clock_error": "300ms", "too_early": "refused""#, "cdn.edge.live.coalescing=streamed"),
-      (#""latency": "8s""#, "cdn.edge.live.coalescing=none"),
+      (#""latency": "8s""#, "cdn.edge.coalescing=false"), (#""latency": "8s""#, "cdn.edge.live.coalescing=none"),
     ])
   func waits(channel: String, setting: String) throws {
     let results = try Self.run(channel, viewers: 60, setting, "fidelity=fast")

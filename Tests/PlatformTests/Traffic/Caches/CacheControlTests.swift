@@ -22,8 +22,11 @@ struct CacheControlTests {
   @Test("a provider serves its viewers where a setting of the edge needs exact mode")
   func providerInExactMode() throws {
     let bytes = try Fidelity.allCases.map {
-      try Self.run($0, "cdn.edge.coalescing=false", #"cdn.providers=[{"name": "vendor"}]"#, "cdn.overflow.share=0.5")
-        .value("provider_bytes")
+      try Self.run(
+        $0, "cdn.edge.coalescing=false", #"live=[{"name": "one", "audience": {"viewers": 10}}]"#,
+        #"cdn.providers=[{"name": "vendor"}]"#, "cdn.overflow.share=0.5"
+      )
+      .value("provider_bytes")
     }
     #expect(bytes[0] > 0 && bytes[0] == bytes[1])
   }

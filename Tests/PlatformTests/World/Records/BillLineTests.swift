@@ -125,8 +125,11 @@ struct BillLineTests {
       try TestPlatform.runWithBill(Self.day + settings).summary.filter { $0.metric == metric }.map(\.entity)
     }
     let vendor = [#"cdn.providers=[{"name": "v", "share": 0.5}]"#, #"cdn.regional={"count": 1, "disk": "9GB"}"#]
-    // A stated price of 0 is a price.
-    #expect(try entities("unpriced_bytes_per_month", Self.free + vendor) == ["delivery by provider v"])
+    // A stated price of 0 is a price, but none of them applies to the vendor's misses.
+    #expect(
+      try entities("unpriced_bytes_per_month", Self.free + vendor) == [
+        "delivery by provider v", "traffic from the origin",
+      ])
     #expect(
       try entities("unpriced_bytes_per_month", ["cdn.prices.owned={}"] + vendor) == [
         "delivery by own sites", "delivery by provider v", "traffic between the tiers", "traffic from the origin",
