@@ -22,7 +22,7 @@ extension Scenario {
     return all * keptShare(of: Array(0..<cdn.edge.sites)) <= Self.smallAudience
   }
 
-  /// The first failure that cuts off the origin while the first viewers of a premiere are watching.
+  /// The first failure that cuts off the origin while the viewers of a premiere are still arriving.
   var originOutageOfPremiere: Int? {
     failures.indices.first { number in
       let kind = failures[number].kind
@@ -32,7 +32,7 @@ extension Scenario {
         && premieres.contains { premiere in
           let release = moment(of: premiere.settings, inTimeZone: premiere.timeZone)
           return premiere.settings.sessions > 0 && release < start + kind.span.duration
-            && start < release + premiere.settings.length
+            && start < release + premiere.settings.rise + premiere.settings.fall
         }
     }
   }

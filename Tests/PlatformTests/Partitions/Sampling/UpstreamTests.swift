@@ -91,6 +91,8 @@ struct UpstreamTests {
     #expect(try TestPlatform.scenario(overrides).settingThatNeedsExactMode == "a premiere during failures[0]")
     #expect(try TestPlatform.scenario(overrides + ["viewers.premiere.sessions=300000"]).runsFast)
     #expect(try TestPlatform.scenario(overrides + ["viewers.premiere.at=20:07"]).runsFast)
+    let arrived = ["at=20:00", "rise=10s", "fall=10s"].map { "viewers.premiere.\($0)" }
+    #expect(try TestPlatform.scenario(overrides + arrived).runsFast)
   }
 
   @Test("an origin that is down sends nothing")
