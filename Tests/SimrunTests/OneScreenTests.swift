@@ -33,7 +33,7 @@ struct OneScreenTests {
       #expect((Self.check(shown, width: width) == piped) == (width == 100), "\(shown)")
     }
     let verbose = try scratch.shell("COLUMNS=80 \(command) --verbose 2>&1").output
-    #expect(verbose.contains("Each design ran once") && verbose.split(separator: "\n").allSatisfy { $0.count <= 80 })
+    #expect(verbose.contains("The bills are those of") && verbose.split(separator: "\n").allSatisfy { $0.count <= 80 })
   }
 
   @Test("a run with every part of the platform, and headroom", .long)

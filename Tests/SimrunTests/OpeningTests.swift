@@ -25,7 +25,7 @@ struct OpeningTests {
       headline.wholeMatch(
         of: #/At 20:08, edge-0 failed for 3 min: ([\d,]+) viewers were lost, and ([\d,]+) were affected\./#))
     let effects = try scratch.rows("a/effects.csv").filter { $0["failure"] == "0" }
-    let lost = effects.filter { $0["metric"]?.hasPrefix("left_") == true }
+    let lost = effects.filter { $0["metric"] == "left_for_good" }
       .reduce(0) { $0 + number($1["observed"]?[...] ?? "") - number($1["expected"]?[...] ?? "") }
     let before = try scratch.rows("a/timeseries.csv")
       .first { $0["t_s"] == "480" && $0["entity"] == "edge-0" && $0["metric"] == "concurrency" }

@@ -64,7 +64,9 @@ struct RepricingTests {
   func slowTierEachKey() throws {
     let json = try JSONSerialization.jsonObject(with: Data(contentsOf: URL(filePath: scratch.path + "/small.json")))
     // Changes add up, so the one that makes the runs slower comes last.
-    let changes = Self.changes(of: json).sorted { !$0.hasPrefix("fidelity") && $1.hasPrefix("fidelity") }
+    let changes = Self.changes(of: json).filter { !$0.hasPrefix("$schema") }.sorted {
+      !$0.hasPrefix("fidelity") && $1.hasPrefix("fidelity")
+    }
     #expect(changes.count > 70)
     var command = ["run", "small.json"]
     try run(command)

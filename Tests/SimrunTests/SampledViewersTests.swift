@@ -93,7 +93,7 @@ struct SampledViewersTests {
     arguments: [
       (wideOrigin, "network.edge_link=300Gbit/s,200Mbit/s", 2.0),
       (wideEdge, "network.origin_link=100Gbit/s,100Mbit/s", 2.0),
-      (wideEdge + ["--set", "cdn.edge.prefetch=1"], "network.origin_link=100Gbit/s,100Mbit/s", 0.0),
+      (wideEdge + ["--set", "cdn.edge.lock_timeout=5s"], "network.origin_link=100Gbit/s,100Mbit/s", 0.0),
     ])
   func slowTierSharedSample(wide: [String], varied: String, sampledSites: Double) throws {
     let scratch = try Scratch()

@@ -67,7 +67,7 @@ extension Recommendation {
   func playerCosts(_ best: Int) -> String? {
     let results = decision.candidates
     guard results.playerCriterion == decision.criterion.metric, best != decision.reference else { return nil }
-    let losses = [Metrics.viewers.leftAtStartup, Metrics.viewers.leftInStall]
+    let losses = [results.lostAtStart.metric, results.lostInPlayback.metric]
     let texts = results.harms(guardsViewers: true).filter { losses.contains($0.metric) }
       .compactMap { $0.excess(best, decision.reference) }
     return texts.isEmpty ? nil : texts.joined(separator: ", ")

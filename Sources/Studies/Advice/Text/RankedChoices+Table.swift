@@ -41,6 +41,12 @@ extension RankedChoices {
       let isKept = isRequired || hasOwnColumns || JudgedPart.viewerMetrics.contains(metric)
       guard isKept || Set(texts).count > 1 && !shown.contains(texts) else { continue }
       shown.append(texts)
+      // A column of the month also stands for that of the measured period.
+      for pair in Self.ofMonth where pair.month == metric {
+        guard let place = columns.firstIndex(of: pair.measured) else { continue }
+        let measured = rows.map { $0.figures[place] }
+        shown.append(measured.map(format(pair.measured, measured)))
+      }
       let isOutcome = results.outcomeColumns.contains(metric) || clusterImportance(of: metric) ?? 0 >= 2
       if !isRequired, !(keepsOutcomes && isOutcome) {
         optional.append((importance(of: metric), headings.count))

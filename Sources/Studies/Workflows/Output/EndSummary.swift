@@ -68,7 +68,7 @@ package struct EndSummary: Sendable {
     // Beside a failover and a failure that viewers noticed, the advice needs the room more than the defaults do.
     let isCrowded = !isVerbose && failover != nil && effects.isNoticed
     let assumed = Assumptions.ofRun(figures, defaults: defaults).facts(isBrief: isBrief || isCrowded)
-    screen.facts(summary.topics + today + facts + assumed)
+    screen.facts(summary.topics.filter { !isBrief || $0.label != "Media" } + today + facts + assumed)
     screen.gap()
 
     var end = Screen(width: width)
