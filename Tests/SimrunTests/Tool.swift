@@ -104,9 +104,10 @@ final class Scratch {
   func files(_ folder: String) throws -> [String: String] {
     var files: [String: String] = [:]
     for name in try FileManager.default.contentsOfDirectory(atPath: "\(path)/\(folder)")
-    where !["charts", "runs", "results.sqlite", ".checkpoints", ".traffic", ".new.partial", ".simrun-checksums"]
-      .contains(name)
-    {
+    where ![
+      "charts", "played", "runs", "results.sqlite", ".checkpoints", ".traffic", ".new.partial", ".simrun-checksums",
+    ]
+    .contains(name) {
       var text = try String(contentsOfFile: "\(path)/\(folder)/\(name)", encoding: .utf8)
       if name == "run.json", let machine = text.range(of: "\"machine\"") { text = String(text[..<machine.lowerBound]) }
       files[name] = text
