@@ -33,10 +33,10 @@ struct AdviceTests {
   func slowTierRepetitions() throws {
     let repeated = try advice(disks)
     let four = try advice(disks + ["--replications", "4", "--set", "catalog.redrawn=true"], into: "b")
-    // The repetitions are scaled to today's bill in the first run, so the saving and its interval share one factor.
+    // The saving is that of the first run, and the interval that of all four.
     let factors = ["saving_per_year", "half_width_95"].map { number(repeated[$0]) / number(four[$0]) }
     #expect(repeated["configuration"] == four["configuration"])
-    #expect(abs(factors[0] - 1) < 0.1 && abs(factors[0] - factors[1]) < 0.02, "\(factors)")
+    #expect(abs(factors[0] - 1) < 0.1 && abs(factors[1] - 1) < 0.02, "\(factors)")
     #expect(try abs(number(repeated["reference_cost_per_month"]) - metric("cost_per_month")) < 0.01)
     let single = try call("compare", disks + ["--replications", "1", "--verbose"], into: "c")
     #expect(single.contains("leaves out other sessions, titles and releases"))

@@ -169,7 +169,9 @@ struct WhatIfTests {
     arguments: [
       ("--change live.one.latency=12s --change live.one.segment=2s", "live latency falls from"),
       ("--set live=[] --change cdn.edge.disk=1GB", "start-up time rises from"),
-      ("--set live=[] --change network.origin_link=20Mbps", "the origin link is overloaded: .*(give up|rises|falls)"),
+      (
+        "--set live=[] --change network.origin_link=20Mbps", "the origin link is overloaded for .*(give up|rises|falls)"
+      ),
     ])
   func slowTierPlay(change: String, expected: String) throws {
     let answer = try ask("--play --set viewers.memberships=12000 \(change)").unwrapped
