@@ -12,6 +12,7 @@ struct SampledViewersTests {
     ].flatMap { ["--set", $0] }
   private static let wideOrigin = ["--set", "network.origin_link=100Gbit/s"]
   private static let wideEdge = ["--set", "network.edge_link=300Gbit/s"]
+  private static let crowd = #"viewers.premiere={"at": "20:01", "sessions": 600, "rise": "1min", "fall": "1min"}"#
   private static let sampled = ["--set", "viewers.sample_rate=5"]
   private static let policies = ["--vary", "cdn.edge.policy=lru,s3fifo"]
 
@@ -93,7 +94,8 @@ struct SampledViewersTests {
     arguments: [
       (wideOrigin, "network.edge_link=300Gbit/s,200Mbit/s", 2.0),
       (wideEdge, "network.origin_link=100Gbit/s,100Mbit/s", 2.0),
-      (wideEdge + ["--set", "cdn.edge.lock_timeout=5s"], "network.origin_link=100Gbit/s,100Mbit/s", 0.0),
+      (wideEdge + ["--set", "cdn.edge.lock_timeout=5s"], "network.origin_link=100Gbit/s,10Mbit/s", 0.0),
+      (wideEdge + ["--set", crowd], "network.origin_link=100Gbit/s,10Mbit/s", 0.0),
     ])
   func slowTierSharedSample(wide: [String], varied: String, sampledSites: Double) throws {
     let scratch = try Scratch()
@@ -103,7 +105,7 @@ struct SampledViewersTests {
     #expect(result.status == 0, "\(result.errors)")
     let table = try scratch.files("out")["compare.csv"]
     #expect(try column("mean", of: "viewer_sampled_sites", in: table) == [sampledSites, sampledSites])
-    if sampledSites == 0 { #expect(try column("mean", of: "fully_played_upstream_link", in: table) == [2, 2]) }
+    if wide.contains(Self.crowd) { #expect(try column("mean", of: "fully_played_upstream_link", in: table) == [2, 2]) }
   }
 
   @Test("at a fixed sampling rate, the expected time grows with the live audience")

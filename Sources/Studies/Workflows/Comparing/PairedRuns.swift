@@ -61,7 +61,11 @@ struct PairedRuns {
     let runs = try scheduler.runUntilInterrupted(request, title: title).finished
     // A full upstream link shows only in the run. Where one configuration has had to play everyone, all do.
     func isSampled(_ run: Replication) -> Bool { run.value(Metrics.viewerSample.sampledSites) ?? 0 > 0 }
-    let hasFullLink = runs.joined().contains { $0.value(Metrics.viewerSample.upstreamLink) ?? 0 > 0 }
+    // With a lock timeout or without coalescing, such a link restarts the run in exact mode.
+    let becameExact = zip(request.sources, runs).contains { source, own in
+      !source.file.scenario.sharesEveryFetch && !own.allSatisfy(isSampled) && source.file.viewerSample.sampledSites > 0
+    }
+    let hasFullLink = becameExact || runs.joined().contains { $0.value(Metrics.viewerSample.upstreamLink) ?? 0 > 0 }
     let isComplete = runs[0].count == request.numbers.count
     guard isComplete, request.played == nil, hasFullLink, runs.joined().contains(where: isSampled) else { return runs }
     var everyone = request

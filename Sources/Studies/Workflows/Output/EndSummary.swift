@@ -36,10 +36,13 @@ package struct EndSummary: Sendable {
 
   /// - Parameter isVerbose: whether everything is shown that one screen leaves out.
   package func screen(isVerbose: Bool = false, width: Int = Screen.width()) -> Screen {
-    .fitting(isVerbose: isVerbose) { screen(isVerbose: isVerbose, isBrief: $0, width: width) }
+    let usual = Screen.fitting(isVerbose: isVerbose) { screen(isVerbose: isVerbose, isBrief: $0, width: width) }
+    guard !isVerbose, usual.room < 0 else { return usual }
+    return screen(isVerbose: false, isBrief: true, width: width, omitting: ["Media", "Steering"])
   }
 
-  private func screen(isVerbose: Bool, isBrief: Bool, width: Int) -> Screen {
+  /// - Parameter topics: the labels of the lines that are left to the page.
+  private func screen(isVerbose: Bool, isBrief: Bool, width: Int, omitting topics: [String] = []) -> Screen {
     var screen = Screen(width: width)
     let figures = MetricSummary(replications).ofMonth
     let edge = scenario.cdn.edge
@@ -68,7 +71,7 @@ package struct EndSummary: Sendable {
     // Beside a failover and a failure that viewers noticed, the advice needs the room more than the defaults do.
     let isCrowded = !isVerbose && failover != nil && effects.isNoticed
     let assumed = Assumptions.ofRun(figures, defaults: defaults).facts(isBrief: isBrief || isCrowded)
-    screen.facts(summary.topics.filter { !isBrief || $0.label != "Media" } + today + facts + assumed)
+    screen.facts(summary.topics.filter { !topics.contains($0.label) } + today + facts + assumed)
     screen.gap()
 
     var end = Screen(width: width)

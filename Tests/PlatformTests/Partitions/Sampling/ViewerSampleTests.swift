@@ -180,14 +180,14 @@ struct ViewerSampleTests {
         == (together.summary + together.timeseries).map(\.value.bitPattern))
   }
 
-  @Test("with prefetching, a full origin link repeats the run with everyone played", .long)
+  @Test("with a lock timeout, a full origin link repeats the run with everyone played", .long)
   func slowTierFullOriginLink() throws {
     let narrow = [
       "network.origin_link=400Mbit/s", "cdn.edge.sites=10", "duration=5min", "viewers.memberships=4000",
-      "cdn.edge.prefetch=1",
+      "cdn.edge.lock_timeout=5s",
     ]
     let (whole, sampled) = (try run(rate: 1, narrow), try run(rate: 31, narrow))
-    #expect(whole.value("origin_full_s") > 0 && sampled.value("fully_played_upstream_link") == 10)
+    #expect(whole.value("origin_full_s") > 0 && !(sampled.value("viewer_sampled_sites") > 0))
     #expect(sampled.digest == whole.digest)
   }
 
