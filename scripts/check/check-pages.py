@@ -157,8 +157,8 @@ def check_prices(page: Page, folder: Path) -> list[str]:
     for name, old in differences(folder, "price").items():
         if new[name] != old:
             page.locator(f'.prices input[value="{max(old):g}"]').fill(str(max(new[name])))
-    shown = page.locator(".lead").inner_text().partition("the month costs")[2]
-    is_updated = bool(shown) and f"the month costs{shown}</p>" in (repriced / "report.html").read_text(encoding="utf-8")
+    shown = page.locator(".lead").inner_text().partition(" month costs")[2]
+    is_updated = bool(shown) and f" month costs{shown}</p>" in (repriced / "report.html").read_text(encoding="utf-8")
     return check_bills(page, repriced) + ([] if is_updated else [f"after the edit, the month costs{shown}"])
 
 
