@@ -1,6 +1,6 @@
 package import TextFormats
 
-/// What a manifest tells live players about their delay, and about low-latency delivery.
+/// What a manifest states about the delay of live players, and about low-latency delivery.
 package struct LiveHints: Sendable {
   /// Whether the manifest is that of a stream that is still growing.
   package var isLive = false

@@ -29,7 +29,7 @@ public struct PlayTitle: Sendable {
   var firstVariantKbps: Double?
   /// Whether `bitratesKbps` include the audio, as the variants of HLS do.
   var ratesIncludeAudio = false
-  /// What its manifest tells live players, and the protocol of a manifest that is live itself.
+  /// The hints for live players in its manifest, and the protocol of a manifest that is live itself.
   var liveHints = LiveHints()
   var liveFormat: CMCD.Format?
   /// What a user should know about how the file was read, one line each.

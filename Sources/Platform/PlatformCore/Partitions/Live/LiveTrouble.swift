@@ -2,7 +2,7 @@ import NetModel
 package import Scenarios
 package import SimEngine
 
-/// The periods of a fast run in which the fetches of live segments cannot be predicted, as far as the scenario tells.
+/// The periods of a fast run in which the fetches of live segments cannot be predicted, as far as the scenario shows.
 ///
 /// All sites and tiers then run exactly, and the live visits follow the players. A full upstream link shows only during the run.
 package struct LiveTrouble {
