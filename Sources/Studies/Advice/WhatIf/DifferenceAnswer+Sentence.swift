@@ -59,7 +59,8 @@ extension DifferenceAnswer {
     }
     if assessment.isHarmed(in: Metrics.unserved.share) {
       let hours = month.unserved.text(month.unserved.changed)
-      losses.append("\(hours) viewing \(hours == "1" ? "hour is" : "hours are") not served")
+      let amount = ["0": "less than 1 viewing hour is", "1": "1 viewing hour is"][hours]
+      losses.append("\(amount ?? "\(hours) viewing hours are") not served")
     }
     return losses
   }
