@@ -20,6 +20,12 @@ struct PruningTests {
     #expect(filters["pw3"]?.count == 6 && filters["pw3"] == filters["conv4"], "\(result.output)")
   }
 
+  @Test("--format summary prints the summary in a pipe too")
+  func summaryInPipe() throws {
+    let result = try Tool.call("quant", "prune", Tool.path("Tests/Fixtures/quant/cnn.onnx"), "--format", "summary")
+    #expect(result.status == 0 && result.output.contains("50 %") && !result.output.contains("layer,sparsity"))
+  }
+
   @Test("without labels it is told how close the outputs stay")
   func closeness() throws {
     let digits = Tool.path("Tests/Fixtures/quant/digits.csv")

@@ -11,7 +11,7 @@ enum QuantPruneVerb {
     "prune", "Prune weights or filters and report the accuracy loss.",
     discussion: """
       A terminal gets the loss and the most pruned layers; of several rates, it names the largest that loses at most \
-      0.01, as quant eval measures it. A pipe or --format gets the following tables.
+      0.01, as quant eval measures it. A pipe or another --format gets the following tables.
 
       magnitude sets the smallest weights to zero, one row per layer: layer, sparsity, accuracy, zeros. The others \
       rank the filters of every convolution, smallest score first, and set the first int(rate x filters) of each with \
@@ -50,7 +50,7 @@ enum QuantPruneVerb {
       .value("train-labels", "Y", completion: .file, "Their labels."),
       .value("apply", "OUT", completion: .file, "Write the smaller network (filters) or the sparse one (magnitude)."),
       ForceOption.file,
-      QuantData.outputKindOption, OutputFormat.option,
+      QuantData.outputKindOption, TerminalSummary.formatOption,
     ],
     examples: [
       Example("simrun quant prune cnn.onnx --method fpgm --rate 0.25", "Which filters are nearest to the median.")

@@ -9,13 +9,13 @@ enum QuantQatVerb {
   static let verb = Verb(
     "qat", "Run quantization-aware training (QAT).",
     discussion: """
-      A terminal gets the loss and the size of the model that is kept, and what training gained. A pipe or --format \
-      gets one row per epoch: the float model, the model quantized without training (ptq), and after each epoch of \
-      training (qat). Rows are scored on --test-rows of the CSV, or on --test and --test-labels; without them every \
-      fifth row is kept from training and scored. The model that does best on these rows is kept, even if that is the \
-      untrained one; the column kept marks it. Training distils the float model, mixed with the labels; without \
-      labels it is judged by sqnr_db. Embedding tables stay frozen. Only the selected or first output is trained, \
-      but all outputs and their rare answers count in the choice of the model.
+      A terminal gets the loss and the size of the model that is kept, and what training gained. A pipe or another \
+      --format gets one row per epoch: the float model, the model quantized without training (ptq), and after each \
+      epoch of training (qat). Rows are scored on --test-rows of the CSV, or on --test and --test-labels; without them \
+      every fifth row is kept from training and scored. The model that does best on these rows is kept, even if that \
+      is the untrained one; the column kept marks it. Training distils the float model, mixed with the labels; without \
+      labels it is judged by sqnr_db. Embedding tables stay frozen. Only the selected or first output is trained, but \
+      all outputs and their rare answers count in the choice of the model.
       """,
     operands: [QuantData.model],
     options: QuantData.options + QuantData.calibration + [
@@ -38,7 +38,7 @@ enum QuantQatVerb {
         "Checkpoint written after each epoch; training resumes from it if it exists."),
       ForceOption.file,
       .value("export-qdq", "OUT", completion: .file, "Write the best model as ONNX with QuantizeLinear pairs."),
-      QuantData.outputKindOption, OutputFormat.option,
+      QuantData.outputKindOption, TerminalSummary.formatOption,
     ],
     examples: [
       Example(

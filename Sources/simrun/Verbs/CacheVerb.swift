@@ -35,7 +35,7 @@ enum CacheVerb {
         "none, second-hit, promote:hits=N,buckets=N, size:max=Q, adaptsize, probabilistic:p=X."),
       .choice(
         "format", TraceFormat.allCases.map(\.rawValue) + LineFormat.names, standard: TraceFormat.auto.rawValue,
-        "Format of the trace."),
+        "Format of the input; --print sets that of the result."),
       .value("log-format", "'$msec ...'", "Log format, as written in the server's configuration."),
       .value(
         "columns", "time=1,id=2,size=3",

@@ -167,7 +167,7 @@ struct RunSummary {
     return lines.prefix(mostProviders - 1) + ["and \(lines.count - mostProviders + 1) more in summary.csv"]
   }
 
-  /// The start of a session as viewers see it, and any acknowledged data that was lost.
+  /// The start of a session as viewers see it, and any data that was lost.
   private var backEnd: String? {
     let services = Metrics.serviceUse
     let starts = figures.failedStartShare.map { "\(DisplayNumber.percent($0)) of start attempts failed" }
@@ -175,6 +175,7 @@ struct RunSummary {
     let data = [
       ("{} acknowledged commit{s} lost", Metrics.relational.lostCommits),
       ("{} object{s} lost", Metrics.objectStore.objectsLost),
+      ("{} unsaved position{s}", Metrics.viewers.failedOffsetWrites),
     ].filter { figures.mean($0.1) ?? 0 > 0 }
     // Live viewers try again.
     let areLost = figures.mean(Metrics.liveAudience.mostMissing) ?? 0 == 0 || figures.mean(lost) == 0
