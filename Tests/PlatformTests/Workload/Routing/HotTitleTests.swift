@@ -89,6 +89,16 @@ struct HotTitleTests {
     #expect(abs(hitBytes / bytes.reduce(0, +) - results.value("byte_hit_ratio")) < 0.01)
   }
 
+  @Test("without routing by title, a vendor keeps its share from episode to episode", arguments: fidelities)
+  func fixedShare(fidelity: String) throws {
+    let results = try run(
+      fidelity, #"cdn.providers=[{"name": "vendor", "share": 0.3}]"#, "duration=30min", "viewers.memberships=4000",
+      #"catalog.lengths=[{"share": 1, "mean": "3min", "episodes": 10}]"#, "viewers.next_episode.share=0.9",
+      "viewers.complete_share=0.9")
+    let bytes = results.value("provider_bytes")
+    #expect(abs(bytes / (bytes + results.value("edge_bytes")) - 0.3) < 0.06)
+  }
+
   @Test("players and visits agree on a vendor's long tail, with each episode routed by its own title")
   func longTail() throws {
     func tail(_ fidelity: String, jobs: Int = 1) throws -> PlatformResults {

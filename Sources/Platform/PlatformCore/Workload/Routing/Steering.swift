@@ -86,7 +86,9 @@ struct Steering {
 
   /// A number from 0 to 1 that belongs to a viewer, the same whatever the platform does.
   func draw(_ viewer: some Steerable, _ purpose: Purpose, _ round: UInt64 = 0) -> Double {
-    let name = UInt64(viewer.name.home) << 32 ^ UInt64(viewer.name.process) << 56 ^ viewer.name.number
+    // Later sessions stay with a vendor. If those at own sites drew again, the vendors would exceed their shares.
+    let number = purpose == .always ? EpisodeChains.number(viewer.name.number, episode: 0) : viewer.name.number
+    let name = UInt64(viewer.name.home) << 32 ^ UInt64(viewer.name.process) << 56 ^ number
     let key = StreamKey.mixed(StreamKey.mixed(name) ^ purpose.rawValue << 32 ^ round)
     return Double(key >> 11) * 0x1p-53
   }
