@@ -30,6 +30,17 @@ struct RunSchedulerTests {
     #expect(line == "p  50%  8s left")
   }
 
+  @Test("progress does not step back when the results of a phase decide on a later one")
+  func laterPhase() {
+    let scheduler = RunScheduler(jobs: 1)
+    func run(_ seconds: Double) -> ClosedRange<Double> {
+      _ = scheduler.steps.add(seconds)
+      return scheduler.steps.begin(seconds)
+    }
+    #expect(scheduler.leavingProgress(0.75) { run(10) } == 0...0.25)
+    #expect(run(100) == 0.25...1)
+  }
+
   @Test(
     "cache runs share their visits unless a varied key changes the requests",
     arguments: [

@@ -11,6 +11,8 @@ extension RunScheduler {
   /// The expected time of a command's steps.
   final class ExpectedSteps: Sendable {
     private let seconds = Mutex((unannounced: 0.0, begun: 0.0, toCome: 0.0))
+    /// The shares of the whole command that have begun, and at which the known steps end.
+    private let shares = Mutex((begun: 0.0, end: 1.0))
 
     /// Adds a step, and returns whether it is to be announced; several short ones add up.
     func add(_ step: Double) -> Bool {
@@ -25,13 +27,28 @@ extension RunScheduler {
 
     /// Begins some of the work, and returns the shares of the whole command at which it begins and ends.
     func begin(_ work: Double) -> ClosedRange<Double> {
-      seconds.withLock { sums in
-        let before = sums.begun
-        (sums.begun, sums.toCome) = (before + work, max(0, sums.toCome - work))
-        let whole = sums.begun + sums.toCome
-        return whole > 0 ? before / whole...sums.begun / whole : 0...1
+      let (before, toCome) = seconds.withLock { sums in
+        defer { sums.begun += work }
+        sums.toCome = max(0, sums.toCome - work)
+        return (sums.begun, sums.toCome)
+      }
+      return shares.withLock { shares in
+        guard work + toCome > 0 else { return 0...1 }
+        // Work that nobody has foreseen needs room.
+        let first = shares.begun < shares.end ? shares.begun : shares.end * before / (before + work + toCome)
+        shares.begun = toCome > 0 ? first + (shares.end - first) * work / (work + toCome) : shares.end
+        return first...shares.begun
       }
     }
+
+    func end(at share: Double) { shares.withLock { $0.end = share } }
+  }
+
+  /// Shows some work as the first part of a command, because only its results tell how long the rest will take.
+  package func leavingProgress<Result>(_ share: Double, during work: () throws -> Result) rethrows -> Result {
+    steps.end(at: 1 - share)
+    defer { steps.end(at: 1) }
+    return try work()
   }
 
   /// The number and the expected time of the runs of a request that are not stored, and the scenarios that they run.

@@ -86,6 +86,9 @@ package struct WhatIfStudy {
     }
   }
 
+  /// The typical share of a question's time that its played runs take, if it has any.
+  private static let playedShareOfTime = 0.7
+
   /// The month with the changes so far; without any, that is today's run, which the store keeps for the study.
   static func load(of change: ScenarioChange, beside today: ScenarioFile, on scheduler: RunScheduler) throws
     -> MonthLoad
@@ -109,10 +112,13 @@ package struct WhatIfStudy {
   package func run(on scheduler: RunScheduler, writer: ResultWriter) throws -> DifferenceAnswer {
     let sources = zip(Self.names, sides).map { RunSource(name: $0, file: $1) }
     try writer.check(for: sides[0].scenario, sources: sources)
-    let runs = try Self.run(sources, on: scheduler)
-    let results = results(of: runs)
     let keys = ChangedKeys(from: sides[0].scenario, to: sides[1].scenario)
     let events = Self.newEvents(of: sides[1].scenario, beside: sides[0].scenario)
+    let needsPlayers = playCommand == nil || !events.isEmpty || keys.areOfChannel || keys.areOfBackEnd
+    let runs = try scheduler.leavingProgress(needsPlayers ? Self.playedShareOfTime : 0) {
+      try Self.run(sources, on: scheduler)
+    }
+    let results = results(of: runs)
     var answer = DifferenceAnswer(
       Purchase.list(change.phrases), self.results(of: runs, differingIn: keys.keys),
       addsOutage: events.contains { $0.event.kind == .failure })
