@@ -1,9 +1,9 @@
-import PlatformCore
 import Scenarios
 import SimEngine
 import Testing
 
 @testable import Findings
+@testable import PlatformCore
 
 @Suite("A shield behind the vendors")
 struct VendorShieldTests {
@@ -41,6 +41,22 @@ struct VendorShieldTests {
     // Eight minutes are 240 segments.
     #expect(abs(shielded.value("origin_requests") - 240) < 4)
     #expect(abs(direct.value("origin_requests") / Double(count) - 240) < 4)
+  }
+
+  @Test("a premiere hits at the vendors, so headroom does not add it to the shield's peak")
+  func premiere() throws {
+    let shieldPeaks = try ["null", #"{"at": "20:02", "sessions": 3000, "length": "20min"}"#].map { premiere in
+      let scenario = try TestPlatform.scenario(
+        Self.bought + [#"cdn.shield={"disk": "5GB"}"#, "viewers.premiere=\(premiere)"]
+      ).headroomRun
+      let run = try CacheRun(
+        forHeadroom: scenario, pattern: TestPlatform.pattern, edgeTrace: nil, identity: RunIdentity(seed: 1))
+      let record = run.run(for: RunOptions(jobs: 1).purpose, jobs: 1) { _ in true }?.first
+      let load = try PlatformResults(#require(record)).normalLoad(of: scenario)
+      let links = try #require(try Headroom(load, of: run, jobs: 1) { _ in true }).links
+      return try #require(links.first { $0.link.kind == .shield }).worstPeak
+    }
+    #expect(abs(shieldPeaks[1] / shieldPeaks[0] - 1) < 0.15)
   }
 
   @Test("an idle vendor does not change what the shield starts with")

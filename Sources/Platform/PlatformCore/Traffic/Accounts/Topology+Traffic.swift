@@ -3,6 +3,9 @@
 import Scenarios
 
 extension Topology {
+  /// The share of all on-demand bytes above which the sampled miss ratio of a provider replaces its stated one.
+  private static let leastShareForSampledRatio = 0.1
+
   func sumSharedLinks(in row: inout [LinkTraffic]) {
     for link in origin + 1..<backhauls.lowerBound {
       row[link].sent = links[link].members.reduce(0) { $0 + row[$1].sent }
@@ -93,8 +96,9 @@ extension Topology {
     }
     for link in 0..<origin {
       let parent = links[link].parent ?? origin
-      // A provider's own ratio allows for premieres, but behind a shield it is counted on a sample.
-      let hasOwnRatio = parent == origin && row[link].sent > row[link].live
+      // A provider's own ratio allows for premieres. Behind a shield it is counted on a sample, which must be large enough.
+      let least = parent == origin ? 0 : Self.leastShareForSampledRatio * (all.sent - all.live)
+      let hasOwnRatio = row[link].sent - row[link].live > least
       let ratio = missRatios[link] ?? (hasOwnRatio ? nil : links[link].providerMissRatio) ?? row[link].missRatio
       var missed = (result[link].sent - result[link].live - uncached[link, default: 0]) * ratio
       if let bytes = uncached[link].map({ sites.contains(link) ? $0 / wireFactor : $0 }) {

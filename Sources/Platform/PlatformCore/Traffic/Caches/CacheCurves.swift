@@ -115,12 +115,17 @@ struct CacheCurves {
       }
     }
 
-    for (index, memory) in [(CacheTally.requests, CacheTally.Counter.memoryHits), (CacheTally.bytes, .memoryHitBytes)] {
+    let units: [((EdgeOutcome) -> Int, CacheTally.Counter, CacheTally.Counter)] = [
+      (CacheTally.requests, .memoryHits, .unsent), (CacheTally.bytes, .memoryHitBytes, .unsentBytes),
+    ]
+    for (index, memory, unsent) in units {
       let all = EdgeOutcome.allCases.map(index)
       let (hitIndices, missIndices) = (Array(all.prefix(2)), Array(all.dropFirst(2)))
       let requested = seesEveryRequest ? curve(predicted, all) : spread(all, like: given?.requested)
       var missed = curve(counted, missIndices).reduce(0, +)
-      if correctsMisses, case let sampled = curve(counted, all).reduce(0, +), 2 * missed > sampled {
+      // The sample also has the revalidations of the tier below, which `requested` leaves out.
+      let sampled = max(missed, curve(counted, all).reduce(0, +) - counted.reduce(0) { $0 + $1[unsent] })
+      if correctsMisses, 2 * missed > sampled {
         missed += Int64((2 * Double(missed) / Double(sampled) - 1) * Double(requested.reduce(0, +) - sampled))
       }
       let misses = Self.spread(missed, like: given?.missed ?? curve(shape, missIndices), atMost: requested)
