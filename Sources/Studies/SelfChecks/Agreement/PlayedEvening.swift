@@ -89,10 +89,7 @@ extension OptionalKeys {
     if platform.steering != nil { maybe("cdn.steering.above", "0.25") }
     if platform.overflow != nil { maybe("cdn.overflow.above", "0.15", chance: 0.5) }
     if stream.chance(0.05) {
-      // These may need exact mode, whose history is not sampled.
-      settings += [
-        "cdn.edge." + pick(["prefetch=2", "coalescing=false", "lock_timeout=1s"]), "viewers.memberships=4000",
-      ]
+      settings.append("cdn.edge." + pick(["prefetch=2", "coalescing=false", "lock_timeout=1s"]))
     }
     maybe("catalog.rate_factor", "0.75", chance: 0.1)
     maybe("catalog.max_rate", "3.5Mbit/s", chance: 0.1)

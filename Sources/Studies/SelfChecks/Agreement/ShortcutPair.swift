@@ -45,8 +45,8 @@ struct ShortcutPair {
   private var reference: [String] = []
   private var record: OrdinaryRecord?
 
-  /// The link whose worst failure is played, once the first run of `headroom` has chosen it.
-  private var checkedLink: String?
+  /// The links whose worst failures are played, once the first run of `headroom` has chosen them.
+  private var checkedLinks: [String] = []
 
   /// The metrics that are compared, and whether they shrink with a slice.
   private static let metrics: [(name: String, bound: ComparedValue.Bound, shrinks: Bool)] = [
@@ -144,7 +144,7 @@ struct ShortcutPair {
         "compare", common.filter { !$0.hasPrefix(other.path + "=") },
         ["--shadow", "--replications", "1", "--vary", "\(other.path)=\(own),\(other.value)"])
     }
-    return kind == .headroom && checkedLink == nil ? [first] : [first, command("run", common + reference)]
+    return kind == .headroom && checkedLinks.isEmpty ? [first] : [first, command("run", common + reference)]
   }
 
   /// Runs both sides; returns their values, each with the excuses that the shortcut gives.
@@ -194,19 +194,22 @@ struct ShortcutPair {
   }
 
   /// Plays the worst failure of one link at the predicted time, and compares all links for which it is the worst.
+  ///
+  /// Later runs compare the same links, each in its own worst failure, so that every link gets a standard error.
   private mutating func compareHeadroom(_ own: ScenarioFile, seed: Int) throws -> Outcome {
     let study = try HeadroomStudy(own, on: RunScheduler(jobs: 1))
     let raised = study.headroom.links.filter { $0.cause != nil }
     guard !raised.isEmpty else { throw InputError(InputPlace(source: own.path), "no failure raises any peak") }
-    let chosen = raised.first { $0.link.name == checkedLink } ?? raised[seed / Kind.rotating.count % raised.count]
-    let settings = Self.settings(playing: chosen, of: study)
-    if checkedLink == nil { reference = settings }
-    checkedLink = checkedLink ?? chosen.link.name
-    let played = try RunScheduler(jobs: 1).results(of: file(settings, seed: seed)).accounts
-      .filter { $0.lowerBound >= .zero + Self.lead(to: chosen, in: study.simulated) - .seconds(900) }
-    let values = raised.filter {
-      $0.cause == chosen.cause && $0.worstAt == chosen.worstAt && $0.isAtReturn == chosen.isAtReturn
-    }.map { need in
+    if checkedLinks.isEmpty {
+      reference = Self.settings(playing: raised[seed / Kind.rotating.count % raised.count], of: study)
+      checkedLinks = raised.filter { Self.settings(playing: $0, of: study) == reference }.map(\.link.name)
+    }
+    var runs: [[String]: TrafficAccounts] = [:]
+    let values = try raised.filter { checkedLinks.contains($0.link.name) }.map { need in
+      let settings = Self.settings(playing: need, of: study)
+      let accounts = try runs[settings] ?? RunScheduler(jobs: 1).results(of: file(settings, seed: seed)).accounts
+      runs[settings] = accounts
+      let played = accounts.filter { $0.lowerBound >= .zero + Self.lead(to: need, in: study.simulated) - .seconds(900) }
       let links = played.topology.links.indices.filter {
         played.topology.links[$0].name == need.link.name && played.topology.links[$0].kind == need.link.kind
       }
