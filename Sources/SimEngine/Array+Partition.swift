@@ -2,11 +2,12 @@ extension Array {
   /// Returns the first index that satisfies a predicate, by binary search; all later ones must satisfy it too.
   @inlinable
   package func partitioningIndex(where isInSecond: (Element) -> Bool) -> Int {
-    var low = 0
-    var high = count
-    while low < high {
-      let middle = (low + high) / 2
-      if isInSecond(self[middle]) { high = middle } else { low = middle + 1 }
+    var (low, length) = (0, count)
+    while length > 0 {
+      // The steps depend on the count alone, so the processor has no branch to mispredict.
+      let half = length / 2
+      low += isInSecond(self[low + half]) ? 0 : length - half
+      length = half
     }
     return low
   }

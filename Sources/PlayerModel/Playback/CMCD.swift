@@ -104,19 +104,38 @@ public struct CMCD: Sendable, Equatable {
   /// The query argument with its percent-encoded value.
   public var queryArgument: String { "CMCD=" + Self.percentEncoded(text) }
 
+  /// The values of some keys as cells of a table, and then the whole text.
+  ///
+  /// A flag that is absent is 0; any other absent key is empty.
+  package func cells(of keys: [String]) -> [String] {
+    var cells = keys.map { $0 == "bs" || $0 == "su" ? "0" : "" }
+    var text = ""
+    text.reserveCapacity(128)
+    forEachPair { key, value, _ in
+      Self.append(key, value, to: &text)
+      guard let column = keys.firstIndex(of: key) else { return }
+      cells[column] = value.map { $0.utf8.first == UInt8(ascii: "\"") ? String($0.dropFirst().dropLast()) : $0 } ?? "1"
+    }
+    cells.append(text)
+    return cells
+  }
+
   /// Written piece by piece: there is such a text for every request of a log.
   private func text(where belongs: (Field) -> Bool) -> String {
     var text = ""
     text.reserveCapacity(128)
     forEachPair { key, value, field in
-      guard belongs(field) else { return }
-      if !text.isEmpty { text += "," }
-      text += key
-      guard let value else { return }
-      text += "="
-      text += value
+      if belongs(field) { Self.append(key, value, to: &text) }
     }
     return text
+  }
+
+  private static func append(_ key: String, _ value: String?, to text: inout String) {
+    if !text.isEmpty { text += "," }
+    text += key
+    guard let value else { return }
+    text += "="
+    text += value
   }
 
   /// Calls `body` for each key that is told, sorted; flags have no value.

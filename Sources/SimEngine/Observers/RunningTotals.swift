@@ -188,6 +188,7 @@ extension Array: Summable where Element: Summable {
   /// Subtracts the counters at the same positions.
   ///
   /// - Precondition: there were no more kinds earlier than there are now.
+  @_specialize(where Element == Int64)
   public mutating func subtract(_ earlier: [Element]) {
     precondition(earlier.count <= count, "counters by kind do not vanish")
     for index in earlier.indices { self[index].subtract(earlier[index]) }

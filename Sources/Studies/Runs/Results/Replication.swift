@@ -57,27 +57,43 @@ extension Replication {
 
   /// What a run found.
   ///
-  /// - Parameter hasSeries: whether its time series is needed.
-  package init(_ results: PlatformResults, hasSeries: Bool = true) {
+  /// - Parameters:
+  ///   - results: those of the run.
+  ///   - hasSeries: whether its time series is needed.
+  ///   - jobs: the threads that make its tables.
+  package init(_ results: PlatformResults, hasSeries: Bool = true, jobs: Int = 1) {
     number = results.identity.replication
     digest = results.digest.value
     events = results.events
     isComplete = results.isComplete
     reached = results.reached
     eventProfile = results.eventProfile
-    summary = results.summary
-    timeseries = hasSeries ? results.timeseries : []
-    traffic = results.trafficQuantities.map(StoredTraffic.Quantities.init)
-    tables = [
-      NamedTable(name: CacheTable.schema.name, rows: CacheTable.rows(of: results)),
-      NamedTable(name: SessionTables.sessions.name, rows: SessionTables.sessionRows(of: results)),
+    var (summary, series): ([MetricRow], [MetricRow]) = ([], [])
+    var (common, requests, components): ([NamedTable], [NamedTable], [NamedTable]) = ([], [], [])
+    // The longest come first, so that the threads end at about the same time.
+    let parts: [() -> Void] = [
+      { series = hasSeries ? results.timeseries : [] },
+      {
+        components = (results.componentTables + (hasSeries ? results.loadTables + results.pictureTables : []))
+          .map { NamedTable(name: $0.name, rows: Self.rows($0)) }
+      },
+      {
+        guard let rows = SessionTables.requestRows(of: results) else { return }
+        requests = [NamedTable(name: SessionTables.requests.name, rows: rows)]
+      },
+      { summary = results.summary },
+      {
+        common = [
+          NamedTable(name: CacheTable.schema.name, rows: CacheTable.rows(of: results)),
+          NamedTable(name: SessionTables.sessions.name, rows: SessionTables.sessionRows(of: results)),
+        ]
+      },
     ]
-    if let requests = SessionTables.requestRows(of: results) {
-      tables.append(NamedTable(name: SessionTables.requests.name, rows: requests))
-    }
-    for table in results.componentTables + (hasSeries ? results.loadTables + results.pictureTables : []) {
-      tables.append(NamedTable(name: table.name, rows: Self.rows(table)))
-    }
+    parts.each(jobs: jobs) { $0() }
+    self.summary = summary
+    timeseries = series
+    traffic = results.trafficQuantities.map(StoredTraffic.Quantities.init)
+    tables = common + requests + components
   }
 
   package static func rows(_ table: ComponentTable) -> Table {

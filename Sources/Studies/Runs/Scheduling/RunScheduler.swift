@@ -96,7 +96,7 @@ package struct RunScheduler: Sendable {
       return try withRecord(
         of: file, request.identity(of: file, task.number), options, history: task.history, progress: progress
       ) {
-        Replication(try PlatformResults($0), hasSeries: request.hasSeries)
+        Replication(try PlatformResults($0), hasSeries: request.hasSeries, jobs: threads)
       }
     }
     let first = request.sources[task.sources[0]]

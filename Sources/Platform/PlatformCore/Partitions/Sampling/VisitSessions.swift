@@ -242,6 +242,11 @@ extension VisitSessions: VisitSink {
   @inline(__always)
   func goesOn(_ ref: VisitRef) -> Bool { sessions[Int(ref.slot)].serial == ref.serial }
 
+  @inline(__always)
+  mutating func prefetch(_ ref: VisitRef) {
+    if !isUndisturbed { sessions.prefetch(Int(ref.slot)) }
+  }
+
   mutating func session(_ arrival: VisitArrival, _ outcome: VisitModel.Outcome, firstRun: VisitRun?) -> VisitRef? {
     let (plan, now) = (arrival.plan, max(.zero, arrival.at))
     lastSerial = lastSerial == .max ? 1 : lastSerial + 1

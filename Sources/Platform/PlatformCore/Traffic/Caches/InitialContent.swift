@@ -20,7 +20,8 @@ struct InitialContent {
     let period = demand.sessions.schedule.period
     let requests = history?.requests(
       settings: edge.cache(ofSite: site), knowing: edge.content.filter { $0.site == site },
-      arrivalsBefore: { period.recording.count(ofSite: site, before: $0) }, lengthS: period.lengthS, &stream)
+      arrivalsBefore: { period.recording.count(ofSite: site, before: $0) }, lengthS: period.lengthS,
+      isSampled: { cache.sample.contains($0) || $0.segment == 0 }, &stream)
     var log: [LoggedRequest] = []
     for request in requests ?? [] {
       // Of the segments that a probe stands for, the first one requests it.

@@ -21,7 +21,7 @@ struct SessionHistory {
   /// Every segment that was asked for.
   private let keys: [SegmentKey]
   /// The number of a segment in `keys`; only ever asked for single ones.
-  private let places: [SegmentKey: Int]
+  private let places: SegmentTable<Int32>
   /// Where the requests for each segment begin in `touches`, and where the last ones end.
   private let starts: [Int]
   /// Numbers of the sessions that asked for a segment, ascending, segment by segment.
@@ -33,7 +33,7 @@ struct SessionHistory {
   init?(_ recording: SessionRecording, draw: SessionDraw, terms: ListedTerms, _ stream: inout RandomStream) {
     let sessions = recording.totals.count
     self.terms = terms
-    var places: [SegmentKey: Int] = [:]
+    var places = SegmentTable<Int32>()
     var keys: [SegmentKey] = []
     var requests: [(place: Int32, session: Int32)] = []
     var number = 0
@@ -41,12 +41,12 @@ struct SessionHistory {
     while number < Self.rounds * sessions, requests.count < limit, let session = draw.earlier(&stream) {
       let track = terms.catalog.audioTrack(ofTitle: Int(session.title), language: stream.next())
       Self.forEachSegment(of: session, recording.actions(session.actions), audioTrack: track, terms) { key in
-        let place = places[key] ?? keys.count
+        let place = places[key] ?? Int32(keys.count)
         if place == keys.count {
-          places[key] = place
+          places.set(place, for: key)
           keys.append(key)
         }
-        requests.append((Int32(place), Int32(number)))
+        requests.append((place, Int32(number)))
       }
       number += 1
     }
@@ -124,9 +124,10 @@ struct SessionHistory {
   ///   - content: what a log tells of the same cache.
   ///   - arrivalsBefore: the number of the site's sessions in the table before a time in seconds.
   ///   - lengthS: how long the table is, in seconds.
+  ///   - isSampled: whether the cache sees the requests for a segment; the others are left out.
   func requests(
     settings: CacheSettings, knowing content: [ListedContent], arrivalsBefore: (Double) -> Int,
-    lengthS: Double, _ stream: inout RandomStream
+    lengthS: Double, isSampled: (SegmentKey) -> Bool, _ stream: inout RandomStream
   ) -> [LoggedRequest] {
     var findings: [SegmentKey: Finding] = [:]
     var window: (diskBytes: Int64, sessions: Double) = (-1, 0)
@@ -159,10 +160,11 @@ struct SessionHistory {
       return room >= 0 && use.age < reach
     }
     if settings.policy == "lru" && settings.admission == "none" {
-      return kept.reversed().map { LoggedRequest($0.key, at: .zero) }
+      return kept.reversed().filter { isSampled($0.key) }.map { LoggedRequest($0.key, at: .zero) }
     }
     let secondsEach = lengthS / Double(max(1, arrivalsBefore(lengthS)))
-    return requests(before: uses, since: min(reach, 4 * (kept.last?.age ?? 0)), secondsEach: secondsEach)
+    let oldest = min(reach, 4 * (kept.last?.age ?? 0))
+    return requests(before: uses.filter { isSampled($0.key) }, since: oldest, secondsEach: secondsEach)
   }
 
   /// Sessions before the run that a cache can remember: all, unless less was found in it than these would have left.

@@ -28,6 +28,8 @@ protocol VisitSink {
   var needsSizes: Bool { get }
   /// Whether the viewer of a session is still there for the next episode.
   func goesOn(_ session: VisitRef) -> Bool
+  /// Begins to load what `request` will read of a session; without `mutating`, each call would copy the sink.
+  mutating func prefetch(_ session: VisitRef)
   /// Requests the next segments of a run, and advances it; those that it leaves are due again in the next step.
   mutating func request(_ count: Int, of run: inout VisitRun)
   /// Takes a batch of new sessions through `VisitStream.finish` instead, if it can; returns whether it did.
@@ -43,6 +45,7 @@ extension VisitSink {
 
   func session(_ arrival: VisitArrival, _ outcome: VisitModel.Outcome, firstRun: VisitRun?) -> VisitRef? { nil }
   func goesOn(_ session: VisitRef) -> Bool { true }
+  func prefetch(_ session: VisitRef) {}
   var needsSizes: Bool { true }
 }
 
@@ -70,6 +73,8 @@ final class VisitStream: @unchecked Sendable {
   private static let sessionBatch = 24
   /// Sessions that are planned together, which is a multiple of that.
   private static let planBatch = 96
+  /// The runs between the prefetch of what a request reads and that request.
+  private static let prefetchDistance = 6
 
   let hotSets: HotSets?
   let model: VisitModel
@@ -271,7 +276,9 @@ final class VisitStream: @unchecked Sendable {
     runs.withUnsafeMutableBufferPointer { runs in
       // Backwards, so that the run which fills a gap has had its turn.
       for index in (first..<runs.count).reversed() {
-        catalog.prefetch(title: runs[max(first, index &- 6)].next.title)
+        let coming = max(first, index &- Self.prefetchDistance)
+        catalog.prefetch(title: runs[coming].next.title)
+        sink.prefetch(runs[coming].session)
         let isAllDue = runs[index].time(ofSegment: runs[index].count - 1) < end
         let due = isAllDue ? runs[index].count : runs[index].count(before: end)
         if due > 0 { sink.request(due, of: &runs[index]) }
