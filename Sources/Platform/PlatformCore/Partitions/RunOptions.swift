@@ -18,6 +18,8 @@ package struct RunOptions {
   package var tolerance = 0.01
   /// Whether an obstacle leads to a restart; otherwise the run ends at it.
   package var restarts = true
+  /// Whether a `LinkCollapse` is an obstacle; the world decides that by the size of its scenario.
+  var stopsAtCollapse = false
   /// Reserves the memory for a restart in exact mode or with everyone played; `false` if there is too little.
   package var reserveMemory: (Scenario, ViewerSample) -> Bool = { _, _ in true }
   /// Who is played, if that has been decided already.

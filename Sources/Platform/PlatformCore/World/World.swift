@@ -94,12 +94,13 @@ public final class World {
     var sample =
       options.viewerSample
       ?? ViewerSample(scenario: scenario, pattern: pattern, edgeTrace: edgeTrace, seed: identity.seed)
+    options.stopsAtCollapse = options.restarts && sample.sampledSites > 0 && scenario.isQuickInExactMode
     if !options.exportedSites.isEmpty { sample.playEveryone(because: .export) }
     if !options.fullLinks.isEmpty { sample.playEveryone(because: .upstreamLink) }
     guard var record = attempt(scenario, sample, options, keepsGoing) else {
       preconditionFailure("the scenario was built")
     }
-    // The link is one for which `UpstreamTiers` has no fetch rate.
+    // The link has collapsed, or is one for which `UpstreamTiers` has no fetch rate.
     let keepsFastMode = options.restarts && scenario.sharesEveryFetch
     if case .fullLink? = record.obstacle, keepsFastMode, sample.sampledSites > 0 {
       sample.playEveryone(because: .upstreamLink)

@@ -13,7 +13,7 @@ extension Scenario {
   private static let peakFactor = 2.0
 
   /// Whether the simulated viewers are few enough for exact mode.
-  var hasSmallAudience: Bool {
+  package var hasSmallAudience: Bool {
     let sessionsPerSecond =
       viewers.recording.map { Double($0.count(ofSite: nil, before: .infinity)) / max(1, $0.totals.lastS) }
       ?? Double(viewers.memberships) * viewers.sessionsPerDay / SimDuration.day.seconds

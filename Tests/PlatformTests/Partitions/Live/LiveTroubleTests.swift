@@ -54,6 +54,16 @@ struct LiveTroubleTests {
     #expect(abs(rebuffering[0] - rebuffering[1]) < 0.25 * max(0.004, rebuffering[1]))
   }
 
+  @Test("a cache run ends although fetches are slower than the lowest rendition of a chunked channel")
+  func endlessTemplate() throws {
+    let results = try run([
+      "fidelity=caches", "network.fetch_rate=1Mbit/s", "live.0.chunk=500ms", "live.0.latency=4s", "player.abr=bola-e",
+      "player.startup_buffer=4s", "player.resume_buffer=0s", "player.watched_level=0s", "viewers.round_trip.mean=400ms",
+      "catalog.audio.rate=640kbit/s",
+    ])
+    #expect(results.isComplete && results.value("edge_bytes") > 0)
+  }
+
   @Test("nothing is sent while the origin is down, the audience returns, and threads change no result")
   func outage() throws {
     let overrides = [Self.failure("origin", "1min"), "viewers.sample_rate=10", "output.interval=30s", "duration=6min"]

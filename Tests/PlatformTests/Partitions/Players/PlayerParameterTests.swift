@@ -47,6 +47,17 @@ struct PlayerParameterTests {
     #expect(results.sessions.allSatisfy { $0.player == "media3" || $0.meanBitrateKbps ?? 0 <= 1_500 })
   }
 
+  @Test("titles share a template only if a cap allows the same renditions in them")
+  func classesOfTitles() throws {
+    let scenario = try TestPlatform.scenario("player.abr=\(Self.capped)", "catalog.complexity_cv=0.5")
+    let catalog = Catalog.shared(scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1))
+    let profile = PlayerProfile(scenario: scenario, catalog: catalog)
+    let allowed = PlaybackTemplates.classes(of: profile, channels: []).map { titles in
+      Set(titles.map { catalog.allowedQualities(ofTitle: $0, codec: 0, profile.players[0]) })
+    }
+    #expect(allowed.allSatisfy { $0.count == 1 } && Set(allowed).count > 1)
+  }
+
   @Test("a cap saves the same share of the traffic in every mode")
   func modes() throws {
     let shares = try [["fidelity=exact"], ["fidelity=fast", "viewers.sample_rate=5"], ["fidelity=caches"]].map { mode in

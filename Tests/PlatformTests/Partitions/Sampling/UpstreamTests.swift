@@ -73,6 +73,45 @@ struct UpstreamTests {
     #expect(record.restart != nil && record.fastMode == nil && record.reached == .seconds(480))
   }
 
+  @Test("live viewers behind a full backhaul get the bit rate of exact mode", .long)
+  func slowTierLiveLag() throws {
+    let overrides = [
+      "player.abr=hls.js@1.6", "network.backhaul_link=500Mbit/s", "cdn.edge.session_keys.token=0.1",
+      "viewers.sample_rate=8",
+      #"live=[{"name": "news", "latency": "12s", "audience": {"viewers": 2000, "rise": "10s", "fall": "10s"}}]"#,
+    ]
+    let (sampled, exact) = (try run(overrides), try run(overrides + ["fidelity=exact"]))
+    #expect(sampled.value("viewer_sampled_sites") == 2)
+    #expect(abs(sampled.value("mean_bitrate_kbps") / exact.value("mean_bitrate_kbps") - 1) < 0.06)
+  }
+
+  @Test("a collapse needs ten minutes of a full link, and counts only the departures in them")
+  func collapse() throws {
+    func hasOccurred(fullMinutes: Int, departuresPerMinute: Int64) -> Bool {
+      var collapse = LinkCollapse()
+      collapse.add(.seconds(60), hasFullLink: false, players: 1_000, gaveUp: 500)
+      for minute in 1...Int64(fullMinutes) {
+        collapse.add(.seconds(60), hasFullLink: true, players: 1_000, gaveUp: 500 + minute * departuresPerMinute)
+      }
+      return collapse.hasOccurred
+    }
+    #expect(hasOccurred(fullMinutes: 10, departuresPerMinute: 11))
+    #expect(!hasOccurred(fullMinutes: 9, departuresPerMinute: 50))
+    #expect(!hasOccurred(fullMinutes: 30, departuresPerMinute: 9))
+    #expect(try TestPlatform.scenario(Self.platform).isQuickInExactMode)
+    #expect(try !TestPlatform.scenario(Self.platform + ["viewers.memberships=3000000"]).isQuickInExactMode)
+  }
+
+  @Test("a small run restarts in exact mode after a collapse", .long)
+  func slowTierCollapse() throws {
+    let overrides = ["viewers.sample_rate=3", "duration=15min", "network.origin_link=100Mbit/s"]
+    let world = try World(
+      scenario: TestPlatform.scenario(Self.platform + overrides), pattern: TestPlatform.pattern,
+      identity: RunIdentity(seed: 1))
+    let record = world.run(jobs: 1)
+    #expect(record.restart != nil && record.fastMode == nil && record.reached == .seconds(900))
+  }
+
   @Test("followers in an empty cache hit, at any sampling rate", .long, arguments: [19, 199])
   func slowTierFollowers(rate: Int) throws {
     let overrides = [
@@ -93,6 +132,15 @@ struct UpstreamTests {
     #expect(try TestPlatform.scenario(overrides + ["viewers.premiere.at=20:07"]).runsFast)
     let arrived = ["at=20:00", "rise=10s", "fall=10s"].map { "viewers.premiere.\($0)" }
     #expect(try TestPlatform.scenario(overrides + arrived).runsFast)
+  }
+
+  @Test("audio files that are too short for a sample make no visit give up in an outage")
+  func unsampledAudio() throws {
+    let viewers = try ["cdn.sample_rate=7", "cdn.sample_rate=61"].map { rate in
+      let audio = #"catalog.audio={"rate": "128kbit/s"}"#
+      return try run([Self.failure("origin"), audio, rate, "viewers.sample_rate=10"]).value("concurrency_mean")
+    }
+    #expect(abs(viewers[1] / viewers[0] - 1) < 0.05)
   }
 
   @Test("an origin that is down sends nothing")

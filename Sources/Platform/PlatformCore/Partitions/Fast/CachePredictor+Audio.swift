@@ -22,13 +22,20 @@ extension CachePredictor {
   }
 
   /// While fetches are exact: has the audio beside a fetched video segment fetched too, unless the cache seems to have it.
-  mutating func fetchAudio(_ key: SegmentKey, through node: CacheFetcher, at now: SimTime, _ outbox: inout Outbox) {
-    let standIn = sample.standIn(for: key, segments: catalog.segments(ofTitle: key.title)).key
+  ///
+  /// - Parameter video: where the video comes from, and so does a file without a sample.
+  mutating func fetchAudio(
+    _ key: SegmentKey, beside video: UpstreamAnswers, through node: CacheFetcher, at now: SimTime,
+    _ outbox: inout Outbox
+  ) {
+    let segments = catalog.segments(ofTitle: key.title)
+    let standIn = sample.standIn(for: key, segments: segments).key
     var answer = Answer(source: CacheSource(cache.peek(key, standIn: standIn, at: now)))
     if answer.source == .fetch { _ = share(standIn, &answer, at: now) }
     guard answer.source == .fetch || !cache.isUp(serverOf: key) else { return }
-    let request = SegmentRequest(key: key, upstream: cache.upstreamAnswers(key, standIn: standIn, at: now))
-    node.prefetch(request, at: now, &outbox)
+    let isSampled = sample.hasSample(ofAudio: key, segments: segments)
+    let upstream = isSampled ? cache.upstreamAnswers(key, standIn: standIn, at: now) : video
+    node.prefetch(SegmentRequest(key: key, upstream: upstream), at: now, &outbox)
   }
 
   /// Fetches audio whose last fetch has failed; once fetches are predicted again, it is taken to arrive.

@@ -110,11 +110,13 @@ extension CachePredictor {
         isAwaited: answer.isAwaited)
       (finding.source, finding.readyAfter) = (node.join(request, waiter: viewer.slot, at: now, &outbox), nil)
     }
-    if startsFetch, let audioFile { fetchAudio(key.inFile(audioFile), through: node, at: now, &outbox) }
+    if startsFetch, let audioFile {
+      fetchAudio(key.inFile(audioFile), beside: answer.upstream, through: node, at: now, &outbox)
+    }
     if fetchesAreExact, let audioFile { finding.fetchesAudio = node.isInFlight(key.inFile(audioFile)) }
     while let prefetch = exactPrefetches.popLast() {
       guard node.prefetch(prefetch, at: now, &outbox), let audioFile else { continue }
-      fetchAudio(prefetch.key.inFile(audioFile), through: node, at: now, &outbox)
+      fetchAudio(prefetch.key.inFile(audioFile), beside: prefetch.upstream, through: node, at: now, &outbox)
     }
     return finding
   }

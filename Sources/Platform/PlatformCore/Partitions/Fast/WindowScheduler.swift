@@ -52,6 +52,7 @@ final class WindowScheduler {
   private var crowdedAbove: Double?
   private var exactTime = SimDuration.zero
   private(set) var audit = PredictionAudit()
+  private var collapse = LinkCollapse()
   /// Edge sites, then providers.
   private let sites: [EdgeSite]
   private let tiers: [any PlatformPartition]
@@ -277,7 +278,7 @@ final class WindowScheduler {
   }
 
   private func obstacle(after window: Range<SimTime>, end: SimTime) -> AheadObstacle? {
-    if isCrowded && !fitsRates || visits?.isUpstreamFull == true {
+    if isCrowded && !fitsRates || visits?.isUpstreamFull == true || hasCollapsed(after: window) {
       return .fullLink(from: window.lowerBound)
     }
     if let most = options.mostExactTime, exactTime > most, let first = options.fullLinks.min() {
@@ -286,6 +287,17 @@ final class WindowScheduler {
     let progress = window.upperBound.sinceStart / end.sinceStart
     return audit.obstacle(tolerance: options.tolerance, progress: progress)
       ?? (servicesFail(progress: progress) ? .failingServices : nil)
+  }
+
+  private func hasCollapsed(after window: Range<SimTime>) -> Bool {
+    guard options.stopsAtCollapse, let upstream = visits?.upstream, upstream.fitsRates else { return false }
+    let gaveUp = sites.reduce(0) {
+      $0 + $1.state.audience.observer.totals.lostAtStartup + $1.state.audience.observer.totals.lostInStall
+    }
+    collapse.add(
+      window.upperBound - window.lowerBound, hasFullLink: upstream.hasFullLink,
+      players: sites.reduce(0) { $0 + $1.state.audience.viewers.count }, gaveUp: gaveUp)
+    return collapse.hasOccurred
   }
 
   /// Whether the services fail so often that it matters that players' writes come a window late.

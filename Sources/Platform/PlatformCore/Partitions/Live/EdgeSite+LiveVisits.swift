@@ -21,9 +21,10 @@ extension EdgeSiteState {
       let (sentAt, store) = (time + .nanoseconds(Int64(spread)), node.cache.store(ofLive: key))
       guard let course = live.predictedCourse else {
         // The templates of the visits know nothing of slow fetches, which make viewers avoid the higher renditions.
-        let chance = visits?.chanceOfRequest(in: live.programme.channelFile(of: key)) ?? 1
-        guard Double(draw >> 11) * 0x1p-53 < chance else { continue }
-        live.requestsOfVisits.append(PredictedFetch(key: key, at: max(sentAt, ready + live.programme.lagOfVisits(key))))
+        let file = live.programme.channelFile(of: key)
+        guard Double(draw >> 11) * 0x1p-53 < visits?.chanceOfRequest(in: file) ?? 1 else { continue }
+        let lag = max(live.programme.lagOfVisits(key), visits?.lagBehindFullLink(in: file, at: index) ?? .zero)
+        live.requestsOfVisits.append(PredictedFetch(key: key, at: max(sentAt, ready + lag)))
         continue
       }
       guard live.predicts(key, store: store, at: time),
@@ -58,8 +59,13 @@ extension EdgeSiteState {
   ///
   /// An object whose server is down is fetched again and again, so the requests of the player's visits count too.
   mutating func showVisits(requestOf viewer: ViewerHandle, for key: SegmentKey, at now: SimTime, _ live: LiveEdge) {
-    let file = viewer.key(audience.profile.catalog).file
-    live.playedRequests.set((live.playedRequests[file] ?? 0) + 1, for: file)
+    let wanted = viewer.key(audience.profile.catalog)
+    let isFirst = wanted.segment > live.newestPlayed[wanted.file] ?? -1
+    if isFirst { live.newestPlayed.set(wanted.segment, for: wanted.file) }
+    let ready = live.programme.stream(ofTitle: wanted.title).firstChunkReady(ofSegment: wanted.segment)
+    var played = live.playedRequests[wanted.file] ?? LiveCensus.Requests()
+    played.add(firstAfter: isFirst ? max(.zero, now - ready) : nil)
+    live.playedRequests.set(played, for: wanted.file)
     guard let rate = visits?.weights.current, node.cache.store(ofLive: key) == nil else { return }
     let spread = live.programme.stream(ofTitle: key.title).segmentDuration.seconds * Self.repeats.spread
     let count = min(Self.repeats.most, Int(rate) - 1)

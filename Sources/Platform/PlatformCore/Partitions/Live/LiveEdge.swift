@@ -52,7 +52,9 @@ final class LiveEdge {
   /// The objects that the visits request in exact windows, and when; later ones wait for their window.
   var requestsOfVisits: [PredictedFetch] = []
   /// The segments that the players have requested in this exact window, by the file of their channel.
-  var playedRequests = SegmentTable<Double>()
+  var playedRequests = SegmentTable<LiveCensus.Requests>()
+  /// The newest segment of each file that a player has requested in an exact window.
+  var newestPlayed = SegmentTable<Int>()
   /// The failed fetches behind a lock after which another request went upstream.
   var lockHandovers = 0
   /// How long it waits before it asks again for what the origin failed to give; `nil` if it passes errors on.

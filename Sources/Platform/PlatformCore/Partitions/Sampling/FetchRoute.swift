@@ -125,6 +125,12 @@ final class FetchRoute: @unchecked Sendable {
     return source
   }
 
+  /// Whether the audio beside a video segment comes from the origin; a file without a sample comes with the video.
+  func needsOrigin(forAudio key: SegmentKey, beside video: Source, at now: SimTime) -> Bool {
+    let isSampled = sample.hasSample(ofAudio: key, segments: catalog.segments(ofTitle: key.title))
+    return (isSampled ? source(of: key, at: now) : video).needsOrigin
+  }
+
   /// Whatever crosses a hop also crosses the backhaul.
   private static func bits(ofHop hop: Int) -> UInt8 { 1 << UInt8(hop) | 1 << UInt8(backhaulLane) }
 

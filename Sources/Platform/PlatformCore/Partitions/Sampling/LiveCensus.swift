@@ -19,18 +19,38 @@ struct LiveCensus {
     }
   }
 
+  /// The requests for one file of a channel.
+  struct Requests: BitwiseCopyable {
+    var count = 0.0
+    /// Those that were the first for their segment at a place, and their time since its creation.
+    fileprivate var first = (count: 0, lag: SimDuration.zero)
+
+    fileprivate var meanLag: SimDuration? { first.count > 0 ? first.lag / Int64(first.count) : nil }
+
+    /// - Parameter lag: the time since the segment's creation, if no player at this place has requested it yet.
+    mutating func add(firstAfter lag: SimDuration?) {
+      count += 1
+      if let lag { first = (first.count + 1, first.lag + lag) }
+    }
+
+    /// Adds those of another place; the place that asks sooner gives the lag.
+    fileprivate mutating func add(_ other: Requests, times weight: Double) {
+      count += other.count * weight
+      if let lag = other.meanLag, meanLag.map({ lag < $0 }) ?? true { first = other.first }
+    }
+  }
+
   private(set) var seats = 0.0
   private var vacantSeats = 0.0
   private var traffic = SIMD4<Double>.zero
 
-  /// The requests for each file of a channel.
-  private var requests = SegmentTable<Double>()
+  private var requests = SegmentTable<Requests>()
   /// A place with so many players counts as much for its own visits as all places together.
   private static let evenlyWeightedSeats = 20.0
 
   init() {}
 
-  init(watching: Int, vacant: Int, _ traffic: Traffic, requests: SegmentTable<Double>) {
+  init(watching: Int, vacant: Int, _ traffic: Traffic, requests: SegmentTable<Requests>) {
     self.requests = requests
     seats = Double(watching + vacant)
     vacantSeats = Double(vacant)
@@ -41,7 +61,11 @@ struct LiveCensus {
     seats += other.seats * weight
     vacantSeats += other.vacantSeats * weight
     traffic += other.traffic * weight
-    other.requests.forEachEntry { requests.set((requests[$0] ?? 0) + $1 * weight, for: $0) }
+    other.requests.forEachEntry { file, own in
+      var sum = requests[file] ?? Requests()
+      sum.add(own, times: weight)
+      requests.set(sum, for: file)
+    }
   }
 
   /// The estimate for a place, which rests the more on all places the fewer players it has.
@@ -58,8 +82,11 @@ struct LiveCensus {
   /// The requests of a seat for a file of a channel, and for the higher renditions in its codec.
   func requestsPerSeat(from file: SegmentKey, _ catalog: Catalog) -> Double {
     let end = (file.representation / catalog.renditionCount + 1) * catalog.renditionCount
-    return (file.representation..<end).reduce(0) { $0 + (requests[file.inFile(UInt8($1))] ?? 0) } / seats
+    return (file.representation..<end).reduce(0) { $0 + (requests[file.inFile(UInt8($1))]?.count ?? 0) } / seats
   }
+
+  /// How soon after their creation the segments of a file were first requested; `nil` if no new one was.
+  func lag(in file: SegmentKey) -> SimDuration? { requests[file]?.meanLag }
 
   /// The traffic of so many seats.
   func traffic(ofSeats count: Int) -> Traffic {

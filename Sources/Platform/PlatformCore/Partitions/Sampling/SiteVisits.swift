@@ -167,6 +167,12 @@ final class SiteVisits {
     return 1 - DeterministicMath.exp(-requests * (segment / followed.length))
   }
 
+  /// Behind a full link, viewers fall behind the live edge, and the visits ask as late as the first players last did.
+  func lagBehindFullLink(in file: SegmentKey, at place: Int) -> SimDuration? {
+    guard let followed, followed.areMany, routes[place].shortHops != 0 else { return nil }
+    return followed.players.lag(in: file)
+  }
+
   /// The live players of the exact window that ends.
   func liveCensus(at site: borrowing EdgeSiteState) -> LiveCensus {
     exactWindow.map { site.liveCensus(since: $0.players) } ?? LiveCensus()

@@ -70,6 +70,8 @@ struct SlowedVisit {
   private var prefetch = (at: SimTime.zero, requests: 0, leadS: 0.0)
   private var smallFiles = SmallFiles()
   private var failures = (errors: HTTPErrorCounts(), audio: 0, timeouts: 0)
+  /// The track that arrived while the other one failed; a retry does not ask for it again.
+  private var arrived = (segment: -1, video: false, audio: false)
   private var excluded: ExcludedRenditions?
 
   /// A visit that nothing has hindered for so long follows a template again.
@@ -157,6 +159,7 @@ struct SlowedVisit {
       }
       let key = SegmentKey(title: Int(choice.title), representation: lowest + quality, segment: player.segment)
       let (now, entersFile) = (next + shift, key != following)
+      if entersFile, following != nil, route.prefetchDepth > 0 { wastePrefetches(on: route, &requests) }
       if entersFile || key.segment >= source.end { source = route.source(of: key, after: lastSample, at: now) }
       bytes = choice.transferBytes(of: key, catalog)
       if route.hinders(source) { hinderedAt = next }
@@ -216,6 +219,14 @@ struct SlowedVisit {
     let kept = prefetch.requests < depth ? 1 : 1 - 1 / Double(depth)
     prefetch =
       entersFile ? (next, 0, 0) : (next, prefetch.requests + 1, prefetch.leadS * kept + (next - prefetch.at).seconds)
+  }
+
+  /// After a switch or a seek, the caches still fetch the next segments of the last request.
+  private mutating func wastePrefetches(on route: FetchRoute, _ requests: inout SlowedRequests) {
+    let wasted = source.crossed * Double(bytes) * Double(route.prefetchDepth)
+    requests.started += wasted
+    requests.carried += wasted
+    following = nil
   }
 
   /// Counts what has arrived of the present fetch before its request.
@@ -316,9 +327,12 @@ struct SlowedVisit {
     let now = next + shift
     let silence = rules.silence.remaining(at: now)
     let served = silence > .zero ? 0 : rules.faults.reduce(1) { $0 * $1.factor(at: now) }
-    let audio = choice.audioFile(route.catalog).map { route.source(of: key.inFile($0), at: now) }
-    let videoFails = source.needsOrigin && stream.uniform() >= served
-    let audioFails = audio?.needsOrigin == true && stream.uniform() >= served
+    let audioNeedsOrigin = choice.audioFile(route.catalog).map {
+      route.needsOrigin(forAudio: key.inFile($0), beside: source, at: now)
+    }
+    let isRetry = arrived.segment == key.segment
+    let videoFails = source.needsOrigin && !(isRetry && arrived.video) && stream.uniform() >= served
+    let audioFails = audioNeedsOrigin == true && !(isRetry && arrived.audio) && stream.uniform() >= served
     guard videoFails || audioFails else { return false }
     (hinderedAt, source.end) = (next, 0)
     let wait = rules.silence.wait(at: now) + .seconds(route.latencies[route.caches.count])
@@ -338,6 +352,7 @@ struct SlowedVisit {
       return true
     }
     failures.audio = audioFails ? failures.audio + 1 : 0
+    arrived = (key.segment, video: !videoFails, audio: !audioFails)
     let receivedAt = next + wait + roundTrip
     var avoided = excluded ?? ExcludedRenditions(renditions: renditions)
     let reaction = retries.react(

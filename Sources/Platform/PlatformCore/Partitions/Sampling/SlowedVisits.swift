@@ -44,7 +44,8 @@ final class SlowedVisits: @unchecked Sendable {
         while segment < end {
           var source = route.source(of: run.next.at(segment), after: site.sessions.lastSample(in: slot), at: time)
           if route.originFails, !source.needsOrigin, let file = run.audioFile {
-            source.needsOrigin = route.source(of: run.next.at(segment).inFile(file), at: time).needsOrigin
+            source.needsOrigin = route.needsOrigin(
+              forAudio: run.next.at(segment).inFile(file), beside: source, at: time)
           }
           let bytes = Double(min(end, Int(source.end)) - segment) * Double(run.segmentBytes)
           if source.hops != 0 || source.needsOrigin { misses[index].append((slot, bytes, source)) }
@@ -79,7 +80,7 @@ final class SlowedVisits: @unchecked Sendable {
       }
       // A viewer who hits can switch down into a rendition that misses, and may not come back from there.
       var dips: [Int: SegmentKey] = [:]
-      for run in site.drawn[index].runs where route.shortHops != 0 && positions[Int(run.session.slot)] < 0 {
+      for run in site.drawn[index].runs where positions[Int(run.session.slot)] < 0 {
         guard !run.isAbandoned, !route.isLive(run), let dip = site.sessions.dip(in: run),
           route.hinders(route.source(of: dip, at: now))
         else { continue }

@@ -22,6 +22,9 @@ final class TemplatePlayer: @unchecked Sendable {
   /// The way of live segments, without latencies; `nil` where nothing is live.
   private let liveFetches: LiveFetchTimes?
 
+  /// A live viewer who is this late will not finish, although it may keep receiving chunks and so never give up.
+  private static let longestLiveDelay = SimDuration.seconds(3_600)
+
   init(scenario: Scenario, profile: PlayerProfile, identity: RunIdentity) {
     var plain = scenario
     plain.failures.removeAll { $0.kind is EncoderFailure }
@@ -117,9 +120,9 @@ final class TemplatePlayer: @unchecked Sendable {
     var (firstFrame, longestStall, now) = (SimTime?.none, (length: SimDuration.zero, at: SimDuration.zero), start)
     let skipped = audience.profile.catalog.mediaTime(segments: firstSegment, ofTitle: viewer.title)
     requests.removeAll(keepingCapacity: true)
-    steps: while viewer.player.segment < segments,
-      let step = viewer.state.nextStep(as: viewer.ref, before: .distantFuture)
-    {
+    let length = audience.profile.catalog.mediaTime(segments: segments - firstSegment, ofTitle: viewer.title)
+    let end = audience.live == nil ? .distantFuture : start + length + Self.longestLiveDelay
+    steps: while viewer.player.segment < segments, let step = viewer.state.nextStep(as: viewer.ref, before: end) {
       switch step {
       case .completed(_, let time):
         now = time

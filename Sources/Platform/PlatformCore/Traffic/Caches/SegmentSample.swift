@@ -201,6 +201,11 @@ package struct SegmentSample: Sendable {
     return (next < segments() ? key.at(next) : next < rate ? key.file : key.at(next - rate), next)
   }
 
+  /// Whether a cache can be asked for an audio file.
+  ///
+  /// That of a short title may have no sample, and it has no probe.
+  func hasSample(ofAudio key: SegmentKey, segments: Int) -> Bool { next(from: key.at(0)) < segments }
+
   /// The subsample of a sampled segment.
   @inline(always)
   func group(of key: SegmentKey) -> Int {

@@ -1,4 +1,5 @@
 internal import CPrefetch
+import PlayerModel
 import Scenarios
 import SimEngine
 import Synchronization
@@ -71,7 +72,7 @@ final class PlaybackTemplates: @unchecked Sendable {
     players = scenario.player.models.count
     limits = viewers.recording?.totals.topRungs.isEmpty == false ? catalog.renditionCount + 1 : 1
     var places = [Int32](repeating: 0, count: catalog.titleCount)
-    let classes = Self.classes(of: catalog, channels: scenario.firstEqualChannels)
+    let classes = Self.classes(of: profile, channels: scenario.firstEqualChannels)
     classCount = classes.count
     regularClassCount = classes.count { !catalog.isPremiere($0[0]) }
     for titles in classes {
@@ -134,8 +135,12 @@ final class PlaybackTemplates: @unchecked Sendable {
 
   /// Titles with the same encode, codecs and segment length whose bit rates are within a quarter of an octave, by bit rate.
   ///
+  /// A player's `max_rate` allows the same renditions in all titles of a class.
+  ///
   /// - Parameter channels: for each live channel, the first one that plays like it; these form a class.
-  private static func classes(of catalog: Catalog, channels: [Int]) -> [[Int]] {
+  static func classes(of profile: PlayerProfile, channels: [Int]) -> [[Int]] {
+    let catalog = profile.catalog
+    let cappedPlayers = profile.players.filter { $0.parameters.maxRateKbps != nil }
     var (numbers, classes) = ([[Int]: Int](), [[Int]]())
     for title in 0..<catalog.titleCount {
       let channel = title - catalog.firstLiveTitle
@@ -151,7 +156,7 @@ final class PlaybackTemplates: @unchecked Sendable {
           Int(Float(catalog.complexity(ofTitle: title)).bitPattern >> 21),
           length,
           catalog.fileSet(ofTitle: title),
-        ]
+        ] + catalog.allowedQualities(ofTitle: title, for: cappedPlayers)
       let number = numbers[name] ?? classes.count
       if number == classes.count { (numbers[name], classes) = (number, classes + [[]]) }
       classes[number].append(title)
