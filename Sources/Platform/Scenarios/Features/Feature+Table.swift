@@ -172,6 +172,11 @@ extension Feature {
       guard let number = scenario.channelBehindSlowOrigin, scenario.hasSmallAudience else { return nil }
       return "a slow first byte for live[\(number)]"
     },
+    Feature("Ad breaks on a narrow backhaul, with a small audience", fast: .refused, cacheRun: notModelled) {
+      scenario in
+      guard let number = scenario.channelWithAdsOnNarrowBackhaul, scenario.hasSmallAudience else { return nil }
+      return "live[\(number)].advertising on a narrow backhaul"
+    },
     // The fetches then grow faster than the audience.
     Feature("Live channels without request coalescing", fast: .refused, cacheRun: notModelled) { scenario in
       guard scenario.hasLiveViewers else { return nil }

@@ -9,6 +9,8 @@ extension Scenario {
   private static let smallAudience = 40_000.0
   /// Live players request one segment after the other, and fall behind if a fetch takes this share of a segment.
   package static let slowLiveFetchShare = 0.5
+  /// The backhaul for each ad below which the ads of a break, at about 5 Mbit/s each, take over a tenth of it; in bit/s.
+  private static let narrowBackhaulPerAd: Int64 = 50_000_000
   /// The peak of a day's viewers over their mean.
   private static let peakFactor = 2.0
 
@@ -34,6 +36,15 @@ extension Scenario {
           return premiere.settings.sessions > 0 && release < start + kind.span.duration
             && start < release + premiere.settings.rise + premiere.settings.fall
         }
+    }
+  }
+
+  /// The first channel whose ads may fill a backhaul for a moment, because a site fetches all of them when a break begins.
+  var channelWithAdsOnNarrowBackhaul: Int? {
+    guard let least = (0..<max(1, cdn.edge.listed.count)).compactMap(backhaulBitsPerSecond).min() else { return nil }
+    return live.firstIndex { channel in
+      guard channel.audience.viewers > 0, let ads = channel.advertising else { return false }
+      return least < Int64(ads.films) * Self.narrowBackhaulPerAd
     }
   }
 
