@@ -54,6 +54,14 @@ struct LiveTroubleTests {
     #expect(abs(rebuffering[0] - rebuffering[1]) < 0.25 * max(0.004, rebuffering[1]))
   }
 
+  @Test("the visits' failed requests are misses as often as in exact mode", .long)
+  func slowTierFailedMisses() throws {
+    let overrides = [Self.failure("origin", "2min"), "player.abr=shaka@5.2", "live.0.latency=30s"]
+    let (sampled, exact) = (try run(overrides), try run(overrides + ["fidelity=exact"]))
+    let misses = [sampled, exact].map { 1 - $0.value("byte_hit_ratio") }
+    #expect(sampled.value("viewer_sampled_sites") == 2 && abs(misses[0] / misses[1] - 1) < 0.25)
+  }
+
   @Test("a cache run ends although fetches are slower than the lowest rendition of a chunked channel")
   func endlessTemplate() throws {
     let results = try run([
@@ -99,6 +107,15 @@ struct LiveTroubleTests {
     #expect(try scenario(Self.slowOrigin).settingThatNeedsExactMode == "a slow first byte for live[0]")
     #expect(try scenario(Self.slowOrigin + ["live.0.audience.viewers=50000"]).runsFast)
     #expect(try scenario(Self.slowOrigin + ["viewers.memberships=1000000"]).runsFast)
+  }
+
+  @Test("ads on a narrow backhaul make a small audience exact")
+  func adsOnBackhaul() throws {
+    let ads = #"live.0.advertising={"breaks": [{"at": "20:02", "length": "2min"}]}"#
+    let narrow = [ads, "network.backhaul_link=400Mbit/s"]
+    #expect(try scenario(narrow).settingThatNeedsExactMode == "live[0].advertising on a narrow backhaul")
+    #expect(try scenario(narrow + ["live.0.audience.viewers=50000"]).runsFast)
+    #expect(try scenario(narrow + ["live.0.advertising.films=4"]).runsFast && scenario([ads]).runsFast)
   }
 
   @Test("a large audience behind a slow origin rebuffers within a factor of three of exact mode", .long)

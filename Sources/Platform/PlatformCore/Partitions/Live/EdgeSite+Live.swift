@@ -105,6 +105,11 @@ extension EdgeSiteState {
   /// To the player that is an error like any other.
   private mutating func refuseEarly(_ viewer: ViewerHandle, at now: SimTime) {
     audience.observer.totals.live.refusals += 1
+    liveRequestFails(viewer, at: now)
+  }
+
+  private mutating func liveRequestFails(_ viewer: ViewerHandle, at now: SimTime) {
+    audience.live?.failedRequests += 1
     requestFails(viewer, at: now)
   }
 
@@ -112,14 +117,14 @@ extension EdgeSiteState {
   private mutating func liveFetchFailed(_ request: SegmentRequest, of chunks: Int, at now: SimTime, _ live: LiveEdge) {
     guard !live.sharesErrors else {
       for waiter in live.liveCache.takeAllFailed(request.key) {
-        if let viewer = waitingViewer(waiter) { requestFails(viewer, at: now) }
+        if let viewer = waitingViewer(waiter) { liveRequestFails(viewer, at: now) }
       }
       return
     }
     if let failed = live.liveCache.takeFailed(request.key, isWaiting: { isWaiting($0) }),
       let viewer = waitingViewer(failed)
     {
-      requestFails(viewer, at: now)
+      liveRequestFails(viewer, at: now)
     }
     guard let next = live.liveCache.nextToFetch(request.key, of: chunks, isWaiting: { isWaiting($0) }) else { return }
     if let viewer = waitingViewer(next), isAtLock(viewer, live) {

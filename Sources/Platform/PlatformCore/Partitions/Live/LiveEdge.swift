@@ -55,6 +55,8 @@ final class LiveEdge {
   var playedRequests = SegmentTable<LiveCensus.Requests>()
   /// The newest segment of each file that a player has requested in an exact window.
   var newestPlayed = SegmentTable<Int>()
+  /// The requests of players that have got an error or a 404.
+  var failedRequests: Int64 = 0
   /// The failed fetches behind a lock after which another request went upstream.
   var lockHandovers = 0
   /// How long it waits before it asks again for what the origin failed to give; `nil` if it passes errors on.

@@ -9,13 +9,32 @@ struct LiveCensus {
   struct Traffic {
     var requested = Transfers()
     var delivered = Transfers()
+    /// The misses whose fetch has not arrived, and all requests that got an error.
+    var unfetched = Transfers()
+    var failedRequests: Int64 = 0
 
     static func - (later: Traffic, earlier: Traffic) -> Traffic {
-      Traffic(requested: later.requested - earlier.requested, delivered: later.delivered - earlier.delivered)
+      Traffic(
+        requested: later.requested - earlier.requested, delivered: later.delivered - earlier.delivered,
+        unfetched: later.unfetched - earlier.unfetched, failedRequests: later.failedRequests - earlier.failedRequests)
     }
 
-    fileprivate var values: SIMD4<Double> {
-      SIMD4(Double(requested.segments), Double(requested.bytes), Double(delivered.segments), Double(delivered.bytes))
+    fileprivate var values: SIMD8<Double> {
+      SIMD8<Double>(
+        SIMD8(
+          requested.segments, requested.bytes, delivered.segments, delivered.bytes, unfetched.segments, unfetched.bytes,
+          failedRequests, 0))
+    }
+
+    /// The failed misses of visits with this traffic, which is scaled up from that of the players.
+    ///
+    /// A failed request is a miss unless it joins a fetch in flight. The odds of joining grow with the number of viewers.
+    func failedMisses(playedOneIn rate: Double) -> Transfers {
+      let misses = Double(min(unfetched.segments, failedRequests))
+      guard misses > 0, rate > 1 else { return Transfers() }
+      let joins = Double(failedRequests) - misses
+      let all = rate * Double(failedRequests) * misses / (misses + rate * joins)
+      return unfetched * ((all - misses) / (rate - 1) / Double(unfetched.segments))
     }
   }
 
@@ -42,7 +61,7 @@ struct LiveCensus {
 
   private(set) var seats = 0.0
   private var vacantSeats = 0.0
-  private var traffic = SIMD4<Double>.zero
+  private var traffic = SIMD8<Double>.zero
 
   private var requests = SegmentTable<Requests>()
   /// A place with so many players counts as much for its own visits as all places together.
@@ -93,7 +112,9 @@ struct LiveCensus {
     let values = (traffic * (Double(count) / seats)).rounded(.toNearestOrEven)
     return Traffic(
       requested: Transfers(segments: Int64(values[0]), bytes: Int64(values[1])),
-      delivered: Transfers(segments: Int64(values[2]), bytes: Int64(values[3])))
+      delivered: Transfers(segments: Int64(values[2]), bytes: Int64(values[3])),
+      unfetched: Transfers(segments: Int64(values[4]), bytes: max(0, Int64(values[5]))),
+      failedRequests: Int64(values[6]))
   }
 }
 
@@ -103,7 +124,11 @@ extension EdgeSiteState {
     let live = audience.observer.totals.live
     return LiveCensus.Traffic(
       requested: Transfers(segments: liveTally.requests, bytes: liveTally.requestedBytes),
-      delivered: Transfers(segments: live.segments, bytes: live.segmentBytes))
+      delivered: Transfers(segments: live.segments, bytes: live.segmentBytes),
+      unfetched: Transfers(
+        segments: liveTally[.fetches] - liveTally[.fetched],
+        bytes: liveTally.requestedBytes - liveTally.hitBytes - liveTally[.fetchedBytes]),
+      failedRequests: audience.live?.failedRequests ?? 0)
   }
 
   /// The live players at the end of a window, with their traffic since some totals.

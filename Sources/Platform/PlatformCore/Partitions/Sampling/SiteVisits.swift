@@ -13,6 +13,8 @@ final class SiteVisits {
   private struct Totals {
     var sessions = VisitCounters()
     var requests = VisitTotals()
+    /// The live requests that were misses although nothing was fetched.
+    var failedLiveMisses = Transfers()
     var deliveredSegments: Int64 = 0
     var delivered = HomeBytes()
     var codecBytes: [Int64]
@@ -184,8 +186,10 @@ final class SiteVisits {
     followed = (players, areMany, window.upperBound - window.lowerBound, logged.batch.audience.liveSeats)
     var traffic = players.traffic(ofSeats: logged.batch.audience.liveSeats)
     let fetched = totals.requests.liveFetches - fetchedBefore
-    traffic.requested.segments = max(traffic.requested.segments, fetched.segments)
-    traffic.requested.bytes = max(traffic.requested.bytes, fetched.bytes)
+    let failed = traffic.failedMisses(playedOneIn: weights.current)
+    totals.failedLiveMisses.add(failed)
+    traffic.requested.segments = max(traffic.requested.segments, fetched.segments + failed.segments)
+    traffic.requested.bytes = max(traffic.requested.bytes, fetched.bytes + failed.bytes)
     let change = traffic - LiveCensus.Traffic(requested: logged.totals.live, delivered: logged.liveDelivered)
     totals.requests.live.add(change.requested)
     totals.deliveredSegments += change.delivered.segments
@@ -258,7 +262,11 @@ final class SiteVisits {
     endedWithSnapshot = true
     weights.snapshot()
     observation.predicted?.add(CacheTraffic(requested: totals.requests.all).tally)
-    observation.live.add(CacheTraffic(requested: totals.requests.live, fetched: totals.requests.liveFetches).tally)
+    let failed = totals.failedLiveMisses
+    observation.live.add(
+      CacheTraffic(requested: totals.requests.live - failed, fetched: totals.requests.liveFetches).tally)
+    observation.live.count(.compulsoryMiss, bytes: failed.bytes, requests: failed.segments)
+    observation.live[.fetches] += failed.segments
     observation.regularBytes = totals.requests.regularBytes
   }
 
@@ -291,7 +299,7 @@ final class SiteVisits {
       all.sessionNs = own.sessionNs + sessions.sessionNs
       all.requests = own.requests + visits.requests.all.segments + visits.requests.live.segments
       all.live.requests = own.live.requests + visits.requests.live.segments
-      all.live.fetches = own.live.fetches + visits.requests.liveFetches.segments
+      all.live.fetches = own.live.fetches + visits.requests.liveFetches.segments + visits.failedLiveMisses.segments
       all.live.manifestFetches = own.live.manifestFetches + scaled.live.personalManifests - own.live.personalManifests
       all.segments = own.segments + visits.deliveredSegments
       all.segmentBytes = own.segmentBytes + visits.requests.deliveredBytes
