@@ -54,13 +54,37 @@ struct UpstreamTests {
     #expect(alone.value("origin_full_s") == 360)
   }
 
-  @Test("a template's dip is its first switch down from a quality")
+  @Test("a visit's miss waits for the round trip of each hop")
+  func latencies() throws {
+    let overrides = ["network.backhaul_latency=10ms", "cdn.regional.origin_latency=200ms", "cdn.origin.service=50ms"]
+    let plan = WorldPlan(testing: try TestPlatform.scenario(Self.platform + overrides))
+    let caches = try plan.cachePlan().hierarchy(sites: [0, 1], includesProviders: false)
+    let route = FetchRoute(place: 0, backhaul: nil, in: caches, of: plan)
+    // Two round trips of 20 and 400 ms, and the service time.
+    #expect(abs(route.latencies[2] - 0.47) < 1e-9)
+  }
+
+  @Test("a template's dip is its first stretch in a lower quality that counts")
   func dip() {
-    let template = PlaybackTemplate(choices: (0..<64).map { .init(quality: (20..<23).contains($0) ? 1 : 2) })
+    let template = PlaybackTemplate(
+      choices: (0..<64).map { .init(quality: $0 == 22 ? 0 : (20..<25).contains($0) ? 1 : 2) })
     defer { template.deallocate() }
-    let dip = template.dip(from: 2, in: 10..<30)
-    #expect(dip?.segment == 20 && dip?.quality == 1)
-    #expect(template.dip(from: 2, in: 21..<40) == nil && template.dip(from: 1, in: 10..<30) == nil)
+    let first = template.dip(below: 2, in: 10..<30) { _, _ in true }
+    #expect(first?.segments == 20..<25 && first?.quality == 1)
+    let deeper = template.dip(below: 2, in: 10..<30) { _, quality in quality == 0 }
+    #expect(deeper?.segments == 22..<23 && deeper?.quality == 0)
+    #expect(template.dip(below: 2, in: 25..<40) { _, _ in true } == nil)
+  }
+
+  @Test("with session keys, an outage costs as many viewers as in exact mode", .long, arguments: [1, 3])
+  func slowTierKeysInOutage(rate: Int) throws {
+    let overrides = [
+      Self.failure("origin").replacing("3min", with: "1min"), "cdn.regional=null", "player.abr=shaka@5.2",
+      #"catalog.audio={"rate": "128kbit/s"}"#, "cdn.edge.session_keys.token=0.1", "viewers.sample_rate=\(rate)",
+    ]
+    let (fast, exact) = (try run(overrides), try run(overrides + ["fidelity=exact"]))
+    #expect(abs(fast.value("fatal_errors") / exact.value("fatal_errors") - 1) < 0.2)
+    #expect(abs(fast.value("edge_gbps") / exact.value("edge_gbps") - 1) < 0.05)
   }
 
   @Test("with a lock timeout, a full link makes the run exact", .long)

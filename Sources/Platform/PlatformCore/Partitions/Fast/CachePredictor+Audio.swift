@@ -21,35 +21,40 @@ extension CachePredictor {
     }
   }
 
-  /// While fetches are exact: has the audio beside a fetched video segment fetched too, unless the cache seems to have it.
-  ///
-  /// - Parameter video: where the video comes from, and so does a file without a sample.
+  /// While fetches are exact: fetches the audio beside a video segment, unless the cache seems to have it.
   mutating func fetchAudio(
-    _ key: SegmentKey, beside video: UpstreamAnswers, through node: CacheFetcher, at now: SimTime,
-    _ outbox: inout Outbox
+    _ key: SegmentKey, beside video: SegmentKey, through node: CacheFetcher, at now: SimTime, _ outbox: inout Outbox
   ) {
-    let segments = catalog.segments(ofTitle: key.title)
-    let standIn = sample.standIn(for: key, segments: segments).key
-    var answer = Answer(source: CacheSource(cache.peek(key, standIn: standIn, at: now)))
-    if answer.source == .fetch { _ = share(standIn, &answer, at: now) }
-    guard answer.source == .fetch || !cache.isUp(serverOf: key) else { return }
-    let isSampled = sample.hasSample(ofAudio: key, segments: segments)
-    let upstream = isSampled ? cache.upstreamAnswers(key, standIn: standIn, at: now) : video
-    node.prefetch(SegmentRequest(key: key, upstream: upstream), at: now, &outbox)
+    let found = lookUpAudio(key, beside: video, at: now)
+    if found.isMiss { node.prefetch(SegmentRequest(key: key, upstream: found.upstream), at: now, &outbox) }
   }
 
   /// Fetches audio whose last fetch has failed; once fetches are predicted again, it is taken to arrive.
   mutating func requestAudioAgain(
-    _ key: SegmentKey, through node: CacheFetcher, at now: SimTime, _ outbox: inout Outbox
-  )
-    -> CacheFetcher.Finding
-  {
+    _ key: SegmentKey, beside video: SegmentKey, through node: CacheFetcher, at now: SimTime, _ outbox: inout Outbox
+  ) -> CacheFetcher.Finding {
     tally[.audioRequests] &+= 1
     if fetchesAreExact {
-      let standIn = sample.standIn(for: key, segments: catalog.segments(ofTitle: key.title)).key
-      node.prefetch(
-        SegmentRequest(key: key, upstream: cache.upstreamAnswers(key, standIn: standIn, at: now)), at: now, &outbox)
+      let found = lookUpAudio(key, beside: video, at: now)
+      // Each request draws its session key anew, so a retry can hit.
+      guard found.isMiss || cache.controls.sessionKeyShare == 0 else {
+        return CacheFetcher.Finding(outcome: .reactiveHit, source: .disk, readyAfter: .zero)
+      }
+      node.prefetch(SegmentRequest(key: key, upstream: found.upstream), at: now, &outbox)
     }
     return CacheFetcher.Finding(outcome: .compulsoryMiss, source: .fetch, readyAfter: fetchesAreExact ? nil : .zero)
+  }
+
+  private mutating func lookUpAudio(_ audio: SegmentKey, beside video: SegmentKey, at now: SimTime)
+    -> (isMiss: Bool, upstream: UpstreamAnswers)
+  {
+    let segments = catalog.segments(ofTitle: audio.title)
+    let (key, time) = sample.lookup(ofAudio: audio, beside: video, segments: segments, at: now)
+    let standIn = sample.standIn(for: key, segments: segments).key
+    var answer = Answer(source: CacheSource(cache.peek(key, standIn: standIn, at: time)))
+    if answer.source == .fetch, key == audio { _ = share(standIn, &answer, at: time) }
+    return (
+      answer.source == .fetch || !cache.isUp(serverOf: audio), cache.upstreamAnswers(key, standIn: standIn, at: time)
+    )
   }
 }

@@ -188,7 +188,7 @@ struct CachePredictor {
       end = min(end, prefixSegments)
     }
     // Behind the last sample, another lookup would only find the viewer's own fetch.
-    if cache.looksUpEachSegment,
+    if cache.looksUpEachSegment || fetchesAreExact && cache.controls.sessionKeyShare > 0,
       cache.looksUpOwnKeys || sample.next(from: key.advanced(by: 1)) < catalog.segments(ofTitle: key.title)
     {
       end = key.segment + 1

@@ -39,8 +39,11 @@ struct EdgeRequests {
   }
 
   /// What the retry of a viewer finds, whose audio alone has failed.
-  mutating func requestAudio(_ key: SegmentKey, at now: SimTime, _ outbox: inout Outbox) -> CacheFetcher.Finding {
-    predictor?.requestAudioAgain(key, through: node, at: now, &outbox) ?? node.askForAudio(key, at: now, &outbox)
+  mutating func requestAudio(_ key: SegmentKey, beside video: SegmentKey, at now: SimTime, _ outbox: inout Outbox)
+    -> CacheFetcher.Finding
+  {
+    predictor?.requestAudioAgain(key, beside: video, through: node, at: now, &outbox)
+      ?? node.askForAudio(key, at: now, &outbox)
   }
 
   /// Requests the pieces of placed files that are due; in fast mode they wait for the end of the window.
@@ -110,13 +113,14 @@ extension CachePredictor {
         isAwaited: answer.isAwaited)
       (finding.source, finding.readyAfter) = (node.join(request, waiter: viewer.slot, at: now, &outbox), nil)
     }
-    if startsFetch, let audioFile {
-      fetchAudio(key.inFile(audioFile), beside: answer.upstream, through: node, at: now, &outbox)
+    // Only a session key makes audio miss while its video hits.
+    if startsFetch || fetchesAreExact && cache.controls.sessionKeyShare > 0, let audioFile {
+      fetchAudio(key.inFile(audioFile), beside: key, through: node, at: now, &outbox)
     }
     if fetchesAreExact, let audioFile { finding.fetchesAudio = node.isInFlight(key.inFile(audioFile)) }
     while let prefetch = exactPrefetches.popLast() {
       guard node.prefetch(prefetch, at: now, &outbox), let audioFile else { continue }
-      fetchAudio(prefetch.key.inFile(audioFile), beside: prefetch.upstream, through: node, at: now, &outbox)
+      fetchAudio(prefetch.key.inFile(audioFile), beside: prefetch.key, through: node, at: now, &outbox)
     }
     return finding
   }

@@ -124,7 +124,10 @@ extension EdgeSiteState {
   /// From `start` on the viewers who watch share the link and a queue of their own.
   mutating func beginExactWindow(at start: SimTime, mode: SiteMode) {
     guard let state = windows else { return }
-    if mode == .exactPlatform { requests.predictor?.beginWindow(fetchesAreExact: true) }
+    if mode == .exactPlatform {
+      requests.predictor?.beginWindow(fetchesAreExact: true)
+      if node.cache.controls.sessionKeyShare > 0 { audience.dropHeldAnswers() }
+    }
     audience.unsentBytes = 0
     var link = state.capacitySchedule
     link.playersPart = visits?.link.playersPart ?? 1

@@ -32,3 +32,13 @@ struct HeldAnswer: BitwiseCopyable {
     key.segment == next && next < end && key.representation == representation && self.version == version
   }
 }
+
+extension SiteAudience {
+  /// Makes the players read their next samples again, because an outdated answer now costs a long wait or an error.
+  mutating func dropHeldAnswers() {
+    for viewer in viewers.present {
+      let hasNextSample = viewer.held.end < profile.catalog.segments(ofTitle: viewer.title)
+      if hasNextSample { viewer.held.end = 0 }
+    }
+  }
+}

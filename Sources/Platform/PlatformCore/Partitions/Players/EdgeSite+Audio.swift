@@ -31,7 +31,7 @@ extension EdgeSiteState {
       return false
     }
     guard tracks.video == .arrived else { return false }
-    let finding = requests.requestAudio(key, at: now, &outbox)
+    let finding = requests.requestAudio(key, beside: viewer.key(audience.profile.catalog), at: now, &outbox)
     audience.observer.listsRequest(viewer, finding, at: now)
     if awaitsAudio(viewer, isFetched: finding.readyAfter == nil, hasVideo: true, at: now) {
       scheduleTimeout(for: viewer, at: now)

@@ -40,6 +40,8 @@ final class FetchRoute: @unchecked Sendable {
   let hops: [(lane: Int, link: Int)]
   let prefetchDepth: Int
   private static let backhaulLane = 3
+  /// More nanoseconds than a title has segments, so that each draw has a time of its own.
+  private static let drawStep = SimDuration.milliseconds(1)
   let catalog: Catalog
   let sample: SegmentSample
   /// The time to the first byte from each tier, in seconds.
@@ -65,7 +67,7 @@ final class FetchRoute: @unchecked Sendable {
     prefetchDepth = plan.topology.sites.contains(place) ? plan.scenario.cdn.edge.prefetch : 0
     catalog = caches[0].catalog
     sample = caches[0].sample
-    let numbers = [place] + links.dropLast().map { plan.topology.middle[$0] }
+    let numbers = [place] + links.dropLast().map { plan.topology.middle.lowerBound + $0 }
     for (hop, number) in numbers.enumerated() {
       latencies[hop + 1] = latencies[hop] + 2 * plan.latency(above: number).seconds
     }
@@ -82,7 +84,9 @@ final class FetchRoute: @unchecked Sendable {
   func hinders(_ source: Source) -> Bool { source.hops & shortHops != 0 || originFails && source.needsOrigin }
 
   /// Looks a segment up by the next sample of its file, so the visits that wait are those whose misses are counted.
-  func source(of key: SegmentKey, after last: LastSample = LastSample(), at now: SimTime) -> Source {
+  ///
+  /// - Parameter draw: tells the retries and the tracks of a segment apart; `nil` draws by the time, as the cache does.
+  func source(of key: SegmentKey, after last: LastSample = LastSample(), draw: Int? = 0, at now: SimTime) -> Source {
     var (standIn, end) = sample.standIn(for: key, segments: catalog.segments(ofTitle: key.title))
     let isBehind = standIn.isWhole ? !sample.isProbed(key) : standIn.segment < key.segment
     if !isBehind, !standIn.isWhole { end = standIn.segment + 1 }
@@ -99,8 +103,10 @@ final class FetchRoute: @unchecked Sendable {
     // that a slowed visit finds the misses for which it was taken over.
     let vendor = caches[0].originOutages.contains { $0.contains(now) } ? nil : caches[0].providerContent
     // The same holds for a request that spills over to another server or has a key of its own, which is drawn by its time.
-    let isDrawn = shortHops != 0 && (caches[0].servers.count > 1 || caches[0].controls.sessionKeyShare > 0)
-    let lookupTime = isDrawn ? windowStart + .nanoseconds(Int64(key.segment)) : now
+    let hasOwnKeys = caches[0].controls.sessionKeyShare > 0
+    let isDrawn = shortHops != 0 && (caches[0].servers.count > 1 || hasOwnKeys) || originFails && hasOwnKeys
+    var lookupTime = now
+    if isDrawn, let draw { lookupTime = windowStart + .nanoseconds(Int64(key.segment)) + Self.drawStep * Int64(draw) }
     if vendor != nil || isDrawn || caches[0].looksUpEachSegment { end = key.segment + 1 }
     var source = Source(end: Int32(clamping: end))
     if vendor?.hits(key, at: .distantFuture) == true { return source }
@@ -125,10 +131,13 @@ final class FetchRoute: @unchecked Sendable {
     return source
   }
 
-  /// Whether the audio beside a video segment comes from the origin; a file without a sample comes with the video.
-  func needsOrigin(forAudio key: SegmentKey, beside video: Source, at now: SimTime) -> Bool {
-    let isSampled = sample.hasSample(ofAudio: key, segments: catalog.segments(ofTitle: key.title))
-    return (isSampled ? source(of: key, at: now) : video).needsOrigin
+  /// Whether the audio beside a video segment comes from the origin; it takes the draw after that of the video.
+  func needsOrigin(
+    forAudio file: UInt8, beside video: SegmentKey, after last: LastSample, draw: Int = 0, at now: SimTime
+  ) -> Bool {
+    let segments = catalog.segments(ofTitle: video.title)
+    let (key, time) = sample.lookup(ofAudio: video.inFile(file), beside: video, segments: segments, at: now)
+    return source(of: key, after: last, draw: draw + 1, at: time).needsOrigin
   }
 
   /// Whatever crosses a hop also crosses the backhaul.
@@ -145,7 +154,7 @@ final class FetchRoute: @unchecked Sendable {
   /// Whether a logged request cannot be answered, because the origin is down.
   func isCutOff(_ entry: LoggedRequest) -> Bool {
     caches[0].originOutages.contains { $0.contains(entry.at) }
-      && source(of: entry.key.isWhole ? entry.key.at(0) : entry.key, at: entry.at).needsOrigin
+      && source(of: entry.key.isWhole ? entry.key.at(0) : entry.key, draw: nil, at: entry.at).needsOrigin
   }
 
   /// Takes the requests of a window; returns the bytes of premieres that the place has fetched for them.

@@ -29,11 +29,16 @@ struct SlowedVisit {
     }
   }
 
+  /// Coming requests in a lower rendition, which a constant line would not cause.
+  struct Dip {
+    let first: SegmentKey
+    let count: Int
+  }
+
   /// `nil` once its session has ended; a fetch goes on without its viewer.
   var session: VisitRef?
   var place: Int
-  /// A coming request in a lower rendition, which its constant line would not cause.
-  var dip: SegmentKey?
+  var dip: Dip?
   private(set) var lastSample: LastSample
   /// When the viewer has left, in the time of the run.
   private(set) var ending: (at: SimTime, isWatched: Bool)?
@@ -73,6 +78,8 @@ struct SlowedVisit {
   /// The track that arrived while the other one failed; a retry does not ask for it again.
   private var arrived = (segment: -1, video: false, audio: false)
   private var excluded: ExcludedRenditions?
+  /// The draws of session keys that the failed attempts at the present segment have used, one for each track.
+  private var draw = 0
 
   /// A visit that nothing has hindered for so long follows a template again.
   private static let recovery = SimDuration.seconds(45)
@@ -153,14 +160,16 @@ struct SlowedVisit {
       }
       if seeksAt < min(next, end), !leaves(by: seeksAt) { seek(rules, title) }
       if leaves(by: min(next, end)) || next >= end { return }
-      if let lower = dip, lower.segment <= player.segment {
-        quality = min(quality, max(0, lower.representation - lowest))
-        dip = nil
+      if let lower = dip, lower.first.segment <= player.segment {
+        quality = min(quality, max(0, lower.first.representation - lowest))
+        if player.segment + 1 >= lower.first.segment + lower.count { dip = nil }
       }
       let key = SegmentKey(title: Int(choice.title), representation: lowest + quality, segment: player.segment)
       let (now, entersFile) = (next + shift, key != following)
       if entersFile, following != nil, route.prefetchDepth > 0 { wastePrefetches(on: route, &requests) }
-      if entersFile || key.segment >= source.end { source = route.source(of: key, after: lastSample, at: now) }
+      if entersFile || key.segment >= source.end {
+        source = route.source(of: key, after: lastSample, draw: draw, at: now)
+      }
       bytes = choice.transferBytes(of: key, catalog)
       if route.hinders(source) { hinderedAt = next }
       smallFiles.beginRequest()
@@ -171,7 +180,7 @@ struct SlowedVisit {
       }
       if route.originFails, fails(key, on: route, rules, &requests) { continue }
       if key.segment + 1 == source.end { lastSample = LastSample(file: UInt8(key.representation), tier: source.tier) }
-      (following, failures) = (key.advanced(by: 1), (HTTPErrorCounts(), 0, 0))
+      (following, failures, draw) = (key.advanced(by: 1), (HTTPErrorCounts(), 0, 0), 0)
       requests.add(key, bytes: bytes, entersFile: entersFile, transferTime: transferTime, at: now)
       requests.started += source.crossed * Double(bytes)
       if route.prefetchDepth > 0 { notePrefetch(depth: route.prefetchDepth, entersFile: entersFile) }
@@ -328,7 +337,7 @@ struct SlowedVisit {
     let silence = rules.silence.remaining(at: now)
     let served = silence > .zero ? 0 : rules.faults.reduce(1) { $0 * $1.factor(at: now) }
     let audioNeedsOrigin = choice.audioFile(route.catalog).map {
-      route.needsOrigin(forAudio: key.inFile($0), beside: source, at: now)
+      route.needsOrigin(forAudio: $0, beside: key, after: lastSample, draw: draw, at: now)
     }
     let isRetry = arrived.segment == key.segment
     let videoFails = source.needsOrigin && !(isRetry && arrived.video) && stream.uniform() >= served
@@ -341,6 +350,7 @@ struct SlowedVisit {
       next = next + wait + (rules.cacheRetry ?? .zero)
       return true
     }
+    draw += 2
     if videoFails { requests.addRefused(key, bytes: bytes, at: now) }
     let renditions = rules.profile.title(of: choice).ladder.count
     guard wait < retries.timeout else {

@@ -42,10 +42,10 @@ final class SlowedVisits: @unchecked Sendable {
         let time = max(now, run.time(ofSegment: 0))
         var segment = run.next.segment
         while segment < end {
-          var source = route.source(of: run.next.at(segment), after: site.sessions.lastSample(in: slot), at: time)
+          let (key, last) = (run.next.at(segment), site.sessions.lastSample(in: slot))
+          var source = route.source(of: key, after: last, at: time)
           if route.originFails, !source.needsOrigin, let file = run.audioFile {
-            source.needsOrigin = route.needsOrigin(
-              forAudio: run.next.at(segment).inFile(file), beside: source, at: time)
+            source.needsOrigin = route.needsOrigin(forAudio: file, beside: key, after: last, at: time)
           }
           let bytes = Double(min(end, Int(source.end)) - segment) * Double(run.segmentBytes)
           if source.hops != 0 || source.needsOrigin { misses[index].append((slot, bytes, source)) }
@@ -79,13 +79,11 @@ final class SlowedVisits: @unchecked Sendable {
         firstRuns.append(nil)
       }
       // A viewer who hits can switch down into a rendition that misses, and may not come back from there.
-      var dips: [Int: SegmentKey] = [:]
-      for run in site.drawn[index].runs where positions[Int(run.session.slot)] < 0 {
-        guard !run.isAbandoned, !route.isLive(run), let dip = site.sessions.dip(in: run),
-          route.hinders(route.source(of: dip, at: now))
-        else { continue }
-        dips[Int(run.session.slot)] = dip
-        positions[Int(run.session.slot)] = Int32(firstRuns.count)
+      var dips: [Int: SlowedVisit.Dip] = [:]
+      let hits = site.drawn[index].runs.lazy.filter { [positions] in positions[Int($0.session.slot)] < 0 }
+      for (slot, dip) in site.sessions.dips(in: hits, on: route, at: now) where positions[slot] < 0 {
+        dips[slot] = dip
+        positions[slot] = Int32(firstRuns.count)
         firstRuns.append(nil)
       }
       guard !firstRuns.isEmpty else { continue }

@@ -370,13 +370,3 @@ final class UpstreamTiers {
     }
   }
 }
-
-extension SiteAudience {
-  /// Has the players read their next samples again, as the visits do: an outdated answer now costs a long wait.
-  fileprivate mutating func dropHeldAnswers() {
-    for viewer in viewers.present {
-      let hasNextSample = viewer.held.end < profile.catalog.segments(ofTitle: viewer.title)
-      if hasNextSample { viewer.held.end = 0 }
-    }
-  }
-}

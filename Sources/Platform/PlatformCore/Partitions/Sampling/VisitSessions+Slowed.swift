@@ -22,6 +22,9 @@ extension VisitSessions {
   /// The playing time after which a template has filled its buffer.
   private static let settlingTime = SimDuration.seconds(120)
 
+  /// The most templates that are drawn to find one in the rendition of a visit.
+  private static let dipDraws = 16
+
   var slotCount: Int { sessions.count }
 
   /// `nil` if the session has ended.
@@ -29,24 +32,45 @@ extension VisitSessions {
 
   func lastSample(in slot: Int) -> LastSample { wishes[slot].lastSample }
 
-  /// The first segment of a run at which a dip of its line would make the player switch down, in that lower rendition.
+  /// The hindered dips in some runs, by the slot of their session.
+  func dips(in runs: some Sequence<VisitRun>, on route: FetchRoute, at now: SimTime) -> [(
+    slot: Int, dip: SlowedVisit.Dip
+  )] {
+    runs.compactMap { run in
+      guard !run.isAbandoned, !route.isLive(run) else { return nil }
+      return dip(in: run) { route.hinders(route.source(of: $0, at: now)) }.map { (Int(run.session.slot), $0) }
+    }
+  }
+
+  /// The first segments of a run that a dip of its line would move to a lower rendition that `isHindered`.
   ///
   /// A visit keeps to one rendition, so this reads the switches from a template of its kind. A visit also omits a first
   /// request that its player replaces or abandons. If that one misses, the player may never reach the cached rendition.
-  func dip(in run: VisitRun) -> SegmentKey? {
-    let slot = Int(run.session.slot)
-    let (plan, templates) = (plan(in: slot), stream.model.templates)
-    let draw = StreamKey.mixed(plan.visit.key(.slowedVisit).bits &+ run.next.rawValue)
-    let template = templates[templates.variants(for: plan, draw: Int(draw >> 40))]
+  private func dip(in run: VisitRun, where isHindered: (SegmentKey) -> Bool) -> SlowedVisit.Dip? {
+    let (plan, templates) = (plan(in: Int(run.session.slot)), stream.model.templates)
     let lowest = profile.catalog.representation(rendition: 0, codec: Int(run.codec))
-    if run.next.segment == plan.firstSegment, let opening = template.pointee.choice(ofSegment: 0).abandoned {
-      return run.next.inFile(UInt8(lowest + Int(opening)))
+    let quality = run.next.representation - lowest
+    var draw = plan.visit.key(.slowedVisit).bits &+ run.next.rawValue
+    for _ in 0..<Self.dipDraws {
+      draw = StreamKey.mixed(draw)
+      let template = templates[templates.variants(for: plan, draw: Int(draw >> 40))]
+      if run.next.segment == plan.firstSegment, let opening = template.pointee.choice(ofSegment: 0).abandoned {
+        let key = run.next.inFile(UInt8(lowest + Int(opening)))
+        return isHindered(key) ? SlowedVisit.Dip(first: key, count: 1) : nil
+      }
+      let first = PlaybackTemplate.rampLength + Int(draw & 0xFFFF) % PlaybackTemplate.longest
+      // Only a player who is in the rendition of the run can switch down from it.
+      guard template.pointee.choice(ofSegment: first - 1).quality == quality else {
+        if run.next.segment == plan.firstSegment { return nil }
+        continue
+      }
+      func key(_ segment: Int, _ quality: Int) -> SegmentKey {
+        run.next.advanced(by: segment - first).inFile(UInt8(lowest + quality))
+      }
+      return template.pointee.dip(below: quality, in: first..<first + run.count) { isHindered(key($0, $1)) }
+        .map { SlowedVisit.Dip(first: key($0.segments.lowerBound, $0.quality), count: $0.segments.count) }
     }
-    let first = PlaybackTemplate.rampLength + Int(draw & 0xFFFF) % PlaybackTemplate.longest
-    guard let dip = template.pointee.dip(from: run.next.representation - lowest, in: first..<first + run.count) else {
-      return nil
-    }
-    return run.next.advanced(by: dip.segment - first).inFile(UInt8(lowest + dip.quality))
+    return nil
   }
 
   /// Keeps what the runs of a batch find at the last samples of their files.

@@ -201,10 +201,15 @@ package struct SegmentSample: Sendable {
     return (next < segments() ? key.at(next) : next < rate ? key.file : key.at(next - rate), next)
   }
 
-  /// Whether a cache can be asked for an audio file.
+  /// The key and the time with which a cache is asked for an audio segment.
   ///
-  /// That of a short title may have no sample, and it has no probe.
-  func hasSample(ofAudio key: SegmentKey, segments: Int) -> Bool { next(from: key.at(0)) < segments }
+  /// The audio of a short title may have no sample, and it has no probe. It then fares like the video beside it, but at
+  /// another time, by which session keys are drawn.
+  func lookup(ofAudio key: SegmentKey, beside video: SegmentKey, segments: Int, at now: SimTime) -> (
+    SegmentKey, SimTime
+  ) {
+    next(from: key.at(0)) < segments ? (key, now) : (video, now + .nanoseconds(1))
+  }
 
   /// The subsample of a sampled segment.
   @inline(always)

@@ -58,13 +58,18 @@ struct PlaybackTemplate: BitwiseCopyable {
     for line in 0..<Self.longest / 64 { prefetch_line(qualities + 64 * line) }
   }
 
-  /// The first of some segments at which the player switches down from a quality.
-  func dip(from quality: Int, in segments: Range<Int>) -> (segment: Int, quality: Int)? {
+  /// The first stretch in one lower quality that begins within some segments, and that `counts`.
+  func dip(below quality: Int, in segments: Range<Int>, where counts: (_ segment: Int, _ quality: Int) -> Bool)
+    -> (segments: Range<Int>, quality: Int)?
+  {
     guard settled.from > Self.rampLength else { return nil }
-    var last = Int(choice(ofSegment: segments.lowerBound - 1).quality)
+    var last = quality
     for segment in segments {
       let next = Int(choice(ofSegment: segment).quality)
-      if last == quality, next < last { return (segment, next) }
+      if next < min(last, quality), counts(segment, next) {
+        let end = (segment..<segment + Self.longest).first { choice(ofSegment: $0).quality > next }
+        return (segment..<(end ?? segment + Self.longest), next)
+      }
       last = next
     }
     return nil
