@@ -119,22 +119,18 @@ extension Billing {
     func isOmitted(_ key: String) -> Bool { prices.owned != nil && prices.keysWithDependentDefaults.contains(key) }
     func paysUpstream(_ link: Int) -> Bool {
       (links[link].kind == .edge || topology.shieldedProviders.contains(link))
-        && prices.owned?.backbone != nil
-        || links[link].parent == topology.origin && prices.owned?.transit != nil
+        && prices.owned?.backbone?.statesPrice == true
+        || links[link].parent == topology.origin && prices.owned?.transit?.statesPrice == true
     }
-    let shared = scenario.simulatedLinks.filter { $0.settings.contract != nil }.flatMap(\.members)
+    let shared = scenario.simulatedLinks.filter { $0.settings.contract?.statesPrice == true }.flatMap(\.members)
     var traffic: [(words: String, flow: TrafficAccounts.Flow, links: [Int])] = []
     for (entry, sites) in siteGroups(by: \.peering)
-    where isOmitted("egress_per_gb") && peering(of: entry) == nil {
+    where isOmitted("egress_per_gb") && peering(of: entry)?.statesPrice != true {
       let free = Set(sites.filter(topology.sites.contains)).subtracting(shared).sorted()
       traffic.append(("delivery by \(entry == nil ? "own sites" : ownedName("", entry: entry).owner)", .sent, free))
     }
     let points = Array(zip(topology.providers, scenario.providerPoints))
-    for (link, point) in points
-    where point.isOrigin
-      ? !point.contract.hasPrice && point.contract.perGB.isEmpty && !paysUpstream(link)
-      : point.provider.contracts.isEmpty
-    {
+    for (link, point) in points where !point.contract.statesPrice && !(point.isOrigin && paysUpstream(link)) {
       traffic.append(("delivery by \(point.isOrigin ? "the origin" : "provider \(point.name)")", .sent, [link]))
     }
     let misses = (topology.caches + topology.shieldedProviders).filter {

@@ -89,7 +89,11 @@ public struct ContractSettings: SettingsGroup, Equatable {
   /// Volume of a month that is paid for whether it is used or not.
   public var committedBytes: Int64 = 0
   /// $ a month for each Mbit/s of the billed rate.
-  public var perMbps = 0.0
+  public var perMbps: Double {
+    get { statedPerMbps ?? 0 }
+    set { statedPerMbps = newValue }
+  }
+  private var statedPerMbps: Double?
   /// Rate that is paid for whether it is used or not.
   public var committedBitsPerSecond: Int64 = 0
   /// Share of the five-minute samples that the billed rate is not below.
@@ -100,6 +104,14 @@ public struct ContractSettings: SettingsGroup, Equatable {
 
   /// Nothing costs anything.
   public init() {}
+
+  /// Compares the terms in force, whether they are stated or not.
+  public static func == (one: ContractSettings, other: ContractSettings) -> Bool {
+    one.regions == other.regions && one.perGB == other.perGB && one.perMbps == other.perMbps
+      && one.perMillionRequests == other.perMillionRequests && one.committedBytes == other.committedBytes
+      && one.committedBitsPerSecond == other.committedBitsPerSecond && one.percentile == other.percentile
+      && one.days == other.days
+  }
 
   /// The table of one of `cdn.providers[].contracts`.
   public static var settings: SettingsTable<ContractSettings> {
@@ -144,6 +156,9 @@ public struct ContractSettings: SettingsGroup, Equatable {
 
   /// Whether any traffic costs money.
   package var hasPrice: Bool { perMbps > 0 || perMillionRequests > 0 || perGB.contains { $0.price > 0 } }
+
+  /// Whether it names any price, which may be 0.
+  package var statesPrice: Bool { hasPrice || statedPerMbps != nil || !perGB.isEmpty }
 
   /// The contract as the cost model takes it.
   package var contract: DeliveryContract {

@@ -137,6 +137,12 @@ struct BillLineTests {
     let contracts = ["cdn.providers[0].contracts=[{}]", "cdn.providers[0].contracts[0].per_mbps=1"]
     let priced = contracts + ["peering", "backbone", "transit"].map { "cdn.prices.owned.\($0).per_mbps=1" }
     #expect(try entities("unpriced_bytes_per_month", Self.free + vendor + priced) == [])
+    let empty = [
+      "cdn.providers[0].contracts=[{}]", #"cdn.prices.owned={"peering": {}, "backbone": {}, "transit": {}}"#,
+    ]
+    #expect(try entities("unpriced_bytes_per_month", vendor + empty).count == 4)
+    let zero = priced.map { $0.replacing("=1", with: "=0") }
+    #expect(try entities("unpriced_bytes_per_month", vendor + zero) == [])
     let given = Self.free.dropFirst() + ["cdn.prices.owned.disk_per_tb=100", "cdn.prices.assumed=true"]
     #expect(try entities("price_default", Array(given)) == ["cdn.prices.egress_per_gb"])
   }
