@@ -163,8 +163,8 @@ package struct DifferenceAnswer {
     rest.facts(facts(isBrief: !isVerbose))
     for line in remarks + warnings.lines() { rest.paragraph(line, hanging: 2) }
     if let playCommand { rest.lines("\(Self.playHint)\n  \(playCommand)") }
-    // The heading, the gap below the table and the location of the results take a line each.
-    let room = Self.screenLines - screen.lineCount - rest.lineCount - 3
+    // The expected time, the heading, the gap below the table and the location of the results take a line each.
+    let room = Self.screenLines - screen.lineCount - rest.lineCount - 4
     let table = table(limit: isVerbose ? .max : max(Self.leastRows, room))
     if !table.rows.isEmpty { screen.table(table) }
     screen.gap()
