@@ -64,6 +64,23 @@ struct UpstreamTests {
     #expect(abs(route.latencies[2] - 0.47) < 1e-9)
   }
 
+  @Test("recorded viewers behind a full link watch for as long as their table says")
+  func recordedViewers() throws {
+    let sessions = (0..<3_000).map { number in
+      var session = ListedSession(arrivedS: Double(number) / 10, site: number % 2)
+      (session.title, session.watchS) = (number % 200, 60)
+      return session
+    }
+    let overrides = [
+      "fidelity=fast", "duration=5min", "warmup=2min", "output.interval=1min", "viewers.sample_rate=10",
+      "network.edge_link=100Gbit/s", "network.origin_link=500Mbit/s",
+    ]
+    let results = try TestPlatform.run(TestRecord.scenario(sessions, overrides))
+    #expect(results.value("viewer_sampled_sites") == 2 && results.value("origin_full_s") > 0)
+    // Ten viewers arrive in a second, and each stays for a minute and its start-up.
+    #expect((580...680).contains(results.value("concurrency_mean")))
+  }
+
   @Test("a template's dip is its first stretch in a lower quality that counts")
   func dip() {
     let template = PlaybackTemplate(

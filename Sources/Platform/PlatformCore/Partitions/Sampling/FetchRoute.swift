@@ -85,7 +85,7 @@ final class FetchRoute: @unchecked Sendable {
 
   /// Looks a segment up by the next sample of its file, so the visits that wait are those whose misses are counted.
   ///
-  /// - Parameter draw: tells the retries and the tracks of a segment apart; `nil` draws by the time, as the cache does.
+  /// - Parameter draw: separates the retries and the tracks of a segment; `nil` draws by the time, as the cache does.
   func source(of key: SegmentKey, after last: LastSample = LastSample(), draw: Int? = 0, at now: SimTime) -> Source {
     var (standIn, end) = sample.standIn(for: key, segments: catalog.segments(ofTitle: key.title))
     let isBehind = standIn.isWhole ? !sample.isProbed(key) : standIn.segment < key.segment

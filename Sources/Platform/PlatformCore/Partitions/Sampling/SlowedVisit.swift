@@ -343,7 +343,8 @@ struct SlowedVisit {
     let videoFails = source.needsOrigin && !(isRetry && arrived.video) && stream.uniform() >= served
     let audioFails = audioNeedsOrigin == true && !(isRetry && arrived.audio) && stream.uniform() >= served
     guard videoFails || audioFails else { return false }
-    (hinderedAt, source.end) = (next, 0)
+    // After an error, the player's retry policy chooses the rendition.
+    (hinderedAt, source.end, dip) = (next, 0, nil)
     let wait = rules.silence.wait(at: now) + .seconds(route.latencies[route.caches.count])
     let retries = rules.profile.settings(of: choice).pointee.retries
     if rules.cacheRetry != nil || silence > .zero && silence <= min(rules.silence.timeout, retries.timeout) {

@@ -33,9 +33,7 @@ extension VisitSessions {
   func lastSample(in slot: Int) -> LastSample { wishes[slot].lastSample }
 
   /// The hindered dips in some runs, by the slot of their session.
-  func dips(in runs: some Sequence<VisitRun>, on route: FetchRoute, at now: SimTime) -> [(
-    slot: Int, dip: SlowedVisit.Dip
-  )] {
+  func dips(in runs: some Sequence<VisitRun>, on route: FetchRoute, at now: SimTime) -> [(Int, SlowedVisit.Dip)] {
     runs.compactMap { run in
       guard !run.isAbandoned, !route.isLive(run) else { return nil }
       return dip(in: run) { route.hinders(route.source(of: $0, at: now)) }.map { (Int(run.session.slot), $0) }

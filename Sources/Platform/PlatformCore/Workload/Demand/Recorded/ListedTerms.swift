@@ -101,6 +101,7 @@ final class ListedTerms: Sendable {
     plan.actions = session.actions
     plan.firstSegment = min(count - 1, Int(session.fromS / segment.seconds))
     plan.watch = min(segment * Int64(count - plan.firstSegment), .seconds(max(1, session.watchS)))
+    plan.visit.seesEnd = false
     guard session.firstRung >= 0 else { return }
     let rung = min(
       Int(session.firstRung),
