@@ -73,12 +73,22 @@ struct UpstreamTests {
     }
     let overrides = [
       "fidelity=fast", "duration=5min", "warmup=2min", "output.interval=1min", "viewers.sample_rate=10",
-      "network.edge_link=100Gbit/s", "network.origin_link=500Mbit/s",
+      "network.edge_link=100Gbit/s", "network.origin_link=300Mbit/s", "cdn.edge.disk=50MB",
     ]
     let results = try TestPlatform.run(TestRecord.scenario(sessions, overrides))
     #expect(results.value("viewer_sampled_sites") == 2 && results.value("origin_full_s") > 0)
     // Ten viewers arrive in a second, and each stays for a minute and its start-up.
     #expect((580...680).contains(results.value("concurrency_mean")))
+  }
+
+  @Test("a slowed visit keeps the long buffer of hls.js, and does not download it again")
+  func longBuffer() throws {
+    let results = try run([
+      "player.abr=hls.js@1.6:max_rate=1.5Mbit/s", Self.failure("origin", #", "remaining": 0.99"#),
+      "viewers.sample_rate=10", "output.interval=1min",
+    ])
+    let traffic = results.timeseries.filter { $0.metric == "edge_gbps" && $0.entity == "all" }.map(\.value)
+    #expect(abs(traffic[3] / traffic[2] - 1) < 0.2)
   }
 
   @Test("a template's dip is its first stretch in a lower quality that counts")

@@ -89,7 +89,7 @@ struct SlowedVisit {
     let profile = rules.profile
     var plan = taken.plan
     // Earlier segments than these have left no trace in the player.
-    let remembered = Int(1.5 * (profile.players[plan.player].bufferCapacity / run.playback.step)) + 4
+    let remembered = Int(1.5 * (profile.bufferTarget(ofPlayer: plan.player, in: run) / run.playback.step)) + 4
     let hasSoughtBack = run.next.segment < plan.firstSegment
     plan.firstSegment = max(hasSoughtBack ? 0 : plan.firstSegment, run.next.segment - remembered)
     plan.roundTrip = rules.roundTrip
@@ -417,5 +417,15 @@ struct SlowedVisit {
     lastArrival = now
     send(player.plannedRequest(at: now, settings: rules.profile.settings(of: choice).pointee, title: title))
     planSeek(after: now, rules)
+  }
+}
+
+extension PlayerProfile {
+  /// The media that a player buffers in the rendition of a run; for hls.js, that is minutes at a low bit rate.
+  fileprivate func bufferTarget(ofPlayer player: Int, in run: VisitRun) -> SimDuration {
+    let (title, codec) = (run.next.title, Int(run.codec))
+    let view = catalog.view(title: title, codec: codec, qualities: catalog.renditionCount(ofTitle: title))
+    let quality = run.next.representation - catalog.representation(rendition: 0, codec: codec)
+    return players[player].bufferTarget(quality: min(quality, view.ladder.top), title: view)
   }
 }
