@@ -91,6 +91,17 @@ struct UpstreamTests {
     #expect(abs(traffic[3] / traffic[2] - 1) < 0.2)
   }
 
+  @Test("new viewers of a cold title cannot start while the origin is down", .long)
+  func slowTierStartsInOutage() throws {
+    let overrides = [
+      Self.failure("origin"), "cdn.regional=null", "cdn.edge.disk=20GB", "player.abr=throughput",
+      "viewers.resume_share=0", "viewers.sample_rate=1", "cdn.sample_rate=61",
+    ]
+    let (fast, exact) = (try run(overrides), try run(overrides + ["fidelity=exact"]))
+    #expect(exact.value("left_at_startup") > 100)
+    #expect(abs(fast.value("left_at_startup") / exact.value("left_at_startup") - 1) < 0.25)
+  }
+
   @Test("a template's dip is its first stretch in a lower quality that counts")
   func dip() {
     let template = PlaybackTemplate(

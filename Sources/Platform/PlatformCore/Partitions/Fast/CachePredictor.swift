@@ -213,6 +213,10 @@ struct CachePredictor {
     let rest = answer.source.isLocal ? nil : share(shared, &answer, at: now)
     if !answer.source.isLocal || isDegraded { answer.upstream = cache.upstreamAnswers(key, standIn: standIn, at: now) }
     guard let kind else { return (answer, rest) }
+    // The cache stores a logged probe without waiting for the response, so a retry would find one whose fetch has failed.
+    if fetchesAreExact, standIn.isWhole, answer.source == .fetch, cache.upstreamExpiry(of: standIn, at: now) != nil {
+      return (answer, rest)
+    }
     // A request to a server that is down is fetched, whatever the answer that the viewer goes on to hold.
     let isDown = isDegraded && kind == .demand && !cache.isUp(serverOf: standIn)
     let isAwaited = fetchesAreExact && !standIn.isWhole && (isDown || answer.source == .fetch && !answer.isCoalesced)
