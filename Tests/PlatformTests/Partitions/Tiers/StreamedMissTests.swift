@@ -41,6 +41,17 @@ struct StreamedMissTests {
     #expect(results.value("rebuffer_ratio") < 0.03, "\(results.value("rebuffer_ratio"))")
   }
 
+  @Test("of an abandoned miss, only the fetched part is traffic to the viewer", arguments: ["exact", "fast"])
+  func abandonedMiss(fidelity: String) throws {
+    let results = try TestPlatform.run(
+      Self.platform + [
+        "player.abr=bola", "network.fetch_rate=1Mbit/s", "network.tcp.header_bytes=0", "fidelity=\(fidelity)",
+      ])
+    let totals = results.observed.total
+    #expect(totals.abandonedDownloads > 100)
+    #expect(abs(Double(totals.carriedBytes) / Double(totals.segmentBytes + totals.abandonedBytes) - 1) < 0.02)
+  }
+
   @Test("a stream goes on when the regional cache fails in the middle of it")
   func parentFailsInMidStream() throws {
     let results = try TestPlatform.run(

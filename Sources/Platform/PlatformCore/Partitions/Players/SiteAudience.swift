@@ -34,6 +34,8 @@ struct SiteAudience {
   /// never were, because their download was given up.
   var unsentBytes: Int64 = 0
   var droppedBytes: Int64 = 0
+  /// Bytes on the wire of abandoned misses that the link carried ahead of their fetch. A real edge never sends them.
+  private var unfetchedBytes: Int64 = 0
   /// The renditions that viewers avoid, by slot; an entry is valid while its viewer `hasExclusions`.
   ///
   /// Few viewers need one, so it is not part of `Viewer`. Errors arrive only in exact windows, which are not rolled back.
@@ -302,6 +304,9 @@ struct SiteAudience {
       ? viewer.download.giveUp(on: &viewer.viewerEvents.link, profile: profile.tcp, at: now)
       : viewer.download.giveUp(on: &clock.link, profile: profile.tcp, at: now)
     viewer.viewerEvents.link.finish()
+    if case let fetched = viewer.download.fetchedBytes(at: now), fetched < rest.payload {
+      unfetchedBytes += rest.sent - profile.tcp.wireBytes(payload: fetched)
+    }
     rest.payload = min(rest.payload, overLine)
     droppedBytes += rest.released - rest.sent
     return rest
@@ -424,8 +429,10 @@ struct SiteAudience {
 
   /// Bytes that the edge link has carried by `now`; predicted viewers have reached that time.
   mutating func carriedBytes(at now: SimTime) -> Int64 {
-    isPredicting
+    let carried =
+      isPredicting
       ? observer.totals.releasedWireBytes - droppedBytes - unsentBytes : clock.link.carriedBytesWithFractions(at: now)
+    return carried - unfetchedBytes
   }
 
   /// The run is over: lists the sessions that go on.
