@@ -87,7 +87,7 @@ struct SampledCacheTests {
     let cache = try world.cachePlan().hierarchy(sites: [0], includesProviders: false).edges[0]
     let key = SegmentKey(title: 0, representation: 0, segment: 5)
     func fetches(at second: Double) -> Int {
-      let request = LoggedRequest(key, at: .seconds(second), transferTime: .seconds(1))
+      let request = LoggedRequest(key, at: .seconds(second), transferTime: TransferTime(.seconds(1)))
       return cache.consume([request], until: .seconds(second + 1)).count
     }
     #expect(fetches(at: 0) == 1)
@@ -102,12 +102,12 @@ struct SampledCacheTests {
     let key = SegmentKey(title: 9, representation: 3, segment: 70)
     for (nanoseconds, seconds) in [(-2_592_000_000_000_001, 0.003), (1, 0.73), (2_592_000_000_000_001, 59.0)] {
       let at = SimTime(nanoseconds: Int64(nanoseconds))
-      let entry = LoggedRequest(key, .sessionStart, at: at, transferTime: .seconds(seconds))
+      let entry = LoggedRequest(key, .sessionStart, at: at, transferTime: TransferTime(.seconds(seconds)))
       #expect(entry.key == key && entry.kind == .sessionStart && entry.at == at)
       #expect((0.94...1).contains(entry.transferTime.seconds / seconds))
     }
     #expect(LoggedRequest(key, at: .zero).transferTime == .zero)
-    #expect(LoggedRequest(key, at: .zero, transferTime: .seconds(900)).transferTime > .seconds(60))
+    #expect(LoggedRequest(key, at: .zero, transferTime: TransferTime(.seconds(900))).transferTime > .seconds(60))
   }
 
   @Test("the table of fetches agrees with a dictionary while it grows")

@@ -222,7 +222,8 @@ struct CachePredictor {
     let isAwaited = fetchesAreExact && !standIn.isWhole && (isDown || answer.source == .fetch && !answer.isCoalesced)
     answer.isAwaited = isAwaited && kind == .demand
     if kind == .demand || standIn.isWhole {
-      log.append(LoggedRequest(standIn, isAwaited ? .awaitedDemand : .demand, at: now, transferTime: transferTime))
+      log.append(
+        LoggedRequest(standIn, isAwaited ? .awaitedDemand : .demand, at: now, transferTime: TransferTime(transferTime)))
     }
     guard !answer.source.isLocal, !isAwaited else { return (answer, rest) }
     if !answer.isCoalesced {

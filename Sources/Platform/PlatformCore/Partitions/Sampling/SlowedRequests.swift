@@ -75,7 +75,7 @@ struct SlowedRequests {
     let pace = open.count > 1 ? (open.lastAt - first.at) / Int64(open.count - 1) : first.transferTime
     var run = VisitRun(
       next: first.key, count: open.count, segmentBytes: Int32(clamping: open.bytes / Int64(open.count)),
-      codec: visit.codec, audioFile: visit.audioFile,
+      codec: visit.codec, audioFile: visit.audioFile, transferTime: TransferTime(min(pace, first.transferTime)),
       download: .init(at: first.at, step: max(.nanoseconds(1), min(pace, first.transferTime))),
       playback: .init(at: first.at, step: max(.nanoseconds(1), pace)), entersFile: first.entersFile)
     if let session = visit.session { run.session = session }

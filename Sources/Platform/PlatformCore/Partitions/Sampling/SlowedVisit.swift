@@ -39,6 +39,8 @@ struct SlowedVisit {
   var session: VisitRef?
   var place: Int
   var dip: Dip?
+  /// The templates that it returns to; `nil` for any.
+  let variants: PlaybackTemplates.Variants?
   private(set) var lastSample: LastSample
   /// When the viewer has left, in the time of the run.
   private(set) var ending: (at: SimTime, isWatched: Bool)?
@@ -98,7 +100,8 @@ struct SlowedVisit {
     (session, place, lastSample) = (taken.session, taken.place, taken.lastSample)
     (choice, player, patience, roundTrip) = (viewer.choice, viewer.player, viewer.patience, viewer.roundTrip)
     let wireBits = Double(profile.tcp.wireBytes(payload: 1_000_000)) * 8e-6
-    lineSecondsPerByte = wireBits / max(1e3, viewer.viewerEvents.link.rate.mean)
+    lineSecondsPerByte = wireBits / max(1e3, taken.lineRate ?? viewer.viewerEvents.link.rate.mean)
+    variants = taken.variants
     following = run.entersFile ? nil : run.next
 
     let (settings, title) = (profile.settings(of: choice), profile.title(of: choice))

@@ -100,7 +100,7 @@ final class SlowedVisits: @unchecked Sendable {
       }
       site.drawn[index].audience.wantedBytes -= takenBytes
       for case let run? in firstRuns {
-        let taken = site.sessions.takeOver(slot: Int(run.session.slot))
+        let taken = site.sessions.takeOver(from: run)
         visits.append(SlowedVisit(taken, from: run, at: max(now, run.time(ofSegment: 0)), rules))
         visits[visits.count - 1].dip = dips[Int(run.session.slot)]
       }
@@ -140,7 +140,8 @@ final class SlowedVisits: @unchecked Sendable {
     let end = window.upperBound
     guard let ending = visit.ending else {
       guard visit.hasRecovered(at: end) else { return true }
-      site.sessions.handBack(session, unwatched: visit.unwatched(at: end), lastSample: visit.lastSample)
+      site.sessions.handBack(
+        session, unwatched: visit.unwatched(at: end), lastSample: visit.lastSample, variants: visit.variants)
       return false
     }
     let time = max(window.lowerBound, min(ending.at, end - .nanoseconds(1)))

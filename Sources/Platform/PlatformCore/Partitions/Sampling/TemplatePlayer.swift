@@ -12,6 +12,7 @@ final class TemplatePlayer: @unchecked Sendable {
     let choice: PlaybackTemplate.Choice
     let sentAt: SimTime
     let bufferLevel: SimDuration
+    var transferTime = SimDuration.zero
   }
 
   @exclusivity(unchecked) private var audience: SiteAudience
@@ -90,9 +91,11 @@ final class TemplatePlayer: @unchecked Sendable {
     let played = play(viewer, segments: min(segments, firstSegment + PlaybackTemplate.longest), from: start)
     var template = PlaybackTemplate(choices: requests.isEmpty ? [.init()] : requests.map(\.choice))
     (template.start, template.longestStall) = (played.ramp, played.longestStall)
+    template.lineRate = Float(viewer.viewerEvents.link.rate.mean)
     template.length = segment * Int64(template.choices.count)
     let steady = requests[(requests.count / 2)...]
     template.lead = steady.reduce(.zero) { $0 + $1.bufferLevel } / Int64(max(1, steady.count))
+    template.transferTime = TransferTime(steady.reduce(.zero) { $0 + $1.transferTime } / Int64(max(1, steady.count)))
     let filled = requests.firstIndex { $0.bufferLevel >= template.lead } ?? 0
     let step = filled == 0 ? segment : (requests[filled].sentAt - requests[0].sentAt) / Int64(filled)
     template.fillStep = max(.milliseconds(1), min(segment, step))
@@ -127,6 +130,7 @@ final class TemplatePlayer: @unchecked Sendable {
       case .completed(_, let time):
         now = time
         let buffer = viewer.player.buffer
+        if !requests.isEmpty { requests[requests.count - 1].transferTime = now - viewer.download.firstByteAt }
         guard let transition = audience.windowSent(viewer, at: now) else { break }
         let arrival = now + viewer.halfRoundTrip
         if firstFrame == nil {

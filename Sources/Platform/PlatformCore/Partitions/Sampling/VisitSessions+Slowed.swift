@@ -17,13 +17,17 @@ extension VisitSessions {
     let leavesAt: SimTime
     let givesUp: Bool
     let lastSample: LastSample
+    /// A template whose line explains the rendition of the visit; `nil` if any line does.
+    let variants: PlaybackTemplates.Variants?
+    /// The mean rate of that line, in bit/s.
+    let lineRate: Double?
   }
 
   /// The playing time after which a template has filled its buffer.
   private static let settlingTime = SimDuration.seconds(120)
 
   /// The most templates that are drawn to find one in the rendition of a visit.
-  private static let dipDraws = 16
+  private static let templateDraws = 16
 
   var slotCount: Int { sessions.count }
 
@@ -49,7 +53,7 @@ extension VisitSessions {
     let lowest = profile.catalog.representation(rendition: 0, codec: Int(run.codec))
     let quality = run.next.representation - lowest
     var draw = plan.visit.key(.slowedVisit).bits &+ run.next.rawValue
-    for _ in 0..<Self.dipDraws {
+    for _ in 0..<Self.templateDraws {
       draw = StreamKey.mixed(draw)
       let template = templates[templates.variants(for: plan, draw: Int(draw >> 40))]
       if run.next.segment == plan.firstSegment, let opening = template.pointee.choice(ofSegment: 0).abandoned {
@@ -81,9 +85,29 @@ extension VisitSessions {
     }
   }
 
-  /// Cancels the later runs and the next episode of a session, which lasts until `end` or `handBack`.
-  mutating func takeOver(slot: Int) -> Taken {
+  /// Draws a template that plays the rendition of a run; `nil` while the buffer fills, or if all lines are equal.
+  ///
+  /// Visits in rare renditions miss more often. With a random line, they would move to popular ones once they are slowed.
+  private func variants(playing run: VisitRun) -> PlaybackTemplates.Variants? {
+    guard run.isPaced(fromSegment: 0), !run.isAbandoned else { return nil }
+    let (plan, templates) = (plan(in: Int(run.session.slot)), stream.model.templates)
+    guard profile.lines.varies(plan.accessClass) else { return nil }
+    let quality = run.next.representation - profile.catalog.representation(rendition: 0, codec: Int(run.codec))
+    var draw = plan.visit.key(.slowedVisit).bits &- run.next.rawValue
+    for _ in 0..<Self.templateDraws {
+      draw = StreamKey.mixed(draw)
+      let variants = templates.variants(for: plan, draw: Int(draw >> 40))
+      let segment = PlaybackTemplate.rampLength + Int(draw & 0xFFFF) % PlaybackTemplate.longest
+      if templates[variants].pointee.choice(ofSegment: segment).quality == quality { return variants }
+    }
+    return nil
+  }
+
+  /// Cancels the later runs and the next episode of the session of a run, which lasts until `end` or `handBack`.
+  mutating func takeOver(from run: VisitRun) -> Taken {
+    let slot = Int(run.session.slot)
     let old = sessions[slot]
+    let variants = variants(playing: run)
     var session: VisitRef?
     if old.leavesAt >= window.upperBound {
       isUndisturbed = false
@@ -94,15 +118,19 @@ extension VisitSessions {
     }
     return Taken(
       session: session, name: old.name, plan: plan(in: slot), place: Int(old.place), arrivedAt: old.arrivedAt,
-      leavesAt: old.leavesAt, givesUp: old.givesUp, lastSample: wishes[slot].lastSample)
+      leavesAt: old.leavesAt, givesUp: old.givesUp, lastSample: wishes[slot].lastSample,
+      variants: variants, lineRate: variants.map { Double(stream.model.templates[$0].pointee.lineRate) })
   }
 
   /// Lets a session follow a template again, from the end of the present window on.
-  mutating func handBack(_ session: VisitRef, unwatched: Range<SimDuration>, lastSample: LastSample) {
+  mutating func handBack(
+    _ session: VisitRef, unwatched: Range<SimDuration>, lastSample: LastSample, variants: PlaybackTemplates.Variants?
+  ) {
     let (slot, now, catalog) = (Int(session.slot), window.upperBound, profile.catalog)
     let plan = plan(in: slot).watching(unwatched.lowerBound - Self.settlingTime..<unwatched.upperBound, of: catalog)
     let played = unwatched.lowerBound - catalog.mediaTime(segments: plan.firstSegment, ofTitle: plan.title)
-    setOutcome(stream.resume(arrival(of: plan, in: slot, at: now - played), as: session, at: now), in: slot)
+    let arrival = arrival(of: plan, in: slot, at: now - played)
+    setOutcome(stream.resume(arrival, as: session, variants: variants, at: now), in: slot)
     wishes[slot].lastSample = lastSample
   }
 

@@ -25,17 +25,13 @@ struct LoggedRequest: BitwiseCopyable, Sendable {
   /// The time in the high 56 bits, which span over a year in each direction, and the transfer time in the low 8.
   private let stamp: Int64
 
-  /// - Parameter transferTime: how long the edge takes to send the segment to the viewer.
   @inline(always)
-  init(_ key: SegmentKey, _ kind: Kind = .demand, at: SimTime, transferTime: SimDuration = .zero, isVisit: Bool = false)
-  {
+  init(
+    _ key: SegmentKey, _ kind: Kind = .demand, at: SimTime, transferTime: TransferTime = .zero, isVisit: Bool = false
+  ) {
     word = key.rawValue | UInt64(kind.rawValue) << 58 | (isVisit ? 1 << 61 : 0)
-    // A floating-point number of milliseconds, with four bits each for the exponent and the significand.
-    let code = transferTime > .zero ? Float(transferTime.milliseconds).bitPattern >> 19 : 0
-    stamp = at.nanoseconds << 8 | Int64(UInt8(clamping: Int64(code) - Self.codeOfOneMillisecond))
+    stamp = at.nanoseconds << 8 | Int64(transferTime.code)
   }
-
-  private static var codeOfOneMillisecond: Int64 { 127 << 4 }
 
   @inline(__always) var key: SegmentKey { SegmentKey(rawValue: word & (1 << 58 - 1)) }
   @inline(__always) var kind: Kind { Kind(rawValue: UInt8(truncatingIfNeeded: word >> 58 & 7)).unsafelyUnwrapped }
@@ -43,13 +39,8 @@ struct LoggedRequest: BitwiseCopyable, Sendable {
   @inline(__always) var isVisit: Bool { word >> 61 != 0 }
   @inline(__always) var at: SimTime { SimTime(nanoseconds: stamp >> 8) }
 
-  /// The transfer time, rounded down by up to 6 % and at most a minute; zero at upstream tiers.
-  ///
-  /// Rounding up would make a viewer's request overlap with that viewer's next one.
-  var transferTime: SimDuration {
-    let code = stamp & 0xFF
-    return code == 0 ? .zero : .seconds(Double(Float(bitPattern: UInt32(code + Self.codeOfOneMillisecond) << 19)) / 1e3)
-  }
+  /// Zero at upstream tiers.
+  var transferTime: SimDuration { TransferTime(code: UInt8(truncatingIfNeeded: stamp)).duration }
 }
 
 extension [LoggedRequest] {

@@ -36,7 +36,11 @@ struct PlaybackTemplate: BitwiseCopyable {
   /// The same in a third of the cache lines: the quality, or -1 where a download was abandoned.
   private let qualities: UnsafeMutablePointer<Int8>
   /// The last choice, and the segment from which on it never changes; most visits therefore need not read `choices`.
-  private let settled: (choice: Choice, from: Int)
+  private let settled: (choice: Choice, from: Int32)
+  /// The mean for a segment. Unlike `fillStep`, it has no round trip for the request.
+  var transferTime = TransferTime.zero
+  /// The mean rate of its line, in bit/s.
+  var lineRate: Float = 0
 
   init(choices all: [Choice]) {
     choices = .allocate(capacity: all.count)
@@ -44,7 +48,7 @@ struct PlaybackTemplate: BitwiseCopyable {
     qualities = UnsafeMutableRawPointer.allocate(byteCount: all.count, alignment: 64)
       .bindMemory(to: Int8.self, capacity: all.count)
     for (index, choice) in all.enumerated() { qualities[index] = choice.abandoned == nil ? choice.quality : -1 }
-    settled = (all[all.count - 1], all.lastIndex { $0 != all.last }.map { $0 + 1 } ?? 0)
+    settled = (all[all.count - 1], all.lastIndex { $0 != all.last }.map { Int32($0 + 1) } ?? 0)
   }
 
   func deallocate() {

@@ -63,13 +63,14 @@ final class VisitModel: Sendable {
   ///
   /// - Parameters:
   ///   - admission: `nil` for a viewer who came before the run and is known to watch when it starts.
+  ///   - variants: its templates; by default they are drawn.
   ///   - followsEverySwitch: for caches that prefetch, where each quality switch wastes some fetches.
   func visit(
-    _ plan: SessionPlan, arrivedAt: SimTime, admission: SessionStart?,
+    _ plan: SessionPlan, arrivedAt: SimTime, admission: SessionStart?, variants: PlaybackTemplates.Variants? = nil,
     followsEverySwitch: Bool = false, _ stream: inout RandomStream, into runs: inout [VisitRun]
   ) -> Outcome {
     let first = runs.count
-    let variants = drawVariants(for: plan, &stream)
+    let variants = variants ?? drawVariants(for: plan, &stream)
     defer { setSizes(of: &runs, from: first) }
     return play(
       plan, variants, arrivedAt: arrivedAt, admission: admission, followsEverySwitch: followsEverySwitch, &stream,

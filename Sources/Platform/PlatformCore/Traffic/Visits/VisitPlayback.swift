@@ -18,6 +18,7 @@ struct VisitPlayback {
   private let title: Int
   private let codec: Int
   private let audioFile: UInt8?
+  private let transferTime: TransferTime
   private let lowestFile: Int
   private let segments: Int
   private let segment: SimDuration
@@ -32,6 +33,7 @@ struct VisitPlayback {
     codec: Int, _ profile: borrowing PlayerProfile, _ catalog: borrowing Catalog, _ stream: inout RandomStream
   ) {
     self.template = template
+    transferTime = template.pointee.transferTime
     title = plan.title
     (segments, segment) = (catalog.segments(ofTitle: title), catalog.segmentDuration(ofTitle: title))
     self.codec = codec
@@ -155,6 +157,7 @@ struct VisitPlayback {
   private func part(of run: VisitRun, count: Int, quality: Int) -> VisitRun {
     VisitRun(
       next: run.next.inFile(UInt8(truncatingIfNeeded: lowestFile &+ quality)), count: count,
-      codec: UInt8(truncatingIfNeeded: codec), audioFile: audioFile, download: run.download, playback: run.playback)
+      codec: UInt8(truncatingIfNeeded: codec), audioFile: audioFile, transferTime: transferTime,
+      download: run.download, playback: run.playback)
   }
 }

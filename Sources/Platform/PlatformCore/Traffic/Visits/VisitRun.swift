@@ -44,6 +44,8 @@ struct VisitRun: BitwiseCopyable {
   var audioFile: UInt8?
   /// The side of its session, if `cdn.hot_titles` sends that to a provider.
   var sideOffEdge: TitleSide?
+  /// The mean for its segments.
+  var transferTime = TransferTime.zero
   /// The viewers that it stands for; above 1 only for a large live audience.
   var weight: Int32 = 1
   /// When the line is free for the next request, and when the buffer has room for it.

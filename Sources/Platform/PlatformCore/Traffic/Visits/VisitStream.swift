@@ -171,14 +171,16 @@ final class VisitStream: @unchecked Sendable {
   func resume(_ run: VisitRun) { runs.append(run) }
 
   /// Continues a session from the end of the last step on, as if it had played undisturbed since its arrival.
-  func resume(_ arrival: VisitArrival, as session: VisitRef, at now: SimTime) -> VisitModel.Outcome {
+  func resume(_ arrival: VisitArrival, as session: VisitRef, variants: PlaybackTemplates.Variants?, at now: SimTime)
+    -> VisitModel.Outcome
+  {
     var stream = RandomStream(arrival.plan.visit.key(.visit).child(UInt64(now.nanoseconds)))
     var made: [VisitRun] = []
     // The model takes a viewer who is under way to be so at time zero.
     let shift = now.sinceStart
     var outcome = model.visit(
-      arrival.plan, arrivedAt: arrival.at - shift, admission: nil, followsEverySwitch: followsEverySwitch, &stream,
-      into: &made)
+      arrival.plan, arrivedAt: arrival.at - shift, admission: nil, variants: variants,
+      followsEverySwitch: followsEverySwitch, &stream, into: &made)
     outcome.leavesAt = max(now, outcome.leavesAt + shift)
     for var run in made {
       run.advance(by: run.count(before: .zero))
