@@ -394,7 +394,8 @@ struct AheadTests {
     for (mine, other) in zip(minutes(fast), theirs) { #expect(abs(mine - other) <= 0.04 * other) }
     // The totals of single seeds scatter by half a percent.
     let ratios = pairs.map { $0.fast.value("origin_bytes") / $0.exact.value("origin_bytes") }
-    #expect(abs(ratios.reduce(0, +) / 3 - 1) < 0.01, "\(ratios)")
+    let mean: Double = ratios.reduce(0, +) / 3
+    #expect(abs(mean - 1) < 0.01, "\(ratios)")
   }
 
   @Test("who waits for a tier when turns end is served by it, so that viewers of a slow origin go on as event by event")

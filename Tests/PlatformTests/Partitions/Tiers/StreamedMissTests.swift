@@ -52,6 +52,18 @@ struct StreamedMissTests {
     #expect(abs(Double(totals.carriedBytes) / Double(totals.segmentBytes + totals.abandonedBytes) - 1) < 0.02)
   }
 
+  @Test("with abandoned misses, the traffic to viewers does not depend on the output interval")
+  func abandonedMissesAndOutputInterval() throws {
+    let impatient = [
+      "player.abr=bola", "network.fetch_rate=1Mbit/s", "cdn.edge.sites=20", "viewers.patience.stall_mean=1s",
+      "fidelity=exact",
+    ]
+    func edgeBytes(interval: String) throws -> Double {
+      try TestPlatform.run(Self.platform + impatient + ["output.interval=\(interval)"]).value("edge_bytes")
+    }
+    #expect(try edgeBytes(interval: "1s") == edgeBytes(interval: "1min"))
+  }
+
   @Test("a stream goes on when the regional cache fails in the middle of it")
   func parentFailsInMidStream() throws {
     let results = try TestPlatform.run(

@@ -34,7 +34,7 @@ struct SiteAudience {
   /// never were, because their download was given up.
   var unsentBytes: Int64 = 0
   var droppedBytes: Int64 = 0
-  /// Bytes on the wire of abandoned misses that the link carried ahead of their fetch. A real edge never sends them.
+  /// Bytes on the wire of abandoned misses that the link carried ahead of their fetch, which a real edge never sends.
   private var unfetchedBytes: Int64 = 0
   /// The renditions that viewers avoid, by slot; an entry is valid while its viewer `hasExclusions`.
   ///
@@ -305,6 +305,8 @@ struct SiteAudience {
       : viewer.download.giveUp(on: &clock.link, profile: profile.tcp, at: now)
     viewer.viewerEvents.link.finish()
     if case let fetched = viewer.download.fetchedBytes(at: now), fetched < rest.payload {
+      // The running total never decreases. Its highest value must not depend on when it is observed.
+      if !isPredicting { countCarriedBytes(at: now) }
       unfetchedBytes += rest.sent - profile.tcp.wireBytes(payload: fetched)
     }
     rest.payload = min(rest.payload, overLine)
