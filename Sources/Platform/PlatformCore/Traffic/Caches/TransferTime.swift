@@ -1,6 +1,8 @@
 import SimEngine
 
-/// How long the edge takes to send a segment to a viewer, in one byte. The request occupies its server for that time.
+/// How long the edge takes to send a segment to a viewer, in one byte.
+///
+/// The request occupies its server for that time.
 struct TransferTime: BitwiseCopyable, Sendable {
   /// A floating-point number of milliseconds, with four bits each for the exponent and the significand.
   let code: UInt8

@@ -37,7 +37,7 @@ struct PlaybackTemplate: BitwiseCopyable {
   private let qualities: UnsafeMutablePointer<Int8>
   /// The last choice, and the segment from which on it never changes; most visits therefore need not read `choices`.
   private let settled: (choice: Choice, from: Int32)
-  /// The mean for a segment. Unlike `fillStep`, it has no round trip for the request.
+  /// The mean for a segment, without the round trip for the request that `fillStep` includes.
   var transferTime = TransferTime.zero
   /// The mean rate of its line, in bit/s.
   var lineRate: Float = 0
