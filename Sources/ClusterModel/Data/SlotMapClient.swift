@@ -149,8 +149,10 @@ public struct SlotMapClient: Sendable {
     choose(&request, cluster)
   }
 
+  func isRefreshDue(at time: SimTime) -> Bool { isRefreshRequested && time >= nextRefresh }
+
   private mutating func refreshIfDue(from cluster: borrowing Cluster, at time: SimTime) {
-    guard isRefreshRequested, time >= nextRefresh else { return }
+    guard isRefreshDue(at: time) else { return }
     nextRefresh = time + Self.refreshInterval
     refresh(from: cluster)
   }

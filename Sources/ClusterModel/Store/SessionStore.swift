@@ -207,6 +207,14 @@ public struct SessionStore: ~Copyable {
     queue.schedule(place, at: time + settings.clientLatency)
   }
 
+  /// Submits a command at the caller's present time, so that a refresh of the slot map sees the current cluster.
+  ///
+  /// - Precondition: `time` is not after `nextEventTime`.
+  package mutating func submit(_ command: StoreCommand, now time: SimTime) {
+    if clients[Int(command.instance)].isRefreshDue(at: time) { advanceCluster(through: time) }
+    submit(command, at: time)
+  }
+
   /// A command reaches the node that it is sent to, or its time to wait there is over.
   private mutating func hop(_ place: UInt32, at time: SimTime) {
     var arrival = time

@@ -90,6 +90,23 @@ import TextFormats
     #expect(together.digest == alone.digest && together.summary == alone.summary)
   }
 
+  @Test("a client with few commands refreshes its slot map from the current cluster, at any output interval")
+  func refreshAfterFailover() throws {
+    let cluster = #"""
+      cluster={"masters": 3, "replicas": 1, "node_timeout": "2s", "instances": 1, "client_timeout": "100ms",
+        "client_retries": 0, "load": {"commands": "1/s"}, "events": [{"at": "20:00:17", "action": "kill", "masters": 1}]}
+      """#
+    func failedCommands(interval: String) throws -> [Double] {
+      let settings = ["kind=cluster", "duration=2min", "warmup=0s", cluster, "output.interval=\(interval)"]
+      return try (1...20).map { (seed: UInt64) in
+        try TestPlatform.run(settings, identity: RunIdentity(seed: seed)).value("cluster_failed_commands")
+      }
+    }
+    let failed = try failedCommands(interval: "1s")
+    #expect(failed.allSatisfy { $0 > 0 })
+    #expect(try failedCommands(interval: "1min") == failed)
+  }
+
   @Test("a cluster alone runs under its own load, and leaves its own rows only")
   func alone() throws {
     let results = try TestPlatform.run([

@@ -127,12 +127,12 @@ struct PositionClusterState: PartitionState, ~Copyable {
       store.submit(
         StoreCommand(
           token: UInt64(place), instance: Int(command.key % UInt64(instances)), key: command.key % keys,
-          isWrite: command.isWrite), at: now)
+          isWrite: command.isWrite), now: now)
     case .load:
       let command = load.command(keys: keys, instances: instances)
       store.submit(
         StoreCommand(
-          token: Self.nobody, instance: command.instance, key: command.key, isWrite: command.isWrite), at: now)
+          token: Self.nobody, instance: command.instance, key: command.key, isWrite: command.isWrite), now: now)
       if let next = load.next(after: now) { queue.schedule(.load, at: next) }
     case .snapshot:
       takeSnapshot(at: now)
