@@ -55,6 +55,19 @@ struct SteeringTests {
     #expect(zip(failoverTargets.map(\.upTo), [0.2, 0.7, 1]).allSatisfy { abs($0 - $1) < 1e-9 })
   }
 
+  @Test("abandoned misses that take back more bytes than a site has just carried leave no negative load")
+  func loadAfterAbandonedMisses() throws {
+    let board = SiteLoads(
+      SteeringPlan.Rules(), try Self.neighbourhood(2), providers: [nil, nil], interval: .seconds(1))
+    func reports(_ bytes: [Int64], possible: Double) -> [SiteLoads.Report] {
+      bytes.map { SiteLoads.Report(carriedBytes: $0, possibleBytes: possible, isLost: false) }
+    }
+    board.update(reports([500, 500], possible: 1_000), at: .zero + .seconds(1))
+    board.update(reports([400, 600], possible: 2_000), at: .zero + .seconds(2))
+    let rates: [Double] = board.loads.map(\.rate)
+    #expect(rates == [0, 800])
+  }
+
   @Test("a site above its limit sends who comes to the nearest site with room; then to the provider; below it nobody")
   func overload() throws {
     var rules = SteeringPlan.Rules()

@@ -43,7 +43,8 @@ final class SiteLoads: @unchecked Sendable {
     let seconds = (now - reportedAt).seconds
     loads = new.indices.map { site in
       let before = reports.isEmpty ? Report(carriedBytes: 0, possibleBytes: 0, isLost: false) : reports[site]
-      let carried = Double(new[site].carriedBytes - before.carriedBytes)
+      // An abandoned miss takes back the bytes that the link carried ahead of its fetch.
+      let carried = Double(max(0, new[site].carriedBytes - before.carriedBytes))
       let possible = new[site].possibleBytes - before.possibleBytes
       var load = SiteLoad(rate: carried * 8 / seconds, capacity: possible * 8 / seconds, isLost: new[site].isLost)
       if load.isLost, !loads.isEmpty { load.rate = max(load.rate, loads[site].rate) }
