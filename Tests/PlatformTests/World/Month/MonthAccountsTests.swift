@@ -78,6 +78,16 @@ struct MonthAccountsTests {
     }
   }
 
+  @Test("an event that nobody happens to watch has a throttled share of 0, so that every seed has that metric")
+  func eventWithoutViewers() throws {
+    let tiny = ["fidelity=caches", "duration=1d", "warmup=0s", "viewers.memberships=0", "viewers.premiere.sessions=1"]
+    let runs = try (1...8).map { (seed: UInt64) in
+      try TestPlatform.runWithBill(tiny, identity: RunIdentity(seed: seed))
+    }
+    #expect(runs.contains { $0.value("month_traffic_bytes") == 0 })
+    #expect(runs.allSatisfy { $0.value("throttled_event_share") == 0 })
+  }
+
   /// A crowd that wants three times the links.
   private static let crowd = [
     "viewers.premiere=null", "viewers.memberships=0", "fidelity=caches", "duration=1d", "warmup=0s",

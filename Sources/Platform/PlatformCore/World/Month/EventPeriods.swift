@@ -152,8 +152,9 @@ struct EventPeriods {
     }
     return occurrences.compactMap { occurrence -> Double? in
       let during = amounts.indices.filter { billed.periods[$0].overlaps(occurrence.span) }
+      guard during.contains(where: { weights[$0] > 0 }) else { return nil }
       let wanted = during.reduce(0) { $0 + amounts[$1].demand * weights[$1] }
-      return wanted > 0 ? min(1, during.reduce(0) { $0 + amounts[$1].held * weights[$1] } / wanted) : nil
+      return wanted > 0 ? min(1, during.reduce(0) { $0 + amounts[$1].held * weights[$1] } / wanted) : 0
     }.max()
   }
 }
