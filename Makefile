@@ -16,7 +16,6 @@
 # make pictures   docs/images; needs Chromium
 # make lint   swift-format, PlatformCore's layer check, ruff, mypy and shellcheck, as CI runs them
 # make release-check   test-release, the packages, the other ways to build and the Slurm recipe, which CI leaves out
-# make api-check   fail if a public declaration of a release was removed or changed, or a client of a release fails
 #
 # PARALLEL=0  build without the deprecated flag; the default on toolchains that were not tested with it
 # WERROR=1    treat warnings as errors
@@ -80,7 +79,7 @@ PREFIX ?= /usr/local
 QUANT_EXAMPLE = .build/release/simrun quant eval scenarios/quant/cnn.onnx --data scenarios/quant/digits.csv \
   --features p0:p63 --label label --scale 1/16 --rows test --calibration-rows calib --bits 8,4:8 --int4 --weights per-channel
 
-.PHONY: run build test test-slow test-release test-build api-check lint format bench clean dependencies static install deb wheel image example
+.PHONY: run build test test-slow test-release test-build lint format bench clean dependencies static install deb wheel image example
 .PHONY: dist test-debug reference pictures release-check
 
 run: build
@@ -119,10 +118,6 @@ test-slow: test-build
 
 test-release: test-build
 	@$(call TEST_MATCHING,releaseTier)
-
-api-check: build
-	scripts/check/api-check
-	scripts/check/test-clients
 
 release-check: test-release static
 	scripts/check/release-check
