@@ -6,7 +6,7 @@
 //   Edge/        the servers of a site, with Site/, Tiers/ and Keys/: what a platform owns
 //   Placement/   forecasts of popularity, and the fills that follow from them
 //   Trace/       request traces and their formats; Workload/ generates them
-//   Analysis/    miss ratio curves, bounds and approximations
+//   Analysis/    miss ratio curves and bounds
 //   Study/       what `simrun cache` runs
 //   Cost/        prices and contracts
 //

@@ -3,7 +3,6 @@
 //   Manifests/  DASH, HLS and Smooth Streaming into one Presentation with exact times
 //   Ladder/     MediaLadder: segment sizes and durations, measured or estimated, which the players of the simulator consume
 //   Checks/     tables, and the cross-check of manifests with media
-//   Writing/    manifests
 //
 // docs/reference/media.md says what is supported and why it is built this way.
 

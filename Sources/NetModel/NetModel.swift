@@ -3,7 +3,7 @@
 //   Sharing/   FlowNetwork, the one face of two engines: EdgeLink (access classes before one link, virtual time) and
 //              SharedNetwork (any topology, water-filling on the affected component); CompletionAlarm, their one event
 //   TCP/       TCPConnection and TCPTransfer: slow start by credit release on either engine; loss caps
-//   Capacity/  capacity over time: traces, Markov chains, faults; access classes and providers
+//   Capacity/  capacity over time: traces, Markov chains, faults; access classes
 //   Files/     the files of `simrun network share` and `simrun network transfer`, and their answers
 //   BitRate    the unit of capacities and caps
 //

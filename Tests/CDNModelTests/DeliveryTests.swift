@@ -13,7 +13,7 @@ struct DeliveryTests {
       DeliveryTests.candidate(0, 1000, 100), DeliveryTests.candidate(1, 800, 100),
       DeliveryTests.candidate(2, 600, 100), DeliveryTests.candidate(3, 10, 100), DeliveryTests.candidate(4, 5, 100),
     ]
-    var placed = PlacedTitles(filling: 300, from: [candidates[0], candidates[3], candidates[4]])
+    let placed = PlacedTitles(filling: 300, from: [candidates[0], candidates[3], candidates[4]])
     let window = FillWindow(startSecond: 7200, lengthSeconds: 100, bitsPerSecond: 8)
     #expect(window.bytes == 100)
     let plan = FillPlan(from: placed, candidates: candidates, capacityBytes: 300, window: window)
@@ -21,22 +21,10 @@ struct DeliveryTests {
     #expect(plan.steps[0].withdrawals.map(\.title) == [4])
     #expect(plan.steps[0].arrivalNanoseconds == 100_000_000_000)
     #expect(plan.fillBytes == 100 && plan.missedBytes == 100 && plan.kept == 1)
-    plan.apply(to: &placed, candidates: candidates)
-    #expect(placed.storedBytes == 300)
-    #expect(placed.contains(candidates[1].file) && placed.contains(candidates[3].file))
-    #expect(!placed.contains(candidates[4].file))
     let rest = FillPlan(
       from: PlacedTitles(), candidates: candidates, capacityBytes: 300,
       window: FillWindow(startSecond: 7200, lengthSeconds: 1_000, bitsPerSecond: 8))
     #expect(rest.steps.map(\.arrivalNanoseconds) == [100_000_000_000, 200_000_000_000, 300_000_000_000])
-  }
-
-  @Test("a window that passes midnight is open on both sides of it")
-  func window() {
-    let window = FillWindow(startSecond: 79_200, lengthSeconds: 14_400, bitsPerSecond: 1_200_000_000)
-    #expect(window.contains(second: 80_000) && window.contains(second: 86_400 + 7000))
-    #expect(!window.contains(second: 86_400 + 7200) && !window.contains(second: 79_199))
-    #expect(window.bytes == 2_160_000_000_000)
   }
 
   @Test("forecasters: the last window repeats, the average fades, the oracle knows")
@@ -107,25 +95,6 @@ struct DeliveryTests {
     #expect(ring.server(for: keys[0]) == nil && ring.server(for: keys[0], loadFactor: 1.25) == nil)
   }
 
-  @Test("money adds up and offload counts bytes that did not come from the origin")
-  func cost() {
-    var volume = DeliveryVolume()
-    volume.egressBytes = 100_000_000_000
-    volume.mediaBytes = 96_000_000_000
-    volume.midgressBytes = 20_000_000_000
-    volume.originBytes = 6_000_000_000
-    volume.fillBytes = 10_000_000_000
-    volume.diskWriteBytes = 30_000_000_000
-    volume.storedByteSeconds = 1e12 * 30 * 86_400
-    volume.deliveredHours = 40
-    #expect(volume.originOffload == 0.9375)
-    let cost = DeliveryCost(volume)
-    #expect(abs(cost.egress - 8.5) < 1e-12 && abs(cost.midgress - 0.4) < 1e-12 && abs(cost.storage - 20) < 1e-9)
-    #expect(abs(cost.total - (8.5 + 0.4 + 0.05 + 20 + 0.009)) < 1e-9)
-    #expect(abs(cost.perDeliveredHour - cost.total / 40) < 1e-12)
-    #expect(DeliveryCost(DeliveryVolume()).perDeliveredHour == 0 && DeliveryVolume().originOffload == 0)
-  }
-
   @Test("an object rises from disk into memory on the hit that the rule names", arguments: [1, 2])
   func tiers(hits: Int) throws {
     var memory = MemoryCopies(capacityBytes: 100, promotionHits: hits)
@@ -169,10 +138,6 @@ struct DeliveryTests {
     table.store(key, now: 15, timeToLive: .max)
     fresh = table.isFresh(key, now: .max - 1)
     #expect(fresh)
-    table.forget(key)
-    fresh = table.isFresh(key, now: 100)
-    #expect(fresh)
-    #expect(table.count == 0)
   }
 
   @Test("scopes map a segment to its key, and prefetch stops at the end of the file")

@@ -52,7 +52,6 @@ struct EdgeTests {
     }
     #expect(cache.evictions == evictions)
     #expect(cache.residentBytes == oracle.reduce(0) { $0 + $1.bytes })
-    cache.resize(capacityBytes: 1000)
     try cache.validate()
     cache.removeAll()
     #expect(cache.count == 0)
@@ -166,11 +165,10 @@ struct EdgeTests {
     #expect(cache.lookup(key(1), bytes: 60) == .capacityMiss)
     #expect(cache.lookup(key(3), bytes: 101) == .oversizeMiss)
     #expect(cache.admit(key(3), bytes: 101) == false)
-    cache.countHealthMiss(bytes: 5)
     #expect(cache.counters.hits == 1)
     #expect(cache.counters.hitBytes == 60)
-    #expect(cache.counters.misses == 5)
-    #expect(cache.counters.missBytes == 60 + 50 + 60 + 101 + 5)
+    #expect(cache.counters.misses == 4)
+    #expect(cache.counters.missBytes == 60 + 50 + 60 + 101)
     #expect(cache.reactiveWrittenBytes == 110)
     try cache.validate()
   }

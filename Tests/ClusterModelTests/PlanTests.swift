@@ -74,17 +74,6 @@ struct PlanTests {
     }
   }
 
-  @Test("a drained master may leave, one that serves slots may not")
-  func leaving() throws {
-    var layout = try ClusterLayout(masters: 4)
-    #expect(throws: PlanRefusal.self) { try layout.remove("0") }
-    try SlotPlan(draining: 0, of: layout.owners).apply(to: &layout.owners)
-    try layout.remove("0")
-    #expect(layout.owners.map(\.name) == ["1", "2", "3"])
-    try layout.add("0")
-    #expect(throws: PlanRefusal.self) { try layout.add("0") }
-  }
-
   private static let nodeLines = """
     0 10.0.0.1:6379@16379,,tls-port=0,shard-id=7 myself,master - 0 0 1 connected 0-5459 5460 [5460->-1]
     r 10.0.0.4:6379@16379 slave 0 0 1700000000000 1 connected

@@ -33,9 +33,6 @@ struct DASHTests {
       "<SegmentTemplate media=\"$Time$\"><SegmentTimeline><S t=\"0\" d=\"4\"/><S t=\"6\" d=\"4\"/></SegmentTimeline></SegmentTemplate>"
     )
     #expect(gap.map(\.start.seconds) == [0, 6])
-    // And so they are written.
-    let runs = try TimelineRuns(SegmentSequence(gap), origin: .zero).runs
-    #expect(runs.map(\.time) == [0, 6] && runs.map(\.count) == [1, 1])
   }
 
   @Test("the presentation time offset shifts starts and the end of r = -1")

@@ -90,13 +90,5 @@ enum MediaExercise {
         }
       }
     }
-    if let text = try? DASHWriter.text(presentation) {
-      let copy = try? Presentation(text: Array(text.utf8), source: "copy")
-      let old = presentation.tracks.flatMap { $0.representations.map(\.segments.count) }
-      if let copy, copy.tracks.flatMap({ $0.representations.map(\.segments.count) }) != old {
-        throw BrokenPromise(what: "a written manifest reads back with other segments")
-      }
-    }
-    _ = try? SmoothWriter.text(presentation)
   }
 }

@@ -51,21 +51,6 @@ struct SmallFileTests {
       }
     }
   }
-
-  @Test("measuring, writing and printing visit the same fields")
-  func coders() throws {
-    for name in Self.names {
-      let file = try MediaFile(path: Self.folder + name)
-      #expect(file.describedBoxes.count > 15)
-      for (path, fields) in file.describedBoxes {
-        var encoder = FieldEncoder(source: file.bytes)
-        var copy: any BoxFields = fields
-        try copy.visit(&encoder)
-        #expect(encoder.output.count == fields.encodedSize, "\(name) \(path)")
-        #expect(!fields.printed(source: file.bytes).isEmpty, "\(name) \(path)")
-      }
-    }
-  }
 }
 
 /// Samples as lines of CSV, only the first columns of them.

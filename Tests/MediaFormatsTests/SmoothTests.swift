@@ -75,24 +75,6 @@ struct SmoothTests {
     #expect(throws: InputError.self) { try segments("<c d=\"9\" r=\"0\"/>") }
   }
 
-  @Test("fragments announced by a live fragment extend the timeline once")
-  func live() throws {
-    let path = ReferenceFiles.folder + "smooth/pres.ism/QualityLevels(145442)/Fragments(video=1666667)"
-    let fragment = try #require(try MediaFile(path: path).fragments.first?.tracks.first)
-    let text = """
-      <SmoothStreamingMedia MajorVersion="2" IsLive="TRUE"><StreamIndex Type="video" Url="Fragments({start time})">
-      <QualityLevel Bitrate="1" FourCC="H264"/><c t="1666667" d="40000000"/></StreamIndex></SmoothStreamingMedia>
-      """
-    var presentation = try Presentation(text: Array(text.utf8), source: "live.ismc")
-    presentation.tracks[0].extend(with: fragment)
-    presentation.tracks[0].extend(with: fragment)
-    #expect(presentation.isLive)
-    #expect(
-      presentation.tracks[0].representations[0].segments.map(\.resource.url) == [
-        "Fragments(1666667)", "Fragments(41666667)", "Fragments(81666667)",
-      ])
-  }
-
   @Test("a configuration for AAC is derived from rate and channels where the manifest has none")
   func derived() throws {
     var quality = SmoothQuality()

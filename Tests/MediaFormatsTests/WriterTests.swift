@@ -2,7 +2,7 @@ import Foundation
 import MediaFormats
 import Testing
 
-@Suite("Writing media and manifests")
+@Suite("Writing media")
 struct WriterTests {
   private func samples(_ track: MediaTrack, _ file: MediaFile) -> [SampleToWrite] {
     track.samples.samples.map { sample in
@@ -79,78 +79,6 @@ struct WriterTests {
     #expect(file.tracks[0].samples.samples.map { $0.compositionTime - $0.decodeTime } == [-3, 0, 5])
     #expect(file.tracks[0].samples.samples.map(\.isSync) == [true, false, false])
   }
-
-  @Test("an index of more than 65535 segments is split, and resolves to every one of them")
-  func splitIndex() throws {
-    let count = 2 * SegmentIndexWriter.referenceLimit + 17
-    let entries = (0..<count).map { SegmentIndexWriter.Entry(size: UInt32(100 + $0 % 7), duration: 50) }
-    let bytes = try SegmentIndexWriter(trackID: 1, timescale: 1000, start: 9).bytes(entries)
-    let payload = entries.reduce(0) { $0 + Int($1.size) }
-    let file = try MediaFile(MediaBytes(bytes + [UInt8](repeating: 0, count: payload).withFreeBox))
-    #expect(file.indexes.count == 4)
-    let found = try SegmentIndex.entries(of: file.indexes[0], among: file.indexes)
-    #expect(found.count == count)
-    var position = bytes.count
-    var time: UInt64 = 9
-    for (entry, expected) in zip(found, entries) {
-      #expect(entry.range == position..<position + Int(expected.size) && entry.time == time)
-      if entry.range.lowerBound != position { break }
-      position += Int(expected.size)
-      time += 50
-    }
-    let small = try SegmentIndexWriter(trackID: 1, timescale: 1000).bytes(Array(entries.prefix(3)))
-    #expect(small.count == 40 + 36)
-  }
-
-  @Test(
-    "a manifest written from any presentation reads back as the same segments",
-    arguments: [
-      "ladder/manifest.mpd", "dash-number/manifest.mpd", "dash-list/manifest.mpd", "dash-ondemand/manifest.mpd",
-      "dash-segmentbase/manifest.mpd", "hls-byterange/media.m3u8", "hls-files/p_lo.m3u8",
-    ])
-  func dash(_ name: String) throws {
-    let original = try Presentation(manifest: ReferenceFiles.folder + name)
-    let text = try DASHWriter.text(original)
-    let copy = try Presentation(text: Array(text.utf8), source: name)
-    for (left, right) in zip(original.tracks, copy.tracks) {
-      for (old, new) in zip(left.representations, right.representations) {
-        #expect(old.segments.map(\.resource) == new.segments.map(\.resource))
-        #expect(old.segments.map(\.start) == new.segments.map(\.start))
-        #expect(old.segments.map(\.duration) == new.segments.map(\.duration))
-        #expect(old.initialization == new.initialization)
-        #expect((old.id, old.bandwidth, old.codecs) == (new.id, new.bandwidth, new.codecs))
-      }
-    }
-    #expect(try DASHWriter.text(original) == text)
-  }
-
-  @Test("playlists read back as they were written")
-  func hls() throws {
-    let folder = repositoryFile("scenarios/media/")
-    let bytes = try MediaBytes(path: folder + "media_5.m3u8")
-    let playlist = try HLSMediaPlaylist(text: bytes.copy(0..<bytes.count), source: "media_5.m3u8")
-    let copy = try HLSMediaPlaylist(text: Array(HLSWriter.text(playlist).utf8), source: "copy.m3u8")
-    #expect(copy.segments == playlist.segments)
-    #expect((copy.mediaSequence, copy.targetDuration, copy.isEnded) == (1, 4, true))
-    let masterBytes = try MediaBytes(path: folder + "master.m3u8")
-    let master = try HLSMasterPlaylist(text: masterBytes.copy(0..<masterBytes.count), source: "master.m3u8")
-    let masterCopy = try HLSMasterPlaylist(text: Array(HLSWriter.text(master).utf8), source: "copy.m3u8")
-    #expect(masterCopy.variants == master.variants)
-    #expect(masterCopy.renditions == master.renditions)
-  }
-
-  @Test("a Smooth manifest reads back as it was written")
-  func smooth() throws {
-    let original = try Presentation(manifest: ReferenceFiles.folder + "smooth/pres.ism/Manifest.t.xml")
-    let text = try SmoothWriter.text(original)
-    let copy = try Presentation(text: Array(text.utf8), source: "copy.ismc")
-    for (left, right) in zip(original.tracks, copy.tracks) {
-      for (old, new) in zip(left.representations, right.representations) {
-        #expect(Array(old.segments) == Array(new.segments))
-        #expect(old.smooth == new.smooth)
-      }
-    }
-  }
 }
 
 /// Pieces of the small fixtures.
@@ -158,13 +86,5 @@ enum FragmentedFixture {
   static func sampleEntry() throws -> [UInt8] {
     let file = try MediaFile(path: ReferenceFiles.folder + "crafted/headers_v1.mp4")
     return TrackDescription(file.tracks[0], in: file).map(\.sampleEntry) ?? []
-  }
-}
-
-extension [UInt8] {
-  /// The bytes as the payload of a `free` box.
-  fileprivate var withFreeBox: [UInt8] {
-    let size = UInt32(count + 8)
-    return [24, 16, 8, 0].map { UInt8(truncatingIfNeeded: size >> $0) } + Array("free".utf8) + self
   }
 }

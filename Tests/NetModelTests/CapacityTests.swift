@@ -127,19 +127,4 @@ import TextFormats
     let stuck = [[0.0, 1], [0, 0]]
     #expect(MarkovCapacity(states: Array(chain.states.prefix(2)), jumps: stuck) == nil)
   }
-
-  @Test("viewers divide over access classes by share, and a lossy line gets less than its rate")
-  func accessClasses() {
-    var stream = RandomStream(StreamKey(seed: 1, replication: 0, entity: "viewers", purpose: "access"))
-    var counts = [Int](repeating: 0, count: AccessMix.assumed.classes.count)
-    for _ in 0..<100_000 { counts[AccessMix.assumed.sample(&stream)] += 1 }
-    for (count, line) in zip(counts, AccessMix.assumed.classes) {
-      #expect(abs(Double(count) / 100_000 - line.share) < 0.01)
-    }
-    let lossy = AccessClass(
-      name: "radio", share: 1, cap: BitRate(mbps: 50), roundTrip: .milliseconds(40), lossRate: 0.01)
-    #expect(lossy.connectionCap(pathRoundTrip: .milliseconds(10)) < BitRate(mbps: 5))
-    let providers = ServiceProvider.zipf(count: 3, exponent: 1, peering: BitRate(mbps: 1100), roundTrip: .zero)
-    #expect(providers.map { ($0.peering.kbps / 1000).rounded() } == [600, 300, 200])
-  }
 }

@@ -289,31 +289,3 @@ private struct ConservedCrowd {
     return ledger
   }
 }
-
-@Suite("Access link") struct AccessLinkTests {
-  @Test("a flow takes as long as one that nobody disturbs on an edge link, however it is extended")
-  func undisturbed() {
-    var stream = RandomStream(StreamKey(seed: 5, replication: 0, entity: "flows", purpose: "test"))
-    for _ in 0..<500 {
-      let cap = BitRate(kbps: 500 + stream.uniform() * 100_000)
-      var alone = AccessLink(cap)
-      var shared = EdgeLink(capacity: BitRate(mbps: 10_000), classCaps: [cap, .unlimited])
-      let start = seconds(stream.uniform() * 100)
-      let bytes = Int64(1 + stream.below(3_000_000))
-      let flow = shared.startFlow(bytes: bytes, capClass: 0, owner: 0, at: start)
-      let mine = alone.startFlow(bytes: bytes, route: 0, owner: 0, at: start)
-      let middle = start + (alone.completion - start) / 2
-      if stream.uniform() < 0.5 {
-        #expect(shared.extend(flow, by: 1_000, at: middle) && alone.extend(mine, by: 1_000, at: middle))
-      }
-      let delivered = shared.delivered(flow, at: middle) ?? -9
-      #expect(abs((alone.delivered(mine, at: middle) ?? 0) - delivered) <= 1)
-      #expect(abs(alone.undelivered(at: middle) + delivered - bytes) <= 1_001)
-      guard let end = shared.nextCompletion else {
-        Issue.record("a flow ends")
-        return
-      }
-      #expect(abs((alone.completion - end).nanoseconds) <= 2)
-    }
-  }
-}

@@ -160,14 +160,14 @@ import Testing
   @Test("loss caps follow the square-root law, and timeouts lower them")
   func lossCaps() {
     let path = LossyPath(lossRate: 0.01, roundTrip: .milliseconds(100), segmentsPerAcknowledgement: 1)
-    // 1502 B / 0.1 s x sqrt(1.5) / 0.1
-    #expect(abs(path.mathisCap.kbps - 1502 * 8 / 0.1 * 1.5.squareRoot() / 0.1 / 1000) < 1e-6)
-    #expect(path.pftkCap < path.mathisCap)
+    // Mathis et al. 1997: segment / RTT x sqrt(3 / 2p).
+    func squareRootLawKbps(_ loss: Double) -> Double { 1502 * 8 / 0.1 * (1.5 / loss).squareRoot() / 1000 }
+    #expect(path.pftkCap.kbps < squareRootLawKbps(0.01))
     let few = LossyPath(lossRate: 1e-6, roundTrip: .milliseconds(100), segmentsPerAcknowledgement: 1)
-    #expect(abs(few.pftkCap.kbps / few.mathisCap.kbps - 1) < 0.01)
+    #expect(abs(few.pftkCap.kbps / squareRootLawKbps(1e-6) - 1) < 0.01)
     #expect(LossyPath(lossRate: 0, roundTrip: .milliseconds(50)).pftkCap == .unlimited)
     let bounded = LossyPath(lossRate: 0, roundTrip: .milliseconds(50), largestWindow: 10)
-    #expect(abs(bounded.mathisCap.kbps - 10 * 1502 * 8 / 0.05 / 1000) < 1e-9)
+    #expect(abs(bounded.pftkCap.kbps - 10 * 1502 * 8 / 0.05 / 1000) < 1e-9)
   }
 
   @Test("objects too large for the network and rates that are none are mistakes with the option's name")

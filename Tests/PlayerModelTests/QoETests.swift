@@ -87,10 +87,6 @@ import TextFormats
     #expect(keys.text(of: .object) == "br=3200")
     #expect(keys.text(of: .status) == "bs")
     #expect(CMCD().text.isEmpty)
-    var short = CMCD()
-    short.durationMs = 4004
-    short.isStartup = true
-    #expect(short.queryArgument == "CMCD=d%3D4004%2Csu")
   }
 
   @Test("a request with a latency is one of CMCD version 2, with its lists")

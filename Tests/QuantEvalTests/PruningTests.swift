@@ -39,10 +39,6 @@ struct PruningTests {
         let wanted = layer.value["order_ascending(pruned_first)"]?.doubles(criterion.rawValue)
         #expect(order == wanted, "\(layer.key) \(criterion)")
       }
-      let distances = FilterRanking.medianDistances(weight)
-      for (found, wanted) in zip(distances, layer.value.doubles("distance_to_weiszfeld_geometric_median")) {
-        #expect(abs(found - wanted) <= 1e-4 * wanted)
-      }
     }
     for row in expected["filter_pruning_accuracy"]?.items ?? [] {
       let criterion = try #require(FilterCriterion(rawValue: row["criterion"]?.text ?? ""))
@@ -141,22 +137,5 @@ struct PruningTests {
         Node(name: "mean", operation: .globalAveragePool, inputs: ["c"], output: "mean"),
         Node(name: "y", operation: .flatten(axis: 1), inputs: ["mean"], output: "y"),
       ], parameters: parameters, source: "test")
-  }
-
-  @Test("the search for a threshold stays within what it may cost, and fine-tuning finds a sparser network")
-  func thresholdSearch() throws {
-    let network = try ReferenceFiles.model("mlp")
-    let rows = try ReferenceFiles.digits("calib", for: network)
-    let least = correct(network, rows) - 2
-    let plain = try MagnitudePruning.search(network, scope: .global, rows: rows, atLeast: least)
-    #expect(plain.rate > 0.3 && plain.correct >= least && plain.threshold > 0)
-    var training = NetworkTraining()
-    training.epochs = 2
-    training.keepsZeros = true
-    let train = try ReferenceFiles.digits("train", for: network)
-    let pruned = MagnitudePruning.pruned(network, rate: 0.8, scope: .global)
-    let tuned = try training.trained(pruned, inputs: train.inputs, targets: .classes(train.labels)).network
-    #expect(MagnitudePruning.zeros(tuned).map(\.zeros) == MagnitudePruning.zeros(pruned).map(\.zeros))
-    #expect(correct(tuned, rows) > correct(pruned, rows) + 20)
   }
 }

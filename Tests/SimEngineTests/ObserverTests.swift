@@ -135,45 +135,4 @@ import Testing
     }
     #expect(LogLinearHistogram().quantile(0.5).isNaN)
   }
-
-  @Test("observations fall into the window that holds their time")
-  func windows() {
-    var series = WindowSeries(width: .seconds(60))
-    series.add(10, at: .zero)
-    series.add(20, at: SimTime(nanoseconds: 59_999_999_999))
-    series.add(5, at: .seconds(60))
-    series.extend(through: .seconds(240))
-    #expect(series.sums == [30, 5, 0, 0] && series.counts == [2, 1, 0, 0])
-    #expect(series.mean(0) == 15 && series.mean(2) == nil && series.rate(0) == 0.5)
-    var other = WindowSeries(width: .seconds(60))
-    other.add(1, at: .seconds(300))
-    series.merge(other)
-    #expect(series.sums == [30, 5, 0, 0, 0, 1])
-  }
-
-  @Test("a level is averaged window by window, a partial last window over its observed part")
-  func levelWindows() {
-    var series = LevelSeries(width: .seconds(10))
-    series.set(4, at: .seconds(5))
-    series.set(1, at: .seconds(25))
-    series.extend(through: .seconds(35))
-    #expect(series.means == [2, 4, 2.5, 1])
-    var other = LevelSeries(width: .seconds(10), level: 1)
-    other.set(2, at: .seconds(40))
-    series.merge(other)
-    #expect(series.means == [3, 5, 3.5, 2] && series.level == 3)
-  }
-
-  @Test("counters count, merge and restart")
-  func counters() {
-    var counter = Counter()
-    counter.add()
-    counter.add(9)
-    var other = Counter()
-    other.add(5)
-    counter.merge(other)
-    #expect(counter.count == 15 && counter.rate(over: .seconds(3)) == 5)
-    counter.reset()
-    #expect(counter.count == 0)
-  }
 }

@@ -135,14 +135,11 @@ enum TandemQueue {
       return digest
     }
     let plain = digest(changing: nil)
-    #expect(plain.checkpoints.count == 62 && plain.checkpointInterval == 16)
-    #expect(plain.firstDifference(from: digest(changing: nil)) == nil)
-    for changed in [0, 15, 16, 500, 991, 999] {
-      let range = plain.firstDifference(from: digest(changing: changed))
-      #expect(range.map { $0.contains(UInt64(changed)) && $0.count <= 16 } == true)
+    #expect(plain.checkpoints.count == 62)
+    for changed in [0, 15, 16, 500, 991] {
+      let equal = zip(plain.checkpoints, digest(changing: changed).checkpoints).prefix { $0 == $1 }
+      #expect(equal.count == changed / 16)
     }
-    let unmarked = TandemQueue.run(seed: 1, events: 100)
-    #expect(unmarked.firstDifference(from: TandemQueue.run(seed: 2, events: 100)) == 0..<100)
   }
 
   @Test("merging partitions depends on their order and on everything in them")

@@ -1,11 +1,5 @@
 /// What a provider is paid for a month of traffic, as contracts have it: by volume in steps, by the rate at the 95th
 /// percentile, and at least what was committed.
-///
-/// ```swift
-/// var contract = DeliveryContract()
-/// contract.steps = [.init(aboveGB: 0, perGB: 0.02), .init(aboveGB: 100_000, perGB: 0.01)]
-/// contract.volumePrice(gigabytes: 150_000)  // 2000 + 500
-/// ```
 public struct DeliveryContract: Sendable, Equatable {
   /// A price for what goes beyond a volume, up to that of the next step.
   public struct Step: Sendable, Equatable {
@@ -40,29 +34,10 @@ public struct DeliveryContract: Sendable, Equatable {
   /// Nothing costs anything.
   public init() {}
 
-  /// The price of a month's volume, each GB at the price of its step.
-  public func volumePrice(gigabytes: Double) -> Double {
-    let billed = max(gigabytes, committedGB)
-    var price = 0.0
-    for (index, step) in steps.enumerated() where billed > step.aboveGB {
-      let end = index + 1 < steps.count ? min(billed, steps[index + 1].aboveGB) : billed
-      price += (end - step.aboveGB) * step.perGB
-    }
-    return price
-  }
-
-  /// The rate that a month is billed by: the highest after the busiest samples were left out, 5 % of them at a percentile
-  /// of 0.95.
+  /// The rate that a month is billed by: the highest after the busiest samples are left out, 5 % of them at a
+  /// percentile of 0.95.
   ///
-  /// - Parameters:
-  ///   - samples: mean rates of five minutes each, in Mbit/s, of one day, the rest of which has no traffic, or of several.
-  ///   - days: days of the month that are like these; the others have no traffic.
-  public func billedRate(samples: [Double], days: Int) -> Double {
-    let repetitions = Self.repetitions(ofSamples: samples.count, days: max(1, days))
-    return billedRate(of: samples.map { (mbps: $0, count: repetitions) })
-  }
-
-  /// The same for samples that each occur a number of times in the month.
+  /// - Parameter samples: mean rates of five minutes, each with the number of times that it occurs in the month.
   package func billedRate(of samples: [(mbps: Double, count: Double)]) -> Double {
     var free = (Double(Self.samplesPerMonth) * (1 - percentile)).rounded()
     for sample in samples.sorted(by: >) {
@@ -70,17 +45,5 @@ public struct DeliveryContract: Sendable, Equatable {
       if free < -1e-6 { return max(committedMbps, sample.mbps) }
     }
     return committedMbps
-  }
-
-  /// The bill of a month with so many days like those of which volume and samples are known.
-  public func monthlyBill(gigabytes: Double, samples: [Double], days: Int) -> Double {
-    let volume = gigabytes * Self.repetitions(ofSamples: samples.count, days: days)
-    return volumePrice(gigabytes: volume) + billedRate(samples: samples, days: days) * perMbps
-  }
-
-  /// How many times a month sees what some samples tell of: once on each of the days that are like them, and less often
-  /// where they are those of several days.
-  public static func repetitions(ofSamples count: Int, days: Int) -> Double {
-    Double(days) / max(1, Double(count) / Double(samplesPerDay))
   }
 }

@@ -221,10 +221,6 @@ public struct EdgeCache: ~Copyable, Sendable {
   /// The reactive share if it is nginx, which does its own admission.
   var nginx: PolicyStore<NginxPolicy>? { other.flatMap { $0 as AnyObject as? PolicyStore<NginxPolicy> } }
 
-  /// Counts a request that the site could not serve because of a failure, whatever it stores.
-  @inlinable
-  public mutating func countHealthMiss(bytes: Int64) { counters.count(.healthMiss, bytes: bytes) }
-
   /// Offers a fetched object to the reactive share.
   ///
   /// - Parameter now: simulated time in nanoseconds, which some policies follow.

@@ -120,13 +120,6 @@ public struct LRUCache: ~Copyable, Sendable {
     while oldest >= 0 { drop(oldest) }
   }
 
-  /// Changes the capacity; a smaller one evicts from the old end at once.
-  public mutating func resize(capacityBytes: Int64) {
-    precondition(capacityBytes >= 0, "a capacity is not negative")
-    limit = capacityBytes
-    while residentBytes > capacityBytes { evictOldest() }
-  }
-
   /// The resident keys from the most to the least recently used: for tests and dumps.
   public func keysByRecency() -> [SegmentKey] {
     var keys: [SegmentKey] = []

@@ -20,12 +20,6 @@ public struct FillWindow: Sendable, Equatable {
     self.bitsPerSecond = bitsPerSecond
   }
 
-  /// Whether a moment, in seconds since midnight of day 0, lies in the window.
-  public func contains(second: Int) -> Bool {
-    let since = ((second - startSecond) % 86_400 + 86_400) % 86_400
-    return since < lengthSeconds
-  }
-
   /// The most bytes that one window can bring.
   public var bytes: Int64 {
     let (high, low) = bitsPerSecond.multipliedFullWidth(by: Int64(lengthSeconds))
@@ -104,15 +98,5 @@ public struct FillPlan: Sendable {
     fillBytes = sent
     missedBytes = missed
     kept = droppable.count
-  }
-
-  /// Carries the plan out at once.
-  public func apply(to placed: inout PlacedTitles, candidates: [PlacementCandidate]) {
-    var sizes: [SegmentKey: Int64] = [:]
-    for candidate in candidates { sizes[candidate.file] = candidate.storedBytes }
-    for step in steps {
-      for file in step.withdrawals { placed.withdraw(file, bytes: sizes[file] ?? 0) }
-      placed.place(step.file, bytes: step.bytes)
-    }
   }
 }

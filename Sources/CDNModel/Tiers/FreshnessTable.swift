@@ -50,11 +50,5 @@ public struct FreshnessTable: ~Copyable, Sendable {
     }
   }
 
-  /// Forgets an object's limit, as when it was evicted.
-  public mutating func forget(_ key: SegmentKey) {
-    let slot = expiries.find(key)
-    if slot >= 0 { expiries.remove(at: slot) }
-  }
-
   mutating func copyState(of other: borrowing FreshnessTable) { expiries = other.expiries.copy() }
 }

@@ -33,26 +33,6 @@ public struct ClusterLayout: Sendable, Equatable {
 
   /// The position of a master by its name.
   public func index(of name: String) -> Int? { owners.firstIndex { $0.name == name } }
-
-  /// Adds an empty master, as `redis-cli --cluster add-node` does.
-  /// - Throws: `PlanRefusal` if the name is taken.
-  public mutating func add(_ name: String) throws(PlanRefusal) {
-    guard index(of: name) == nil else { throw PlanRefusal("there is a node \(name) already") }
-    owners.append(SlotOwner(name: name))
-  }
-
-  /// Removes an empty master, as `redis-cli --cluster del-node` does.
-  /// - Throws: `PlanRefusal` if it is unknown, still serves slots, or is one of the last three.
-  public mutating func remove(_ name: String) throws(PlanRefusal) {
-    guard let index = index(of: name) else { throw PlanRefusal("there is no node \(name)") }
-    guard owners[index].slots.isEmpty else {
-      throw PlanRefusal("node \(name) is not empty: it serves \(owners[index].slots.count) slots; reshard them first")
-    }
-    guard owners.count > SlotAllocation.fewestMasters else {
-      throw PlanRefusal("a cluster needs at least \(SlotAllocation.fewestMasters) masters")
-    }
-    owners.remove(at: index)
-  }
 }
 
 /// Walks a layout and collects what is wrong with it.

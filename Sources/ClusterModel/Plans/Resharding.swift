@@ -117,14 +117,6 @@ extension SlotPlan {
     guard slots > 0 else { return expected > 1 }
     return Float((100 - 100 * Double(expected) / Double(slots)).magnitude) > thresholdPercent
   }
-
-  /// Drains a master before it leaves the cluster: a rebalance with its weight at zero.
-  /// - Throws: `PlanRefusal` when no other master could take its slots.
-  public init(draining master: Int, of owners: [SlotOwner]) throws(PlanRefusal) {
-    var rule = BalanceRule(masters: owners.count)
-    rule.weights[master] = 0
-    try self.init(rebalancing: owners, by: rule)
-  }
 }
 
 extension Array {

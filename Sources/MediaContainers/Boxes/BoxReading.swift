@@ -55,20 +55,6 @@ extension BoxTree {
   }
 }
 
-extension MediaFile {
-  /// The path and the fields of every box that has a description, in file order.
-  public var describedBoxes: [(path: String, fields: any BoxFields)] {
-    tree.records.indices.compactMap { index in
-      guard let type = tree.fieldType(of: index, in: bytes), let fields = read(type, at: index) else { return nil }
-      return (tree.path(of: index), fields)
-    }
-  }
-
-  private func read<B: BoxFields>(_ type: B.Type, at index: Int) -> (any BoxFields)? {
-    try? tree.fields(B.self, at: index, in: bytes)
-  }
-}
-
 /// Reads every described box once and reports what it finds.
 ///
 /// Faults in boxes that playback does not need become findings, but for counts that the bytes around them cannot hold;

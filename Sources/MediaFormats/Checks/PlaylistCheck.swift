@@ -34,7 +34,7 @@ extension MediaCheck {
     playlists[representation] = playlist
     // No segment, rounded to whole seconds, may last longer than the target (RFC 8216 section 4.3.3.1).
     for (index, segment) in playlist.segments.enumerated()
-    where HLSWriter.rounded(segment.duration) > playlist.targetDuration {
+    where segment.duration.roundedSeconds > playlist.targetDuration {
       report(
         .error, .manifest, Representation(id: path, bandwidth: 0), index, playlist.places[index].description,
         "the segment lasts \(DecimalText.seconds(segment.duration)) s, EXT-X-TARGETDURATION is \(playlist.targetDuration)"
@@ -52,4 +52,9 @@ extension MediaCheck {
         "@Chunks is \(declared), the timeline has \(first.segments.count) chunks")
     }
   }
+}
+
+extension RationalTime {
+  /// Seconds rounded to the nearest whole, halves up.
+  fileprivate var roundedSeconds: Int { Int((Int128(ticks) * 2 + Int128(timescale)) / (Int128(timescale) * 2)) }
 }

@@ -34,9 +34,6 @@ enum DASHDuration {
     }
     return seen ? total : nil
   }
-
-  /// `PT12.5S`, the exact value where it is a finite decimal, else rounded down to nanoseconds.
-  static func text(_ time: RationalTime) -> String { "PT\(DecimalText.seconds(time))S" }
 }
 
 /// Exact decimals for text formats.

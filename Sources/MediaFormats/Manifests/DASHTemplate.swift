@@ -75,18 +75,6 @@ struct DASHTemplate: SegmentNaming {
     return RelativeReference.resolve(text, against: base)
   }
 
-  /// The template as a manifest writes it, with what was filled in kept.
-  var text: String {
-    parts.map { part in
-      switch part {
-      case .text(let literal):
-        return literal.split(separator: "$", omittingEmptySubsequences: false).joined(separator: "$$")
-      case .number(let width): return width > 1 ? "$Number%0\(width)d$" : "$Number$"
-      case .time(let width): return width > 1 ? "$Time%0\(width)d$" : "$Time$"
-      }
-    }.joined()
-  }
-
   /// True if the URL of one segment differs from the next.
   var isVarying: Bool {
     parts.contains {

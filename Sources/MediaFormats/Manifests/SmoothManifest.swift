@@ -193,25 +193,3 @@ struct SmoothTemplate: SegmentNaming {
     return text
   }
 }
-
-extension PresentationTrack {
-  /// Adds the chunks that a live fragment announces (`tfrf`), so that the manifest need not be loaded again.
-  ///
-  /// Chunks that the timeline already holds are skipped.
-  public mutating func extend(with fragment: TrackFragment) {
-    for row in representations.indices {
-      guard var timeline = representations[row].segments.timeline else { continue }
-      for next in fragment.smoothNext {
-        guard let time = Int64(exactly: next.time), let duration = Int64(exactly: next.duration), duration > 0 else {
-          continue
-        }
-        let last = timeline.runs.last
-        let lastTime = last.map { $0.time &+ Int64($0.count - 1) &* $0.duration } ?? -1
-        guard time > lastTime, timeline.count < SegmentSequence.limit, time <= Int64.max - duration else { continue }
-        timeline.runs.append(
-          SegmentSequence.Run(time: time, duration: duration, count: 1, firstIndex: timeline.count))
-      }
-      representations[row].segments = SegmentSequence(timeline)
-    }
-  }
-}

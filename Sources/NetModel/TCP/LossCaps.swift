@@ -31,13 +31,6 @@ public struct LossyPath: Hashable, Sendable {
     self.largestWindow = largestWindow
   }
 
-  /// The square-root law: segment / RTT x sqrt(3/2) / sqrt(p), without timeouts.
-  ///
-  /// Mathis, Semke, Mahdavi, Ott: The macroscopic behavior of the TCP congestion avoidance algorithm, 1997.
-  public var mathisCap: BitRate {
-    rate(segmentsPerSecond: 1.5.squareRoot() / (lossRate.squareRoot() * roundTrip.seconds))
-  }
-
   /// The square-root law with timeouts and the receiver's window:
   /// 1 / (RTT sqrt(2bp/3) + T0 min(1, 3 sqrt(3bp/8)) p (1 + 32 p^2)) segments a second.
   ///

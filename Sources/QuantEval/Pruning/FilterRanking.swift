@@ -40,29 +40,6 @@ public enum FilterRanking {
     }
   }
 
-  /// Distance of every filter to the geometric median of all, found by Weiszfeld's iteration.
-  public static func medianDistances(_ weight: Tensor, iterations: Int = 1000) -> [Double] {
-    let width = weight.rowCount
-    let filters = (0..<weight.shape[0]).map { row in
-      weight.values[row * width..<(row + 1) * width].map { Double($0) }
-    }
-    func distance(_ a: [Double], _ b: [Double]) -> Double {
-      zip(a, b).reduce(0) { $0 + ($1.0 - $1.1) * ($1.0 - $1.1) }.squareRoot()
-    }
-    var median = (0..<width).map { column in filters.reduce(0) { $0 + $1[column] } / Double(max(1, filters.count)) }
-    for _ in 0..<iterations {
-      let pulls = filters.map { 1 / max(distance($0, median), 1e-12) }
-      let sum = pulls.reduce(0, +)
-      let next = (0..<width).map { column in
-        zip(filters, pulls).reduce(0) { $0 + $1.0[column] * $1.1 } / sum
-      }
-      let moved = distance(next, median)
-      median = next
-      if moved < 1e-12 { break }
-    }
-    return filters.map { distance($0, median) }
-  }
-
   /// Indices in ascending order of score; equal scores keep their order.
   public static func ascending<Score: Comparable>(_ scores: [Score]) -> [Int] {
     // The standard sort is stable, but does not promise it: the index settles equal scores.

@@ -49,21 +49,6 @@ public enum MagnitudePruning {
     public let correct: Int
   }
 
-  /// The largest share of weights, in thirty-seconds and then in finer steps down to 1/1024, that can go so that the
-  /// network is still right on as many rows as asked.
-  ///
-  /// Accuracy is not quite monotone in the share: this finds the end of the first stretch that holds, by doubling the
-  /// fineness of the step at each failure.
-  /// - Parameter tune: Applied to every candidate before it is scored, such as fine-tuning.
-  public static func search(
-    _ network: Network, scope: Scope, rows: DataRows, atLeast correct: Int, tune: (Network) throws -> Network = { $0 }
-  ) rethrows -> Search {
-    let reference = ReferenceOutputs(network, rows: rows)
-    return try search(network, scope: scope, rows: rows.inputs, reference: reference, tune: tune) {
-      $0.correct >= correct
-    }
-  }
-
   /// The same search, for any condition on the score.
   package static func search(
     _ network: Network, scope: Scope, rows: Tensor, reference: ReferenceOutputs, tune: (Network) throws -> Network,

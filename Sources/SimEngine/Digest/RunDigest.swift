@@ -24,12 +24,9 @@ public struct RunDigest: Hashable, Sendable {
   @inlinable
   public var eventCount: UInt64 { recorded }
 
-  /// The value after every `checkpointInterval` events, in order; empty without checkpoints.
+  /// The value after every 2^`checkpointExponent` events, in order; empty without checkpoints.
   @inlinable
   public var checkpoints: [UInt64] { kept }
-
-  /// How many events lie between checkpoints, or `nil` without checkpoints.
-  public var checkpointInterval: UInt64? { checkpointMask == .max ? nil : checkpointMask + 1 }
 
   /// Records one event: when, for whom, of which kind, and how many random draws were made so far.
   ///
@@ -75,23 +72,5 @@ public struct RunDigest: Hashable, Sendable {
   public var hex: String {
     let digits = String(value, radix: 16)
     return String(repeating: "0", count: 16 - digits.count) + digits
-  }
-
-  /// The events, numbered from 0, among which two digests with the same checkpoint interval part; `nil` if they agree.
-  ///
-  /// O(log n) in the number of checkpoints: once parted, chains never meet again but by a chance of 2^-64.
-  public func firstDifference(from other: RunDigest) -> Range<UInt64>? {
-    guard value != other.value || eventCount != other.eventCount else { return nil }
-    guard checkpointMask == other.checkpointMask, let interval = checkpointInterval else {
-      return 0..<max(eventCount, other.eventCount)
-    }
-    var low = 0
-    var high = min(checkpoints.count, other.checkpoints.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if checkpoints[middle] == other.checkpoints[middle] { low = middle + 1 } else { high = middle }
-    }
-    let start = UInt64(low) * interval
-    return start..<min(start + interval, max(eventCount, other.eventCount))
   }
 }

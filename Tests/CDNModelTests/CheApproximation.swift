@@ -1,14 +1,13 @@
-internal import SimEngine
-internal import TextFormats
+import SimEngine
 
 /// Hit ratios under independent requests without simulating: the characteristic-time approximation.
 ///
 /// Che, Tung, Wang: Hierarchical web caching systems, JSAC 2002; Fagin: Asymptotic miss ratios over independent
 /// references, 1977. An object of request probability p is resident with probability 1 - exp(-pT) under LRU and
 /// pT / (1 + pT) under FIFO and RANDOM, where T is such that the expected content fills the capacity.
-public enum CheApproximation {
+enum CheApproximation {
   /// The policies that it covers.
-  public enum Policy: Sendable {
+  enum Policy: Sendable {
     /// Least recently used.
     case lru
     /// First in first out, and eviction at random.
@@ -16,13 +15,13 @@ public enum CheApproximation {
   }
 
   /// Hit ratios of a cache.
-  public struct HitRatios: Sendable, Equatable {
+  struct HitRatios: Sendable, Equatable {
     /// Share of the requests that hit.
-    public var objects: Double
+    var objects: Double
     /// Share of the bytes that hit.
-    public var bytes: Double
+    var bytes: Double
     /// The characteristic time, in requests.
-    public var characteristicTime: Double
+    var characteristicTime: Double
   }
 
   /// The hit ratios at a capacity.
@@ -32,7 +31,7 @@ public enum CheApproximation {
   ///   - sizes: size of each object in bytes, nil for objects of size 1.
   ///   - capacity: in bytes, or objects without sizes.
   /// - Complexity: about 60 passes over the objects.
-  public static func hitRatios(
+  static func hitRatios(
     _ policy: Policy, probabilities: [Double], sizes: [Double]? = nil, capacity: Double
   ) -> HitRatios {
     precondition(sizes.map { $0.count == probabilities.count } ?? true, "one size for each object")
@@ -59,8 +58,8 @@ public enum CheApproximation {
   }
 
   /// The hit ratio of the best fixed content of objects of one size: the sum of the largest probabilities.
-  public static func staticCeiling(probabilities: [Double], capacity: Int) -> Double {
-    probabilities.sortedOutOfLine(by: >).prefix(capacity).reduce(0, +)
+  static func staticCeiling(probabilities: [Double], capacity: Int) -> Double {
+    probabilities.sorted(by: >).prefix(capacity).reduce(0, +)
   }
 
   @inline(__always)
