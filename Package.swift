@@ -62,10 +62,7 @@ let package = Package(
     .library(name: "QuantEval", targets: ["QuantEval"]),
     .library(
       name: "StreamingModels",
-      targets: [
-        "NetModel", "CDNModel", "ClusterModel", "PlayerModel", "BackendModel", "IngestModel", "Scenarios", "Platform",
-        "Findings",
-      ]),
+      targets: ["NetModel", "CDNModel", "ClusterModel", "PlayerModel", "Scenarios", "Platform", "Findings"]),
   ],
   targets: [
     systemLibrary("CGSL", pkgConfig: "gsl", apt: "libgsl-dev"),

@@ -5,4 +5,4 @@
 //   Samples/    tracks, sample tables as columns, fragments, segment indexes, edit lists: MediaFile is the way in
 //   Codecs/     codec names and decoder configurations
 //   Inspection/ the description of a file as JSON
-//   Writing/    boxes, initialisation segments, fragments, indexes, byte-exact rewriting
+//   Writing/    boxes, initialisation segments, fragments, byte-exact rewriting

@@ -1,4 +1,4 @@
-import AccessLogs
+@testable import AccessLogs
 import Testing
 
 private typealias Log = MadeUpLog

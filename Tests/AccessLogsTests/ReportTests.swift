@@ -1,4 +1,4 @@
-import AccessLogs
+@testable import AccessLogs
 import TextFormats
 import Testing
 

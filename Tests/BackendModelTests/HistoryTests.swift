@@ -1,4 +1,4 @@
-import BackendModel
+@testable import BackendModel
 import Foundation
 import SimEngine
 import Testing

@@ -1,4 +1,4 @@
-import BackendModel
+@testable import BackendModel
 import SimEngine
 import Testing
 

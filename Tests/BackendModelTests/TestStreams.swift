@@ -1,4 +1,4 @@
-import BackendModel
+@testable import BackendModel
 import SimEngine
 
 /// Streams of a test, named by purpose.

@@ -1,4 +1,4 @@
-import CDNModel
+@testable import CDNModel
 import Testing
 
 @Suite("The servers of a site")

@@ -1,4 +1,4 @@
-import CDNModel
+@testable import CDNModel
 import Testing
 
 @Suite("Placement, servers, tiers and money")

@@ -1,4 +1,4 @@
-import CDNModel
+@testable import CDNModel
 import Testing
 
 @Suite("What is kept and fetched ahead of demand, part by part")

@@ -1,4 +1,4 @@
-import CDNModel
+@testable import CDNModel
 import ReferenceData
 import TextFormats
 import Testing

@@ -1,4 +1,4 @@
-import CDNModel
+@testable import CDNModel
 import Foundation
 import Glibc
 import TextFormats

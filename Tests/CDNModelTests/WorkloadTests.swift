@@ -1,4 +1,4 @@
-import CDNModel
+@testable import CDNModel
 import Foundation
 import SimEngine
 import TestTiers

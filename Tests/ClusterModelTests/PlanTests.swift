@@ -1,4 +1,4 @@
-import ClusterModel
+@testable import ClusterModel
 import SimEngine
 import Testing
 import TextFormats

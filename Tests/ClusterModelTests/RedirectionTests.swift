@@ -1,4 +1,4 @@
-import ClusterModel
+@testable import ClusterModel
 import Glibc
 import ReferenceData
 import SimEngine

@@ -1,4 +1,4 @@
-import ClusterModel
+@testable import ClusterModel
 import ReferenceData
 import SimEngine
 import Testing

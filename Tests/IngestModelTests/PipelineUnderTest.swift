@@ -1,4 +1,4 @@
-import IngestModel
+@testable import IngestModel
 import SimEngine
 import Testing
 

@@ -1,5 +1,5 @@
 import Foundation
-import MediaFormats
+@testable import MediaFormats
 import Testing
 
 @Suite("The cross-check of manifests with media")

@@ -1,5 +1,5 @@
 import Testing
-import TextFormats
+@testable import TextFormats
 
 @testable import MediaContainers
 @testable import MediaFormats

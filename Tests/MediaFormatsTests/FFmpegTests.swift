@@ -1,5 +1,5 @@
 import Foundation
-import MediaFormats
+@testable import MediaFormats
 import TestTiers
 import Testing
 

@@ -1,5 +1,6 @@
 import Foundation
-import MediaFormats
+@testable import MediaContainers
+@testable import MediaFormats
 import TextFormats
 import Testing
 

@@ -1,4 +1,5 @@
 import Foundation
+@testable import MediaContainers
 import MediaFormats
 import Testing
 

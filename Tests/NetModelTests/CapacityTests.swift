@@ -1,4 +1,4 @@
-import NetModel
+@testable import NetModel
 import ReferenceData
 import SimEngine
 import Testing

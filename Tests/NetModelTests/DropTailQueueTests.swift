@@ -1,5 +1,5 @@
 import Foundation
-import NetModel
+@testable import NetModel
 import ReferenceData
 import SimEngine
 import Testing

@@ -2,7 +2,7 @@
 // is told.
 
 import Foundation
-import PlayerModel
+@testable import PlayerModel
 import ReferenceData
 import Testing
 

@@ -1,6 +1,6 @@
 // P.1203 against the outputs of the public reference software.
 
-import PlayerModel
+@testable import PlayerModel
 import ReferenceData
 import Testing
 import TextFormats

@@ -1,6 +1,6 @@
 // Agreement with Pensieve's environment and its robustMPC, number for number.
 
-import PlayerModel
+@testable import PlayerModel
 import ReferenceData
 import Testing
 import TextFormats

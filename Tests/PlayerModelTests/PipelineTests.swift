@@ -1,6 +1,6 @@
 // The media pipeline over real files: every stage, every frame, every failure.
 
-import PlayerModel
+@testable import PlayerModel
 import ReferenceData
 import SimEngine
 import TestTiers

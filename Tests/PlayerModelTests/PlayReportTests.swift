@@ -1,6 +1,6 @@
 // The verb `play` over files: columns, agreement between row and log, and errors that say where.
 
-import PlayerModel
+@testable import PlayerModel
 import ReferenceData
 import SimEngine
 import Testing

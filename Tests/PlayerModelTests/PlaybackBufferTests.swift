@@ -1,6 +1,6 @@
 // The buffer's exact accounting against a slow oracle that plays millisecond by millisecond.
 
-import PlayerModel
+@testable import PlayerModel
 import SimEngine
 import Testing
 

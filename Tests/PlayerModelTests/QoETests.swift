@@ -1,6 +1,6 @@
 // Quality figures folded from session logs, and the texts that describe requests.
 
-import PlayerModel
+@testable import PlayerModel
 import SimEngine
 import Testing
 import TextFormats

@@ -1,6 +1,6 @@
 // Live players against logs of the real ones on a live stream over shaped links.
 
-import PlayerModel
+@testable import PlayerModel
 import ReferenceData
 import SimEngine
 import Testing

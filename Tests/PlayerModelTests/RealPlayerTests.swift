@@ -1,6 +1,6 @@
 // The presets of products against logs of the real ones.
 
-import PlayerModel
+@testable import PlayerModel
 import Testing
 import TextFormats
 

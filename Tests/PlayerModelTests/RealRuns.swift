@@ -1,6 +1,6 @@
 // Runs of real players over shaped links, committed with the repository: their requests, their figures, the networks.
 
-import PlayerModel
+@testable import PlayerModel
 import ReferenceData
 import Testing
 import TextFormats

@@ -1,6 +1,6 @@
 // Rules and estimators against slow, obvious forms of their definitions.
 
-import PlayerModel
+@testable import PlayerModel
 import SimEngine
 import Testing
 

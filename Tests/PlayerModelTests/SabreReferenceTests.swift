@@ -1,6 +1,6 @@
 // Agreement with Sabre: every session and every request, number for number.
 
-import PlayerModel
+@testable import PlayerModel
 import ReferenceData
 import Testing
 import TextFormats

@@ -1,6 +1,6 @@
 // A session value driven over a constant link, and the promise about its size.
 
-import PlayerModel
+@testable import PlayerModel
 import SimEngine
 import Testing
 

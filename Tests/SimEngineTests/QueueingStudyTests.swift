@@ -1,6 +1,6 @@
 import Foundation
 import ReferenceData
-import SimEngine
+@testable import SimEngine
 import TestTiers
 import Testing
 

@@ -1,5 +1,5 @@
 import CGSL
-import SimEngine
+@testable import SimEngine
 import Testing
 
 @Suite struct RandomStreamTests {

@@ -1,4 +1,4 @@
-import SimEngine
+@testable import SimEngine
 import Testing
 
 @Suite struct RunningTotalsTests {

@@ -1,5 +1,5 @@
 import CGSL
-import SimEngine
+@testable import SimEngine
 import Testing
 
 /// Kolmogorov-Smirnov distance times sqrt(n): above 1.95 with probability 0.001 if the samples follow `cumulative`.

@@ -75,7 +75,7 @@ struct ReleaseTests {
   @Test("short metric names, varied seeds and names with a slash work; an empty name is refused", .long)
   func slowTierCommandLines() throws {
     let scratch = try Scratch.withReleases()
-    #expect(try scratch.shell("\(Self.run) --fail-if 'first_byte_p95_s.mean > 0'").status == 3)
+    #expect(try scratch.shell("\(Self.run) --fail-if 'byte_hit_ratio.mean > 0'").status == 3)
     #expect(try scratch.shell("\(Self.run) --set name=team/a && test -s reports/team/a/run.json").status == 0)
     for name in [#""""#, #"" ""#, "/", "a/../../b"] {
       #expect(try scratch.shell("\(Self.run) --set 'name=\(name)'").status == 65, "\(name)")

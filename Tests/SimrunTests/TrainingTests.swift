@@ -1,6 +1,6 @@
 import CDNModel
 import Platform
-import PlayerModel
+@testable import PlayerModel
 import Scenarios
 import SimEngine
 import Testing

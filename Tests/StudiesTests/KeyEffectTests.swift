@@ -1,7 +1,7 @@
 import CDNModel
 import Foundation
 import Platform
-import PlayerModel
+@testable import PlayerModel
 import Scenarios
 import SimEngine
 import TestTiers

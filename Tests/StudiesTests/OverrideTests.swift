@@ -1,6 +1,6 @@
 import Foundation
 import Platform
-import Scenarios
+@testable import Scenarios
 import SimEngine
 import TestTiers
 import Testing

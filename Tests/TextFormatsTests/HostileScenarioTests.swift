@@ -1,6 +1,6 @@
 // Scenarios broken on purpose: whatever is wrong, the answer is a list of findings with places, never a crash.
 
-import TextFormats
+@testable import TextFormats
 import Testing
 
 /// A small generator of its own (SplitMix64, 2014), so that the cases are the same everywhere.

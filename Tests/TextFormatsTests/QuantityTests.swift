@@ -1,4 +1,4 @@
-import TextFormats
+@testable import TextFormats
 import Testing
 
 @Suite("Quantities") struct QuantityTests {

@@ -1,6 +1,6 @@
 // A small scenario of every kind of setting, for the tests of settings.
 
-import TextFormats
+@testable import TextFormats
 
 struct SampleScenario: SettingsGroup, Equatable {
   enum Policy: String, CaseIterable, Sendable { case lru, sieve, hotTitle = "hot-title-placement" }

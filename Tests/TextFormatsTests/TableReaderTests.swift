@@ -1,5 +1,5 @@
 import Testing
-import TextFormats
+@testable import TextFormats
 
 @Suite("The table reader") struct TableReaderTests {
   private func reader(_ text: String) throws -> TableReader {

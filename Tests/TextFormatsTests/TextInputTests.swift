@@ -1,6 +1,6 @@
 import Foundation
 import Testing
-import TextFormats
+@testable import TextFormats
 
 @Suite("The input layer") struct TextInputTests {
   private func lines(_ input: TextInput) throws -> [String] {

@@ -1,27 +1,27 @@
 internal import SimEngine
 
 /// A point of a miss-ratio curve.
-public struct MissRatioPoint: Sendable, Equatable {
+package struct MissRatioPoint: Sendable, Equatable {
   /// Cache size in bytes, or objects where sizes are ignored.
-  public var capacity: Int64
+  package var capacity: Int64
   /// Missed share of the requests.
-  public var objectMissRatio: Double
+  package var objectMissRatio: Double
   /// Missed share of the bytes.
-  public var byteMissRatio: Double
+  package var byteMissRatio: Double
 
   /// Names of the columns.
-  public static let header = ["cache_size", "object_miss_ratio", "byte_miss_ratio"]
+  package static let header = ["cache_size", "object_miss_ratio", "byte_miss_ratio"]
   /// The point as text fields.
-  public var fields: [String] { ["\(capacity)", "\(objectMissRatio)", "\(byteMissRatio)"] }
+  package var fields: [String] { ["\(capacity)", "\(objectMissRatio)", "\(byteMissRatio)"] }
 }
 
 /// The exact LRU miss-ratio curve.
-public enum MissRatioCurve {
+package enum MissRatioCurve {
   /// Points of the default curve.
-  public static let defaultPoints = 100
+  static let defaultPoints = 100
 
   /// Sizes from a thousandth of the footprint up to all of it, in equal ratios.
-  public static func defaultCapacities(footprint: Int64, points: Int = defaultPoints) -> [Int64] {
+  package static func defaultCapacities(footprint: Int64, points: Int = defaultPoints) -> [Int64] {
     precondition(points >= 2, "a curve has at least two points")
     var sizes: [Int64] = []
     // Equal ratios by repeated multiplication: 1000^(1 / (points - 1)), found by bisection so that no library
@@ -50,7 +50,7 @@ public enum MissRatioCurve {
   /// returned point is that of the `lru` policy (but for sampling).
   ///
   /// - Complexity: O(n log m) for n requests over m objects, plus one replay for each point outside the property.
-  public static func lru(
+  static func lru(
     trace: RequestTrace, capacities: [Int64], ignoringSizes: Bool = false, jobs: Int = 1
   ) -> [MissRatioPoint] {
     lru(trace: trace, capacities: capacities, ignoringSizes: ignoringSizes, jobs: jobs) { _ in }

@@ -6,7 +6,7 @@ extension RequestTrace {
   /// Waldspurger, Park, Garthwaite, Ahmad: Efficient MRC construction with SHARDS, FAST 2015.
   ///
   /// - Precondition: `rate` lies in (0, 1].
-  public func sampled(rate: Double) -> RequestTrace {
+  package func sampled(rate: Double) -> RequestTrace {
     precondition(rate > 0 && rate <= 1, "a sampling rate lies in (0, 1]")
     if rate == 1 { return self }
     let threshold = UInt64(rate * 0x1p63) << 1

@@ -1,38 +1,38 @@
 /// What a provider is paid for a month of traffic, as contracts have it: by volume in steps, by the rate at the 95th
 /// percentile, and at least what was committed.
-public struct DeliveryContract: Sendable, Equatable {
+package struct DeliveryContract: Sendable, Equatable {
   /// A price for what goes beyond a volume, up to that of the next step.
-  public struct Step: Sendable, Equatable {
+  package struct Step: Sendable, Equatable {
     /// Volume of a month from which on it holds, in GB (10^9 bytes).
-    public var aboveGB: Double
+    package var aboveGB: Double
     /// $ per GB.
-    public var perGB: Double
+    package var perGB: Double
 
     /// A step.
-    public init(aboveGB: Double, perGB: Double) {
+    package init(aboveGB: Double, perGB: Double) {
       self.aboveGB = aboveGB
       self.perGB = perGB
     }
   }
 
   /// Prices by volume, the lowest step first; none where volume costs nothing.
-  public var steps: [Step] = []
+  package var steps: [Step] = []
   /// Volume that is paid for whether it is used or not, in GB a month.
-  public var committedGB = 0.0
+  package var committedGB = 0.0
   /// $ a month for each Mbit/s of the billed rate.
-  public var perMbps = 0.0
+  package var perMbps = 0.0
   /// Rate that is paid for whether it is used or not, in Mbit/s.
-  public var committedMbps = 0.0
+  package var committedMbps = 0.0
   /// Share of the five-minute samples of a month that the billed rate is not below.
-  public var percentile = 0.95
+  package var percentile = 0.95
 
   /// Five-minute samples of a day.
   package static let samplesPerDay = 24 * 12
   /// Five-minute samples of a month of 30 days.
-  public static let samplesPerMonth = 30 * samplesPerDay
+  static let samplesPerMonth = 30 * samplesPerDay
 
   /// Nothing costs anything.
-  public init() {}
+  package init() {}
 
   /// The rate that a month is billed by: the highest after the busiest samples are left out, 5 % of them at a
   /// percentile of 0.95.

@@ -1,5 +1,5 @@
 /// How an edge site chooses what it stores.
-public enum EdgePolicy: Sendable {
+@usableFromInline package enum EdgePolicy: Sendable {
   /// Store what is asked for, evict the least recently used object.
   case lru
   /// Titles placed ahead of demand fill `pinnedShare` (0...1] of the capacity; what remains of it is an LRU share
@@ -13,7 +13,7 @@ public enum EdgePolicy: Sendable {
   /// parameters; `admission` is a rule of the admission registry, `none` for none.
   ///
   /// - Throws: `PolicyFailure` that names what is unknown or out of range, or a policy that needs the future.
-  public init(_ text: String, admission: String = "none") throws(PolicyFailure) {
+  package init(_ text: String, admission: String = "none") throws(PolicyFailure) {
     let rule = try AdmissionRegistry.standard.choice(admission)
     if let own = try PolicyRegistry.ownChoice(text) {
       self = .replacement(own, admission: rule)
@@ -40,7 +40,7 @@ public enum EdgePolicy: Sendable {
   }
 
   /// How placement is chosen on the command line and in scenarios.
-  public static let placement = PolicyDescription(
+  static let placement = PolicyDescription(
     "hot-title-placement", "files placed ahead of demand by expected bytes served per stored byte",
     source: "Netflix Open Connect: proactive fill of its appliances",
     parameters: [
@@ -55,7 +55,7 @@ public enum EdgePolicy: Sendable {
   }
 
   /// The name in tables and scenarios.
-  public var name: String {
+  var name: String {
     switch self {
     case .lru: "lru"
     case .hotTitlePlacement: EdgePolicy.placement.name
@@ -77,7 +77,7 @@ public enum EdgePolicy: Sendable {
 ///
 /// - Complexity: O(1) expected a request.
 @frozen
-public struct EdgeCache: ~Copyable, Sendable {
+@usableFromInline package struct EdgeCache: ~Copyable, Sendable {
   @usableFromInline var reactive: LRUCache
   @usableFromInline var seen: SeenSegments
   @usableFromInline let tracksMissCauses: Bool
@@ -87,17 +87,17 @@ public struct EdgeCache: ~Copyable, Sendable {
   @usableFromInline let admission: EdgeAdmission?
   @usableFromInline let prefilled: PrefillLedger
   /// The placed titles; the owner fills and changes them.
-  public var placed: PlacedTitles
+  @usableFromInline package var placed: PlacedTitles
   /// The first segments of files that are kept for good; the owner fills it.
-  public var prefixes = PlacedPrefixes()
+  @usableFromInline package var prefixes = PlacedPrefixes()
   /// Requests and bytes by outcome.
-  public var counters = EdgeCounters()
+  @usableFromInline var counters = EdgeCounters()
   /// The policy.
-  public let policy: EdgePolicy
+  let policy: EdgePolicy
   /// Bytes that placed titles may take.
-  public let pinnedCapacityBytes: Int64
+  package let pinnedCapacityBytes: Int64
   /// Bytes that prefixes may take.
-  public let prefixCapacityBytes: Int64
+  package let prefixCapacityBytes: Int64
   @usableFromInline var written: Int64 = 0
   /// The reactive share sees one in so many segments, with as small a part of its capacity.
   @usableFromInline let sampleRate: Int64
@@ -112,7 +112,7 @@ public struct EdgeCache: ~Copyable, Sendable {
   /// set apart for prefixes; the policy has the rest, and sizes its tables for objects of a megabyte.
   ///
   /// - Throws: `PolicyFailure` if a policy of the registry cannot work with this capacity.
-  public init(
+  init(
     _ policy: EdgePolicy, capacityBytes wholeBytes: Int64, prefixShare: Double = 0, tracksMissCauses: Bool = true,
     seed: UInt64 = 0
   ) throws(PolicyFailure) {
@@ -170,13 +170,13 @@ public struct EdgeCache: ~Copyable, Sendable {
 
   /// Bytes that the reactive share may take.
   @inlinable
-  public var reactiveCapacityBytes: Int64 { other.map { $0.capacity } ?? reactive.capacityBytes }
+  var reactiveCapacityBytes: Int64 { other.map { $0.capacity } ?? reactive.capacityBytes }
 
   /// Looks a requested object up, counts the outcome, and marks it as used.
   ///
   /// - Parameter now: simulated time in nanoseconds, which some policies follow.
   @inlinable
-  public mutating func lookup(_ key: SegmentKey, bytes: Int64, now: Int64 = 0) -> EdgeOutcome {
+  mutating func lookup(_ key: SegmentKey, bytes: Int64, now: Int64 = 0) -> EdgeOutcome {
     let outcome = find(key, bytes: bytes, now: now)
     counters.count(outcome, bytes: bytes)
     return outcome
@@ -225,9 +225,8 @@ public struct EdgeCache: ~Copyable, Sendable {
   ///
   /// - Parameter now: simulated time in nanoseconds, which some policies follow.
   /// - Returns: whether it is stored now.
-  @inlinable
   @discardableResult
-  public mutating func admit(_ key: SegmentKey, bytes: Int64, now: Int64 = 0) -> Bool {
+  mutating func admit(_ key: SegmentKey, bytes: Int64, now: Int64 = 0) -> Bool {
     offer(key, bytes: bytes, through: admission, now: now)
   }
 
@@ -239,7 +238,7 @@ public struct EdgeCache: ~Copyable, Sendable {
     nginx?.setPrefilling(false)
   }
 
-  @inlinable @inline(__always)
+  @inline(__always)
   mutating func offer(_ key: SegmentKey, bytes: Int64, through admission: EdgeAdmission?, now: Int64) -> Bool {
     if !storesOnMiss || placed.contains(key) || prefixes.contains(key) { return false }
     let (key, name) = (dense(key), name(of: key))
@@ -258,12 +257,11 @@ public struct EdgeCache: ~Copyable, Sendable {
   }
 
   /// Whether a request would be a hit; counts nothing and touches nothing.
-  @inlinable
-  public func contains(_ key: SegmentKey) -> Bool {
+  func contains(_ key: SegmentKey) -> Bool {
     placed.contains(key) || prefixes.contains(key) || holds(key)
   }
 
-  @inlinable @inline(__always)
+  @inline(__always)
   func holds(_ key: SegmentKey) -> Bool { other?.contains(name(of: key)) ?? reactive.contains(dense(key)) }
 
   /// The name of a segment in the reactive share; a policy that reads the video needs its true position.
@@ -332,7 +330,7 @@ public struct EdgeCache: ~Copyable, Sendable {
   /// Drops everything, as after a failure that lost the disks.
   ///
   /// Placed titles come back only where a forecaster fills the cache anew, and prefixes do not.
-  public mutating func loseContent() {
+  mutating func loseContent() {
     reactive.removeAll()
     other?.removeAll()
     placed = PlacedTitles()
@@ -354,23 +352,20 @@ public struct EdgeCache: ~Copyable, Sendable {
   }
 
   /// Bytes stored: placed, prefixes and reactive.
-  @inlinable
-  public var residentBytes: Int64 {
+  var residentBytes: Int64 {
     placed.storedBytes + prefixes.storedBytes + (other?.residentBytes ?? reactive.residentBytes) * sampleRate
   }
 
   /// Objects evicted from the reactive share so far.
-  @inlinable
-  public var evictions: UInt64 { other?.evictions ?? reactive.evictions }
+  var evictions: UInt64 { other?.evictions ?? reactive.evictions }
 
   /// Bytes written to the reactive share so far.
-  @inlinable
-  public var reactiveWrittenBytes: Int64 { written }
+  var reactiveWrittenBytes: Int64 { written }
 
   /// Checks the shares and their limits.
   ///
   /// - Throws: `InvariantViolation` naming the first disagreement.
-  public func validate() throws(InvariantViolation) {
+  func validate() throws(InvariantViolation) {
     if let other { try other.validate() } else { try reactive.validate() }
     if prefixes.storedBytes > prefixCapacityBytes {
       throw InvariantViolation("\(prefixes.storedBytes) bytes of prefixes in a share of \(prefixCapacityBytes)")

@@ -1,15 +1,13 @@
 /// One object of an `LRUCache`: 24 bytes.
-@frozen
-public struct LRURecord: KeyedRecord {
+@usableFromInline struct LRURecord: KeyedRecord {
   /// The key in the low 58 bits, bits 32..<38 of the size above them.
-  public var keyWord: UInt64
+  @usableFromInline var keyWord: UInt64
   @usableFromInline var newer: Int32
   @usableFromInline var older: Int32
   /// Link of the hash chain.
-  public var chain: Int32
+  @usableFromInline var chain: Int32
   @usableFromInline var lowBytes: UInt32
 
-  @inlinable
   init(key: SegmentKey, bytes: Int64) {
     keyWord = key.rawValue | UInt64(truncatingIfNeeded: bytes >> 32) << 58
     lowBytes = UInt32(truncatingIfNeeded: bytes)
@@ -18,7 +16,6 @@ public struct LRURecord: KeyedRecord {
     chain = -1
   }
 
-  @inlinable
   var bytes: Int64 { Int64(truncatingIfNeeded: keyWord >> 58) << 32 | Int64(lowBytes) }
 }
 
@@ -29,7 +26,7 @@ public struct LRURecord: KeyedRecord {
 ///
 /// - Complexity: `lookup` O(1) expected; `admit` O(1) expected and one step an evicted object.
 @frozen
-public struct LRUCache: ~Copyable, Sendable {
+@usableFromInline struct LRUCache: ~Copyable, Sendable {
   @usableFromInline var slab: KeyedSlab<LRURecord>
   @usableFromInline var newest: Int32 = -1
   @usableFromInline var oldest: Int32 = -1
@@ -37,11 +34,10 @@ public struct LRUCache: ~Copyable, Sendable {
   @usableFromInline var resident: Int64 = 0
   @usableFromInline var evicted: UInt64 = 0
   /// Objects larger than this (256 GiB) are not representable.
-  public static let largestObjectBytes: Int64 = (1 << 38) - 1
+  static let largestObjectBytes: Int64 = (1 << 38) - 1
 
   /// An empty cache; a capacity of zero admits nothing.
-  @inlinable
-  public init(capacityBytes: Int64) {
+  init(capacityBytes: Int64) {
     precondition(capacityBytes >= 0, "a capacity is not negative")
     limit = capacityBytes
     slab = KeyedSlab()
@@ -49,27 +45,23 @@ public struct LRUCache: ~Copyable, Sendable {
 
   /// The most bytes that may be resident.
   @inlinable
-  public var capacityBytes: Int64 { limit }
+  var capacityBytes: Int64 { limit }
 
   /// Sum of the sizes of the resident objects.
-  @inlinable
-  public var residentBytes: Int64 { resident }
+  var residentBytes: Int64 { resident }
 
   /// Objects evicted so far to make room.
-  @inlinable
-  public var evictions: UInt64 { evicted }
+  var evictions: UInt64 { evicted }
 
   /// Number of resident objects.
-  @inlinable
-  public var count: Int { slab.count }
+  var count: Int { slab.count }
 
   /// Whether the object is resident; does not count as use.
-  @inlinable
-  public func contains(_ key: SegmentKey) -> Bool { slab.find(key) >= 0 }
+  func contains(_ key: SegmentKey) -> Bool { slab.find(key) >= 0 }
 
   /// Whether the object is resident; if so it becomes the most recently used one.
   @inlinable @inline(__always)
-  public mutating func lookup(_ key: SegmentKey) -> Bool {
+  mutating func lookup(_ key: SegmentKey) -> Bool {
     let slot = slab.find(key)
     if slot < 0 { return false }
     if slot != newest {
@@ -85,16 +77,15 @@ public struct LRUCache: ~Copyable, Sendable {
   /// cache is refused and evicts nothing.
   ///
   /// - Returns: whether the object is resident afterwards.
-  @inlinable
   @discardableResult
-  public mutating func admit(_ key: SegmentKey, bytes: Int64) -> Bool {
+  mutating func admit(_ key: SegmentKey, bytes: Int64) -> Bool {
     precondition(bytes > 0 && bytes <= LRUCache.largestObjectBytes, "an object has between 1 byte and 256 GiB")
     if lookup(key) { return true }
     return insert(key, bytes: bytes)
   }
 
   /// `admit` for an object that is not resident.
-  @inlinable @inline(__always)
+  @inline(__always)
   mutating func insert(_ key: SegmentKey, bytes: Int64) -> Bool {
     if bytes > capacityBytes { return false }
     while residentBytes + bytes > capacityBytes { evictOldest() }
@@ -106,9 +97,8 @@ public struct LRUCache: ~Copyable, Sendable {
   /// Drops one object (expired, purged, or lost with its disk) without counting an eviction.
   ///
   /// - Returns: whether it was resident.
-  @inlinable
   @discardableResult
-  public mutating func remove(_ key: SegmentKey) -> Bool {
+  mutating func remove(_ key: SegmentKey) -> Bool {
     let slot = slab.find(key)
     if slot < 0 { return false }
     drop(slot)
@@ -116,12 +106,12 @@ public struct LRUCache: ~Copyable, Sendable {
   }
 
   /// Drops everything, as after a failed server came back empty.
-  public mutating func removeAll() {
+  mutating func removeAll() {
     while oldest >= 0 { drop(oldest) }
   }
 
   /// The resident keys from the most to the least recently used: for tests and dumps.
-  public func keysByRecency() -> [SegmentKey] {
+  func keysByRecency() -> [SegmentKey] {
     var keys: [SegmentKey] = []
     var slot = newest
     while slot >= 0 {
@@ -132,15 +122,13 @@ public struct LRUCache: ~Copyable, Sendable {
   }
 
   /// Memory reserved for records and index, in bytes.
-  public var reservedBytes: Int { slab.reservedBytes }
+  var reservedBytes: Int { slab.reservedBytes }
 
-  @inlinable
   mutating func evictOldest() {
     drop(oldest)
     evicted += 1
   }
 
-  @inlinable
   mutating func drop(_ slot: Int32) {
     resident -= slab[slot].bytes
     unlink(slot)
@@ -166,7 +154,7 @@ public struct LRUCache: ~Copyable, Sendable {
   ///
   /// - Throws: `InvariantViolation` naming the first disagreement.
   /// - Complexity: O(n).
-  public func validate() throws(InvariantViolation) {
+  func validate() throws(InvariantViolation) {
     try slab.validate()
     var bytes: Int64 = 0
     var listed = 0

@@ -1,14 +1,14 @@
 /// One file (a representation of a title) that could be placed on a site.
-public struct PlacementCandidate: Hashable, Sendable {
+package struct PlacementCandidate: Hashable, Sendable {
   /// The file.
-  public var file: SegmentKey
+  package var file: SegmentKey
   /// Bytes that the site is expected to serve from this file in the coming period.
-  public var expectedBytesServed: Double
+  package var expectedBytesServed: Double
   /// Bytes that the file takes on disk.
-  public var storedBytes: Int64
+  package var storedBytes: Int64
 
   /// A candidate file.
-  public init(title: Int, representation: Int, expectedBytesServed: Double, storedBytes: Int64) {
+  package init(title: Int, representation: Int, expectedBytesServed: Double, storedBytes: Int64) {
     precondition(storedBytes > 0, "a file has at least one byte")
     precondition(!expectedBytesServed.isNaN, "a forecast is a number")
     file = .wholeFile(title: title, representation: representation)
@@ -25,21 +25,21 @@ public struct PlacementCandidate: Hashable, Sendable {
 ///
 /// Membership is one bit test: titles index a row of 64 representation bits, so memory is 8 bytes for each number up
 /// to the largest placed title.
-public struct PlacedTitles: Sendable {
+@usableFromInline package struct PlacedTitles: Sendable {
   @usableFromInline var representations: [UInt64] = []
   /// Sum of the sizes of the placed files, in bytes.
-  public private(set) var storedBytes: Int64 = 0
+  package private(set) var storedBytes: Int64 = 0
   /// Number of placed files.
-  public private(set) var fileCount = 0
+  @usableFromInline private(set) var fileCount = 0
 
   /// Nothing placed.
-  public init() {}
+  package init() {}
 
   /// The greedy fill of a capacity.
   ///
   /// Files without expected demand are left out; a file that no longer fits is skipped and smaller ones behind it
   /// still get their chance. Equal densities are taken in order of title, then representation.
-  public init(filling capacityBytes: Int64, from candidates: [PlacementCandidate]) {
+  package init(filling capacityBytes: Int64, from candidates: [PlacementCandidate]) {
     for index in PlacedTitles.order(candidates) {
       let candidate = candidates[index]
       if candidate.expectedBytesServed <= 0 { break }
@@ -49,7 +49,7 @@ public struct PlacedTitles: Sendable {
   }
 
   /// Indices of the candidates from the most to the least bytes served per stored byte.
-  public static func order(_ candidates: [PlacementCandidate]) -> [Int] {
+  package static func order(_ candidates: [PlacementCandidate]) -> [Int] {
     let densities = candidates.map { $0.expectedBytesServed / Double($0.storedBytes) }
     return candidates.indices.sorted { left, right in
       densities[left] != densities[right]
@@ -59,7 +59,7 @@ public struct PlacedTitles: Sendable {
 
   /// Whether the file of this segment (or file) key is placed.
   @inlinable @inline(__always)
-  public func contains(_ key: SegmentKey) -> Bool {
+  package func contains(_ key: SegmentKey) -> Bool {
     let title = key.title
     return title < representations.count && representations[title] >> UInt64(key.representation) & 1 == 1
   }
@@ -88,7 +88,7 @@ public struct PlacedTitles: Sendable {
   ///
   /// - Returns: false if it was already placed.
   @discardableResult
-  public mutating func place(_ file: SegmentKey, bytes: Int64) -> Bool {
+  mutating func place(_ file: SegmentKey, bytes: Int64) -> Bool {
     precondition(bytes > 0, "a file has at least one byte")
     if contains(file) { return false }
     let title = file.title
@@ -105,7 +105,7 @@ public struct PlacedTitles: Sendable {
   ///
   /// - Returns: false if it was not placed.
   @discardableResult
-  public mutating func withdraw(_ file: SegmentKey, bytes: Int64) -> Bool {
+  mutating func withdraw(_ file: SegmentKey, bytes: Int64) -> Bool {
     if !contains(file) { return false }
     representations[file.title] &= ~(1 << UInt64(file.representation))
     storedBytes -= bytes

@@ -9,7 +9,7 @@ internal import Glibc
 /// What a record must carry so that `KeyedSlab` can find it.
 ///
 /// The low 58 bits of `keyWord` are the key; the record may use the six high bits as it likes.
-public protocol KeyedRecord: BitwiseCopyable {
+@usableFromInline package protocol KeyedRecord: BitwiseCopyable {
   /// The key in the low 58 bits.
   var keyWord: UInt64 { get set }
   /// Slot of the next record in the same hash chain (or in the free list), -1 at the end.
@@ -23,7 +23,7 @@ public protocol KeyedRecord: BitwiseCopyable {
 ///
 /// - Complexity: `find`, `insert`, `remove` O(1) expected; growth is amortised.
 @frozen
-public struct KeyedSlab<Record: KeyedRecord>: ~Copyable, @unchecked Sendable {
+@usableFromInline package struct KeyedSlab<Record: KeyedRecord>: ~Copyable, @unchecked Sendable {
   @usableFromInline var records: UnsafeMutablePointer<Record>
   @usableFromInline var buckets: UnsafeMutablePointer<Int32>
   @usableFromInline var capacity: Int
@@ -34,7 +34,7 @@ public struct KeyedSlab<Record: KeyedRecord>: ~Copyable, @unchecked Sendable {
 
   /// An empty slab with room for some records.
   @inlinable
-  public init(minimumCapacity: Int = 16) {
+  package init(minimumCapacity: Int = 16) {
     capacity = max(16, minimumCapacity)
     records = reallocated(nil, byteCount: capacity * MemoryLayout<Record>.stride)
       .bindMemory(to: Record.self, capacity: capacity)
@@ -45,7 +45,7 @@ public struct KeyedSlab<Record: KeyedRecord>: ~Copyable, @unchecked Sendable {
 
   /// Number of records held.
   @inlinable
-  public var count: Int { held }
+  package var count: Int { held }
 
   deinit {
     release(records)
@@ -53,12 +53,10 @@ public struct KeyedSlab<Record: KeyedRecord>: ~Copyable, @unchecked Sendable {
   }
 
   /// Slots below this number have been used at least once.
-  @inlinable
-  public var slotLimit: Int { Int(used) }
+  var slotLimit: Int { Int(used) }
 
   /// Whether a slot below `slotLimit` holds a record.
-  @inlinable
-  public func isOccupied(_ slot: Int32) -> Bool { records[Int(slot)].keyWord != KeyedSlab.freeWord }
+  func isOccupied(_ slot: Int32) -> Bool { records[Int(slot)].keyWord != KeyedSlab.freeWord }
 
   /// The key word of a free slot: a key of 58 ones with flags that no record uses.
   @inlinable
@@ -80,7 +78,7 @@ public struct KeyedSlab<Record: KeyedRecord>: ~Copyable, @unchecked Sendable {
 
   /// The slot of a key, or -1.
   @inlinable @inline(__always)
-  public func find(_ key: SegmentKey) -> Int32 {
+  package func find(_ key: SegmentKey) -> Int32 {
     var slot = buckets[bucket(of: key.rawValue)]
     while slot >= 0 {
       let record = records + Int(slot)
@@ -139,18 +137,17 @@ public struct KeyedSlab<Record: KeyedRecord>: ~Copyable, @unchecked Sendable {
 
   /// The record in an occupied slot.
   @inlinable
-  public subscript(slot: Int32) -> Record {
+  package subscript(slot: Int32) -> Record {
     @inline(__always) get { records[Int(slot)] }
     @inline(__always) _modify { yield &records[Int(slot)] }
   }
 
   /// The key of the record in an occupied slot.
-  @inlinable
-  public func key(at slot: Int32) -> SegmentKey { SegmentKey(rawValue: records[Int(slot)].keyWord & Self.keyMask) }
+  func key(at slot: Int32) -> SegmentKey { SegmentKey(rawValue: records[Int(slot)].keyWord & Self.keyMask) }
 
   /// Adds a record whose key is not yet present and returns its slot.
   @inlinable
-  public mutating func insert(_ record: Record) -> Int32 {
+  package mutating func insert(_ record: Record) -> Int32 {
     // Small tables, such as those of sampled caches, spend some memory on shorter chains.
     if held >= 1 << (bucketBits < 20 ? bucketBits - 1 : bucketBits) { growBuckets() }
     let slot: Int32
@@ -172,7 +169,7 @@ public struct KeyedSlab<Record: KeyedRecord>: ~Copyable, @unchecked Sendable {
 
   /// Removes the record in an occupied slot; the slot is used again by a later `insert`.
   @inlinable
-  public mutating func remove(at slot: Int32) {
+  package mutating func remove(at slot: Int32) {
     let home = bucket(of: records[Int(slot)].keyWord & Self.keyMask)
     let next = records[Int(slot)].chain
     if buckets[home] == slot {
@@ -231,7 +228,7 @@ public struct KeyedSlab<Record: KeyedRecord>: ~Copyable, @unchecked Sendable {
   }
 
   /// Bytes of memory reserved for records and index (of the records, only touched pages are resident).
-  public var reservedBytes: Int {
+  var reservedBytes: Int {
     capacity * MemoryLayout<Record>.stride + (1 << bucketBits) * MemoryLayout<Int32>.stride
   }
 
@@ -239,7 +236,7 @@ public struct KeyedSlab<Record: KeyedRecord>: ~Copyable, @unchecked Sendable {
   ///
   /// - Throws: `InvariantViolation` naming the first disagreement.
   /// - Complexity: O(buckets + records).
-  public func validate() throws(InvariantViolation) {
+  func validate() throws(InvariantViolation) {
     var reached = 0
     for index in 0..<(1 << bucketBits) {
       var slot = buckets[index]

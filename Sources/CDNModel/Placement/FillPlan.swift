@@ -2,16 +2,16 @@
 ///
 /// Open Connect fills its appliances off peak, by default for twelve hours from 02:00 local time, at up to 1.2 Gbit/s
 /// for storage and 0.3 Gbit/s for flash appliances.
-public struct FillWindow: Sendable, Equatable {
+package struct FillWindow: Sendable, Equatable {
   /// Start, in seconds after local midnight, below 86 400.
-  public var startSecond: Int
+  var startSecond: Int
   /// Length in seconds, up to 86 400; a window may pass midnight.
-  public var lengthSeconds: Int
+  package var lengthSeconds: Int
   /// Rate cap in bits per second.
-  public var bitsPerSecond: Int64
+  package var bitsPerSecond: Int64
 
   /// A window.
-  public init(startSecond: Int, lengthSeconds: Int, bitsPerSecond: Int64) {
+  package init(startSecond: Int, lengthSeconds: Int, bitsPerSecond: Int64) {
     precondition(startSecond >= 0 && startSecond < 86_400, "a window starts within the day")
     precondition(lengthSeconds > 0 && lengthSeconds <= 86_400, "a window lasts up to a day")
     precondition(bitsPerSecond > 0, "a rate is positive")
@@ -21,22 +21,22 @@ public struct FillWindow: Sendable, Equatable {
   }
 
   /// The most bytes that one window can bring.
-  public var bytes: Int64 {
+  var bytes: Int64 {
     let (high, low) = bitsPerSecond.multipliedFullWidth(by: Int64(lengthSeconds))
     return Int64(8).dividingFullWidth((high, low)).quotient
   }
 }
 
 /// One change of a site's placed files.
-public struct FillStep: Sendable, Equatable {
+package struct FillStep: Sendable, Equatable {
   /// The file that is brought.
-  public var file: SegmentKey
+  package var file: SegmentKey
   /// Its size in bytes.
-  public var bytes: Int64
+  package var bytes: Int64
   /// Files that make room for it first.
-  public var withdrawals: [SegmentKey]
+  package var withdrawals: [SegmentKey]
   /// When its last byte has arrived, in nanoseconds since the window opened.
-  public var arrivalNanoseconds: Int64
+  package var arrivalNanoseconds: Int64
 
   package init(file: SegmentKey, bytes: Int64, withdrawals: [SegmentKey], arrivalNanoseconds: Int64) {
     (self.file, self.bytes, self.withdrawals, self.arrivalNanoseconds) = (file, bytes, withdrawals, arrivalNanoseconds)
@@ -44,15 +44,15 @@ public struct FillStep: Sendable, Equatable {
 }
 
 /// What one fill window does to one site: the target placement, and the steps that time allows.
-public struct FillPlan: Sendable {
+package struct FillPlan: Sendable {
   /// Steps in the order in which they happen, the most valuable files first.
-  public let steps: [FillStep]
+  package let steps: [FillStep]
   /// Bytes that the steps bring.
-  public let fillBytes: Int64
+  let fillBytes: Int64
   /// Bytes of wanted files for which the window was too short.
-  public let missedBytes: Int64
+  package let missedBytes: Int64
   /// Files that the target has no room for and that no step needs to withdraw.
-  public let kept: Int
+  let kept: Int
 
   /// Plans the way from what is placed to the greedy target of a capacity.
   ///
@@ -60,7 +60,7 @@ public struct FillPlan: Sendable {
   /// withdrawn only as room is needed, the least valuable first.
   ///
   /// - Complexity: O(n log n) for n candidates.
-  public init(
+  package init(
     from current: PlacedTitles, candidates: [PlacementCandidate], capacityBytes: Int64, window: FillWindow
   ) {
     let target = PlacedTitles(filling: capacityBytes, from: candidates)

@@ -2,7 +2,7 @@ internal import Synchronization
 internal import TextFormats
 
 /// A forecaster as scenarios name it: `last-window`, `average:weight=0.1`, `learned:model=FILE,precision=w8a8`.
-public struct ForecasterChoice: Sendable {
+package struct ForecasterChoice: Sendable {
   private enum Kind: Sendable {
     case lastWindow
     case average(weight: Double)
@@ -11,12 +11,12 @@ public struct ForecasterChoice: Sendable {
 
   private let kind: Kind
   /// The precision of a learned forecaster's network; `nil` for others.
-  public private(set) var precision: String?
+  package private(set) var precision: String?
 
   /// Reads a choice; a learned forecaster's network is loaded.
   ///
   /// - Throws: `PolicyFailure` that names what is unknown, out of range or cannot be loaded.
-  public init(_ text: String) throws(PolicyFailure) {
+  package init(_ text: String) throws(PolicyFailure) {
     let specification = try Specification(text)
     let pairs = specification.pairs
     func refuse(_ message: String) -> PolicyFailure { PolicyFailure("\(specification.name): \(message)") }
@@ -53,7 +53,7 @@ public struct ForecasterChoice: Sendable {
   }
 
   /// A forecaster that knows nothing yet; `fileBytes` are the sizes of the files by title.
-  public func make(fileBytes: [Int64]) -> any PopularityForecaster {
+  package func make(fileBytes: [Int64]) -> any PopularityForecaster {
     switch kind {
     case .lastWindow: LastWindowForecaster()
     case .average(let weight): AverageForecaster(weight: weight)
@@ -66,11 +66,11 @@ public struct ForecasterChoice: Sendable {
 ///
 /// Whoever can read and run networks installs a loader, once, before any choice is read. This module knows no file format
 /// and no arithmetic of networks.
-public enum LearnedForecasters {
+package enum LearnedForecasters {
   /// Makes forecasters for titles with files of these sizes.
-  public typealias Factory = @Sendable (_ fileBytes: [Int64]) -> any PopularityForecaster
+  package typealias Factory = @Sendable (_ fileBytes: [Int64]) -> any PopularityForecaster
   /// Reads a network and prepares it for a precision such as `w8a8` or `fp32`.
-  public typealias Loader = @Sendable (_ path: String, _ precision: String) throws -> Factory
+  package typealias Loader = @Sendable (_ path: String, _ precision: String) throws -> Factory
 
   private struct State {
     var loader: Loader?
@@ -81,7 +81,7 @@ public enum LearnedForecasters {
   private static let state = Mutex(State())
 
   /// Installs the loader.
-  public static func install(_ loader: @escaping Loader) { state.withLock { $0.loader = loader } }
+  package static func install(_ loader: @escaping Loader) { state.withLock { $0.loader = loader } }
 
   /// Makes forecasters known under a path, without a file.
   package static func share(as path: String, precision: String, _ factory: @escaping Factory) {
@@ -91,7 +91,7 @@ public enum LearnedForecasters {
   /// The forecasters of a file at a precision, read when they are first asked for.
   ///
   /// - Throws: `PolicyFailure` where no loader is installed, or with what the loader found wrong.
-  public static func factory(path: String, precision: String) throws(PolicyFailure) -> Factory {
+  static func factory(path: String, precision: String) throws(PolicyFailure) -> Factory {
     let key = "\(path),\(precision)"
     let (known, loader) = state.withLock { ($0.loaded[key], $0.loader) }
     if let known {

@@ -1,7 +1,7 @@
 /// Foretells how many bytes each file will serve in the next period from what it served before.
 ///
 /// A learned forecaster conforms too: it gets the same observations and returns the same figures.
-public protocol PopularityForecaster: Sendable {
+package protocol PopularityForecaster: Sendable {
   /// Takes the bytes that each file served in the period that has just ended; files not named served nothing.
   mutating func observe(_ served: [FileDemand])
   /// Expected bytes served by a file in the next period; 0 for a file never seen.
@@ -9,14 +9,14 @@ public protocol PopularityForecaster: Sendable {
 }
 
 /// Bytes that one file served in a period.
-public struct FileDemand: Sendable, Equatable {
+package struct FileDemand: Sendable, Equatable {
   /// The file, a whole-file key.
-  public var file: SegmentKey
+  package var file: SegmentKey
   /// Bytes served.
-  public var bytes: Double
+  package var bytes: Double
 
   /// A file's demand.
-  public init(file: SegmentKey, bytes: Double) {
+  package init(file: SegmentKey, bytes: Double) {
     precondition(bytes >= 0, "demand is not negative")
     self.file = file
     self.bytes = bytes
@@ -24,38 +24,38 @@ public struct FileDemand: Sendable, Equatable {
 }
 
 /// Tomorrow is like today.
-public struct LastWindowForecaster: PopularityForecaster {
+package struct LastWindowForecaster: PopularityForecaster {
   private var served: [SegmentKey: Double] = [:]
 
   /// Knows nothing yet.
-  public init() {}
+  package init() {}
 
   /// Replaces what it knew by the last period.
-  public mutating func observe(_ demands: [FileDemand]) {
+  package mutating func observe(_ demands: [FileDemand]) {
     served.removeAll(keepingCapacity: true)
     for demand in demands { served[demand.file, default: 0] += demand.bytes }
   }
 
   /// The bytes of the last period.
-  public func expectedBytes(_ file: SegmentKey) -> Double { served[file] ?? 0 }
+  package func expectedBytes(_ file: SegmentKey) -> Double { served[file] ?? 0 }
 }
 
 /// An exponentially weighted moving average: robust against one odd day, slower for new releases.
-public struct AverageForecaster: PopularityForecaster {
+package struct AverageForecaster: PopularityForecaster {
   /// Weight of the last period, in (0, 1].
-  public let weight: Double
+  let weight: Double
   private var average: [SegmentKey: Double] = [:]
   private var touched: [SegmentKey: Int] = [:]
   private var period = 0
 
   /// Knows nothing yet.
-  public init(weight: Double) {
+  package init(weight: Double) {
     precondition(weight > 0 && weight <= 1, "the weight of the last period lies in (0, 1]")
     self.weight = weight
   }
 
   /// Blends the last period in; a file seen for the first time starts at its demand.
-  public mutating func observe(_ demands: [FileDemand]) {
+  package mutating func observe(_ demands: [FileDemand]) {
     period += 1
     for demand in demands {
       let known = average[demand.file] != nil
@@ -65,7 +65,7 @@ public struct AverageForecaster: PopularityForecaster {
   }
 
   /// The average, faded for the periods in which the file served nothing.
-  public func expectedBytes(_ file: SegmentKey) -> Double {
+  package func expectedBytes(_ file: SegmentKey) -> Double {
     faded(file)
   }
 
@@ -78,20 +78,20 @@ public struct AverageForecaster: PopularityForecaster {
 }
 
 /// Knows the next period: the ceiling for every other forecaster.
-public struct OracleForecaster: PopularityForecaster {
+package struct OracleForecaster: PopularityForecaster {
   private let periods: [[SegmentKey: Double]]
   private var next = 0
 
   /// Knows the demand of all periods in order, the first one being the one before any observation.
-  public init(periods: [[FileDemand]]) {
+  package init(periods: [[FileDemand]]) {
     self.periods = periods.map { demands in
       Dictionary(demands.map { ($0.file, $0.bytes) }, uniquingKeysWith: +)
     }
   }
 
   /// Goes on to the next period, whatever was served.
-  public mutating func observe(_ served: [FileDemand]) { next += 1 }
+  package mutating func observe(_ served: [FileDemand]) { next += 1 }
 
   /// What the file will serve.
-  public func expectedBytes(_ file: SegmentKey) -> Double { next < periods.count ? periods[next][file] ?? 0 : 0 }
+  package func expectedBytes(_ file: SegmentKey) -> Double { next < periods.count ? periods[next][file] ?? 0 : 0 }
 }

@@ -1,5 +1,5 @@
 /// How many servers of a cluster hold a copy of each file, in proportion to its expected traffic.
-public enum ReplicaCounts {
+enum ReplicaCounts {
   /// Copies for each candidate, in the candidates' order; 0 where a file is not placed at all.
   ///
   /// First one copy of each file by density, as far as the storage without `copyShare` of it goes; what is left goes
@@ -9,7 +9,7 @@ public enum ReplicaCounts {
   /// popular titles on many servers of a cluster for the same reason).
   ///
   /// - Complexity: O((n + copies) log n).
-  public static func proportional(
+  static func proportional(
     candidates: [PlacementCandidate], servers: Int, storageBytes: Int64, copyShare: Double = 0
   ) -> [Int] {
     precondition(servers > 0, "a cluster has at least one server")

@@ -1,4 +1,4 @@
-public import TextFormats
+package import TextFormats
 
 /// A cache size as people write it: bytes or objects as a plain number, bytes with a unit, or a share of the footprint.
 public enum CacheCapacity: Sendable, Equatable {
@@ -10,7 +10,7 @@ public enum CacheCapacity: Sendable, Equatable {
   /// Reads `4096`, `64KiB`, `20TB` or `10%`.
   ///
   /// - Throws: `QuantityError` that says what is wrong.
-  public init(_ text: String) throws(QuantityError) {
+  package init(_ text: String) throws(QuantityError) {
     if text.hasSuffix("%") {
       guard let percent = Double(text.dropLast()), percent.isFinite, percent > 0 else {
         throw QuantityError("'\(text)' is not a share of the footprint", suggestion: "write for example 10%")
@@ -34,7 +34,7 @@ public enum CacheCapacity: Sendable, Equatable {
   }
 
   /// The capacity for a footprint, shares truncated.
-  public func resolved(footprint: Int64) -> Int64 {
+  package func resolved(footprint: Int64) -> Int64 {
     switch self {
     case .absolute(let bytes): bytes
     case .share(let share): Int64(Double(footprint) * share)

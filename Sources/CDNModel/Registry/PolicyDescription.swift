@@ -17,13 +17,13 @@ public struct PolicyParameter: Sendable, Equatable {
   }
 
   /// Name on the command line and in scenarios.
-  public let name: String
+  let name: String
   /// What values it takes.
-  public let kind: Kind
+  let kind: Kind
   /// The default, as text.
-  public let defaultText: String
+  let defaultText: String
   /// What it does, in one line.
-  public let summary: String
+  let summary: String
 
   /// A parameter.
   public init(_ name: String, _ kind: Kind, default defaultText: String, _ summary: String) {
@@ -34,7 +34,7 @@ public struct PolicyParameter: Sendable, Equatable {
   }
 
   /// The values it takes, in words.
-  public var range: String {
+  var range: String {
     switch kind {
     case .integer(let range): "whole number from \(range.lowerBound) to \(range.upperBound)"
     case .number(let range): "number from \(range.lowerBound) to \(range.upperBound)"
@@ -121,14 +121,14 @@ public struct PolicyArguments: Sendable, Equatable {
   private var given: Set<String> = []
 
   /// The defaults of a description.
-  public init(defaultsOf description: PolicyDescription) {
+  init(defaultsOf description: PolicyDescription) {
     values = description.parameters.map { ($0.name, $0.defaultText) }
   }
 
   /// The defaults of a description, changed by `name=value` pairs.
   ///
   /// - Throws: `PolicyFailure` that names an unknown parameter or a value out of range.
-  public init(_ pairs: [(name: String, value: String)], for description: PolicyDescription) throws(PolicyFailure) {
+  init(_ pairs: [(name: String, value: String)], for description: PolicyDescription) throws(PolicyFailure) {
     self.init(defaultsOf: description)
     for pair in pairs {
       guard let index = description.parameters.firstIndex(where: { $0.name == pair.name }) else {
@@ -194,7 +194,7 @@ public struct PolicyArguments: Sendable, Equatable {
   }
 
   /// `name=value` pairs separated by semicolons; parameters without a value are left out.
-  public var label: String {
+  var label: String {
     values.filter { !$0.text.isEmpty }.map { "\($0.name)=\($0.text)" }.joined(separator: ";")
   }
 

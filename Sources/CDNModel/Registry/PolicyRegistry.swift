@@ -5,11 +5,11 @@ public struct PolicyEntry: Sendable {
   /// Name, parameters and origin.
   public let description: PolicyDescription
   /// Whether the policy needs to know the next request of each object.
-  public let seesFuture: Bool
+  let seesFuture: Bool
   /// Whether the policy needs the requests and sizes of all objects in advance.
-  public let needsCensus: Bool
+  package let needsCensus: Bool
   /// Whether the policy needs the times of requests.
-  public let readsTime: Bool
+  package let readsTime: Bool
   /// Whether the policy uses titles, where they are known.
   package let readsVideo: Bool
   let replay: @Sendable (ReplayInput) throws(PolicyFailure) -> ReplayCounts
@@ -93,9 +93,9 @@ public struct PolicyEntry: Sendable {
 /// A policy with its parameters, as someone chose it.
 public struct PolicyChoice: Sendable {
   /// The table line.
-  public let entry: PolicyEntry
+  package let entry: PolicyEntry
   /// The values of its parameters.
-  public let arguments: PolicyArguments
+  package let arguments: PolicyArguments
 }
 
 /// The table of policies: command line, validation, documentation and the platform read it.
@@ -145,12 +145,12 @@ public struct PolicyRegistry: Sendable {
   public var names: [String] { entries.map(\.description.name) }
 
   /// The line of a name, nil if there is none.
-  public func entry(named name: String) -> PolicyEntry? { entries.first { $0.description.name == name } }
+  func entry(named name: String) -> PolicyEntry? { entries.first { $0.description.name == name } }
 
   /// Reads `name`, `name:parameter=value,...`, `score:FORMULA` or `plugin:NAME`.
   ///
   /// - Throws: `PolicyFailure` that names what is unknown or out of range.
-  public func choice(_ text: String) throws(PolicyFailure) -> PolicyChoice {
+  package func choice(_ text: String) throws(PolicyFailure) -> PolicyChoice {
     if let own = try Self.ownChoice(text) { return own }
     let specification = try Specification(text)
     guard let entry = entry(named: specification.name) else {

@@ -189,7 +189,7 @@ public struct ObjectCensus: Sendable {
   public var bytes: [Int64]
 
   /// A census.
-  public init(requests: [Int32], bytes: [Int64]) {
+  init(requests: [Int32], bytes: [Int64]) {
     precondition(requests.count == bytes.count, "one size for each object")
     self.requests = requests
     self.bytes = bytes

@@ -1,24 +1,18 @@
 // Orders of objects: doubly linked lists through an `ObjectTable`, newest at one end, oldest at the other.
 
 /// A doubly linked list through a table: newest at one end, oldest at the other.
-@frozen
-public struct ObjectList: Sendable, BitwiseCopyable {
+struct ObjectList: Sendable, BitwiseCopyable {
   /// The newest object, -1 if empty.
-  public var newest: Int32 = -1
+  var newest: Int32 = -1
   /// The oldest object, -1 if empty.
-  public var oldest: Int32 = -1
-
-  /// An empty list.
-  @inlinable
-  public init() {}
+  var oldest: Int32 = -1
 
   /// Whether nothing is in it.
-  @inlinable
-  public var isEmpty: Bool { newest < 0 }
+  var isEmpty: Bool { newest < 0 }
 
   /// Adds an object at the newest end.
-  @inlinable @inline(__always)
-  public mutating func pushNewest<R: LinkedRecord>(_ id: Int32, in table: borrowing ObjectTable<R>) {
+  @inline(__always)
+  mutating func pushNewest<R: LinkedRecord>(_ id: Int32, in table: borrowing ObjectTable<R>) {
     let records = table.records
     records[Int(id)].newer = -1
     records[Int(id)].older = newest
@@ -27,8 +21,8 @@ public struct ObjectList: Sendable, BitwiseCopyable {
   }
 
   /// Takes an object out of the list that holds it.
-  @inlinable @inline(__always)
-  public mutating func unlink<R: LinkedRecord>(_ id: Int32, in table: borrowing ObjectTable<R>) {
+  @inline(__always)
+  mutating func unlink<R: LinkedRecord>(_ id: Int32, in table: borrowing ObjectTable<R>) {
     let records = table.records
     let newer = records[Int(id)].newer
     let older = records[Int(id)].older
@@ -44,8 +38,8 @@ public struct ObjectList: Sendable, BitwiseCopyable {
   }
 
   /// Moves a member to the newest end.
-  @inlinable @inline(__always)
-  public mutating func renew<R: LinkedRecord>(_ id: Int32, in table: borrowing ObjectTable<R>) {
+  @inline(__always)
+  mutating func renew<R: LinkedRecord>(_ id: Int32, in table: borrowing ObjectTable<R>) {
     if id == newest { return }
     unlink(id, in: table)
     pushNewest(id, in: table)
@@ -53,28 +47,25 @@ public struct ObjectList: Sendable, BitwiseCopyable {
 }
 
 /// A list that knows how many objects and bytes it holds, and stamps its number on them.
-@frozen
-public struct ObjectQueue: Sendable, BitwiseCopyable {
+struct ObjectQueue: Sendable, BitwiseCopyable {
   /// The order.
-  public var order = ObjectList()
+  var order = ObjectList()
   /// Sum of the sizes of the members, in bytes.
-  public var bytes: Int64 = 0
+  var bytes: Int64 = 0
   /// Number of members.
-  public var count = 0
+  var count = 0
   /// The number stamped on members, not 0.
-  public let number: UInt8
+  let number: UInt8
 
   /// An empty queue.
-  @inlinable
-  public init(number: UInt8) { self.number = number }
+  init(number: UInt8) { self.number = number }
 
   /// The oldest member, -1 if empty.
-  @inlinable
-  public var oldest: Int32 { order.oldest }
+  var oldest: Int32 { order.oldest }
 
   /// Adds an object of a size as the newest member.
-  @inlinable @inline(__always)
-  public mutating func insert(
+  @inline(__always)
+  mutating func insert(
     _ id: Int32, bytes size: Int64, marks: UInt8 = 0, in table: borrowing ObjectTable<ObjectRecord>
   ) {
     order.pushNewest(id, in: table)
@@ -86,9 +77,9 @@ public struct ObjectQueue: Sendable, BitwiseCopyable {
   /// Takes a member out; its record keeps the size but belongs to no list.
   ///
   /// - Returns: its size.
-  @inlinable @inline(__always)
+  @inline(__always)
   @discardableResult
-  public mutating func remove(_ id: Int32, in table: borrowing ObjectTable<ObjectRecord>) -> Int64 {
+  mutating func remove(_ id: Int32, in table: borrowing ObjectTable<ObjectRecord>) -> Int64 {
     order.unlink(id, in: table)
     let size = table[id].bytes
     table[id].clear()
@@ -98,11 +89,11 @@ public struct ObjectQueue: Sendable, BitwiseCopyable {
   }
 
   /// Moves a member to the newest end.
-  @inlinable @inline(__always)
-  public mutating func renew(_ id: Int32, in table: borrowing ObjectTable<ObjectRecord>) { order.renew(id, in: table) }
+  @inline(__always)
+  mutating func renew(_ id: Int32, in table: borrowing ObjectTable<ObjectRecord>) { order.renew(id, in: table) }
 
   /// Members from newest to oldest: for tests.
-  public func members(in table: borrowing ObjectTable<ObjectRecord>) -> [Int32] {
+  func members(in table: borrowing ObjectTable<ObjectRecord>) -> [Int32] {
     var found: [Int32] = []
     var id = order.newest
     while id >= 0 {
@@ -115,7 +106,7 @@ public struct ObjectQueue: Sendable, BitwiseCopyable {
   /// Checks links, stamps and the two accounts.
   ///
   /// - Throws: `InvariantViolation` naming the first disagreement.
-  public func validate(in table: borrowing ObjectTable<ObjectRecord>) throws(InvariantViolation) {
+  func validate(in table: borrowing ObjectTable<ObjectRecord>) throws(InvariantViolation) {
     var listed = 0
     var sum: Int64 = 0
     var newer: Int32 = -1

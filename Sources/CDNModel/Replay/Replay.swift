@@ -27,19 +27,19 @@ public struct ReplayCounts: Sendable, Equatable {
 }
 
 /// One run: a trace, a set-up policy, an admission rule.
-public struct ReplayInput: Sendable {
+struct ReplayInput: Sendable {
   /// The requests.
-  public var trace: RequestTrace
+  var trace: RequestTrace
   /// What the policy is given.
-  public var setup: PolicySetup
+  var setup: PolicySetup
   /// Whether every object counts as size 1.
-  public var ignoresSizes = false
+  var ignoresSizes = false
   /// Makes the rule that missed objects must pass, nil admits all.
-  public var makeAdmission: (@Sendable () throws(PolicyFailure) -> any AdmissionRule)?
+  var makeAdmission: (@Sendable () throws(PolicyFailure) -> any AdmissionRule)?
   /// Checks all invariants after every so many requests, nil never.
-  public var validationInterval: Int?
+  var validationInterval: Int?
   /// Told the number of requests done, every million; with a plug-in, after every batch.
-  public var progress: (@Sendable (Int) -> Void)?
+  var progress: (@Sendable (Int) -> Void)?
   /// Told which requests missed.
   var missRecorder: MissRecorder?
   /// Told the counts of each day.
@@ -48,7 +48,7 @@ public struct ReplayInput: Sendable {
   var announce: (@Sendable (Range<Int>) throws(PolicyFailure) -> Void)?
 
   /// A run without admission rule.
-  public init(trace: RequestTrace, setup: PolicySetup, ignoresSizes: Bool = false) {
+  init(trace: RequestTrace, setup: PolicySetup, ignoresSizes: Bool = false) {
     self.trace = trace
     self.setup = setup
     self.ignoresSizes = ignoresSizes

@@ -8,7 +8,7 @@ import TextFormats
 /// fails only its own objects move.
 ///
 /// - Complexity: a lookup is O(log points), plus one step a passed-over point.
-public struct ServerRing: Sendable {
+struct ServerRing: Sendable {
   private struct Point {
     var hash: UInt64
     var server: Int
@@ -22,7 +22,7 @@ public struct ServerRing: Sendable {
 
   /// Servers 0..<count with points in proportion to their weights; 100 points at weight 1 keep the shares of equal
   /// servers within about 10 % of each other.
-  public init(weights: [Double], pointsPerServer: Int = 100, seed: UInt64 = 0) {
+  init(weights: [Double], pointsPerServer: Int = 100, seed: UInt64 = 0) {
     precondition(!weights.isEmpty && weights.allSatisfy { $0 > 0 && $0.isFinite }, "weights are positive")
     precondition(pointsPerServer > 0, "a server has at least one point")
     var points: [Point] = []
@@ -40,34 +40,34 @@ public struct ServerRing: Sendable {
   }
 
   /// Equal servers.
-  public init(servers: Int, pointsPerServer: Int = 100, seed: UInt64 = 0) {
+  init(servers: Int, pointsPerServer: Int = 100, seed: UInt64 = 0) {
     self.init(weights: Array(repeating: 1, count: servers), pointsPerServer: pointsPerServer, seed: seed)
   }
 
   /// Number of servers, up or down.
-  public var count: Int { loads.count }
+  var count: Int { loads.count }
 
   /// Requests now on a server.
-  public func load(of server: Int) -> Int { loads[server] }
+  func load(of server: Int) -> Int { loads[server] }
 
   /// Servers that are up.
-  public var upCount: Int { serversUp }
+  var upCount: Int { serversUp }
 
   /// Largest load divided by the mean over the servers that are up; 1 is perfect, 0 without load.
-  public var imbalance: Double {
+  var imbalance: Double {
     if totalLoad == 0 || serversUp == 0 { return 0 }
     return Double(loads.max() ?? 0) * Double(serversUp) / Double(totalLoad)
   }
 
   /// The server that holds an object, whatever its load; nil if all are down.
-  public func server(for key: SegmentKey) -> Int? {
+  func server(for key: SegmentKey) -> Int? {
     walk(from: key) { isUp[$0] }
   }
 
   /// The server that takes a request for an object without exceeding the bound; nil if all are down.
   ///
   /// - Parameter factor: largest load relative to the mean, at least 1; 1.25 is common.
-  public func server(for key: SegmentKey, loadFactor factor: Double) -> Int? {
+  func server(for key: SegmentKey, loadFactor factor: Double) -> Int? {
     if serversUp == 0 { return nil }
     let bound = self.bound(factor)
     return walk(from: key) { isUp[$0] && loads[$0] < bound }
@@ -75,7 +75,7 @@ public struct ServerRing: Sendable {
 
   /// The server that holds an object, and the one that takes a request for it: the same unless the first is at its
   /// bound; nil if all are down.
-  public func servers(for key: SegmentKey, loadFactor factor: Double) -> (holder: Int, taker: Int)? {
+  func servers(for key: SegmentKey, loadFactor factor: Double) -> (holder: Int, taker: Int)? {
     guard let holder = server(for: key) else { return nil }
     let bound = self.bound(factor)
     if loads[holder] < bound { return (holder, holder) }
@@ -91,7 +91,7 @@ public struct ServerRing: Sendable {
   /// The first servers at or after an object's hash, whether up or down, at most so many: where its copies belong.
   ///
   /// The first one is the server that holds the object, if it is up.
-  public func servers(for key: SegmentKey, copies: Int) -> [Int] {
+  func servers(for key: SegmentKey, copies: Int) -> [Int] {
     var found: [Int] = []
     _ = walk(from: key) { server in
       if !found.contains(server) { found.append(server) }
@@ -101,7 +101,7 @@ public struct ServerRing: Sendable {
   }
 
   /// Whether one more request keeps a server within the bound.
-  public func hasRoom(on server: Int, loadFactor factor: Double) -> Bool { loads[server] < bound(factor) }
+  func hasRoom(on server: Int, loadFactor factor: Double) -> Bool { loads[server] < bound(factor) }
 
   private func bound(_ factor: Double) -> Int {
     precondition(factor >= 1, "a bound below the mean cannot be kept")
@@ -109,7 +109,7 @@ public struct ServerRing: Sendable {
   }
 
   /// Whether a server is up.
-  public func isUp(_ server: Int) -> Bool { isUp[server] }
+  func isUp(_ server: Int) -> Bool { isUp[server] }
 
   private func walk(from key: SegmentKey, until fits: (Int) -> Bool) -> Int? {
     let hash = XXH64.hash(key.rawValue, seed: 0x52_494E_47)
@@ -127,20 +127,20 @@ public struct ServerRing: Sendable {
   }
 
   /// Notes that a request started on a server.
-  public mutating func start(on server: Int) {
+  mutating func start(on server: Int) {
     loads[server] += 1
     totalLoad += 1
   }
 
   /// Notes that a request ended on a server.
-  public mutating func end(on server: Int) {
+  mutating func end(on server: Int) {
     precondition(loads[server] > 0, "server \(server) has no request to end")
     loads[server] -= 1
     totalLoad -= 1
   }
 
   /// Takes a server down or up; its load is the caller's to end.
-  public mutating func setUp(_ up: Bool, server: Int) {
+  mutating func setUp(_ up: Bool, server: Int) {
     if isUp[server] == up { return }
     isUp[server] = up
     serversUp += up ? 1 : -1

@@ -8,23 +8,23 @@ public struct CacheStudyOptions: Sendable {
   /// Cache sizes, in the order of the rows of each policy.
   public var capacities: [CacheCapacity]
   /// The rule that missed objects must pass.
-  public var admission = AdmissionChoice.none
+  package var admission = AdmissionChoice.none
   /// Whether every object counts as size 1 and cache sizes count objects.
   public var ignoresSizes = false
   /// Whose semantics to follow where versions of the reference simulator differ.
-  public var compatibility = Compatibility.v035
+  package var compatibility = Compatibility.v035
   /// Runs at the same time; never changes a result.
   public var jobs = 1
   /// Share of the objects to keep (SHARDS), nil keeps all.
-  public var sampleRate: Double?
+  package var sampleRate: Double?
   /// Seed of the policies' random choices.
   public var seed: UInt64 = 0
   /// Checks all invariants after every so many requests, nil never.
   public var validationInterval: Int?
   /// Whether rows get the excess over Belady's policy at the same size.
-  public var comparesWithBelady = false
+  package var comparesWithBelady = false
   /// Told runs done, runs in all, requests replayed so far.
-  public var progress: (@Sendable (Int, Int, Int64) -> Void)?
+  package var progress: (@Sendable (Int, Int, Int64) -> Void)?
   /// Told which requests of a single run missed.
   var missRecorder: MissRecorder?
 
@@ -44,30 +44,30 @@ public struct CacheStudyRow: Sendable {
   /// Its parameters as `name=value` pairs separated by semicolons.
   public var parameters: String
   /// The admission rule, empty for none.
-  public var admission: String
+  package var admission: String
   /// Cache size in bytes, or objects where sizes are ignored; -1 where it is not known.
   public var capacity: Int64
   /// Whether sizes were ignored.
-  public var ignoresSizes: Bool
+  package var ignoresSizes: Bool
   /// What was counted; zero where the run failed.
   ///
   /// With sampling, scaled to the whole trace.
   public var counts: ReplayCounts
   /// CPU time a request, in nanoseconds; nil where the run failed.
-  public var cpuNanosecondsPerRequest: Double?
+  package var cpuNanosecondsPerRequest: Double?
   /// Object miss ratio minus that of Belady's policy at the same size.
-  public var objectRegret: Double?
+  var objectRegret: Double?
   /// Byte miss ratio minus that of Belady's policy at the same size.
-  public var byteRegret: Double?
+  var byteRegret: Double?
   /// `ok`, or why the run failed.
-  public var status: String
+  package var status: String
   /// By how much the daily byte hit ratio was still rising at the end; `nil` if it was not, or the trace has no days.
   package var hitRatioRise: Double?
   /// Whether the missed objects are known, besides the missed bytes.
   var countsObjects = true
 
   /// Names of the columns; the two regret columns stand before `status` where they were asked for.
-  public static func header(withRegret: Bool = false) -> [String] {
+  package static func header(withRegret: Bool = false) -> [String] {
     let columns = [
       "trace", "policy", "params", "admission", "cache_size", "ignore_obj_size", "n_req", "n_miss", "req_bytes",
       "miss_bytes", "object_miss_ratio", "byte_miss_ratio", "cpu_ns_per_request",
@@ -76,7 +76,7 @@ public struct CacheStudyRow: Sendable {
   }
 
   /// The row as text fields; a failed run leaves its figures empty.
-  public func fields(withRegret: Bool = false) -> [String] {
+  package func fields(withRegret: Bool = false) -> [String] {
     let failed = status != "ok"
     func figure(_ text: String) -> String { failed ? "" : text }
     let columns = [
@@ -126,7 +126,7 @@ public enum CacheStudy {
   }
 
   /// What the cache that wrote the log did, as a row beside those of policies; nil where the log does not say.
-  public static func measured(trace: RequestTrace, ignoringSizes: Bool) -> CacheStudyRow? {
+  package static func measured(trace: RequestTrace, ignoringSizes: Bool) -> CacheStudyRow? {
     guard let counts = trace.measuredCounts(ignoringSizes: ignoringSizes) else { return nil }
     return CacheStudyRow(
       trace: trace.name, policy: "measured", parameters: "", admission: "", capacity: -1, ignoresSizes: ignoringSizes,

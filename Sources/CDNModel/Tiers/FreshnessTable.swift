@@ -2,7 +2,7 @@
 ///
 /// A stored object past its time is stale: it has to be revalidated or fetched again before it is served. Segments of
 /// finished titles never change and need no entry; manifests and live segments do.
-public struct FreshnessTable: ~Copyable, Sendable {
+struct FreshnessTable: ~Copyable, Sendable {
   // Internal, not private: clients destroy the slab in place and need its type.
   struct Expiry: KeyedRecord {
     var keyWord: UInt64
@@ -12,14 +12,11 @@ public struct FreshnessTable: ~Copyable, Sendable {
 
   private var expiries = KeyedSlab<Expiry>()
 
-  /// No object has a time limit.
-  public init() {}
-
   /// Number of objects with a time limit.
-  public var count: Int { expiries.count }
+  var count: Int { expiries.count }
 
   /// Gives an object a time to live from now on; both in nanoseconds.
-  public mutating func store(_ key: SegmentKey, now: Int64, timeToLive: Int64) {
+  mutating func store(_ key: SegmentKey, now: Int64, timeToLive: Int64) {
     precondition(timeToLive >= 0, "a time to live is not negative")
     let (due, overflow) = now.addingReportingOverflow(timeToLive)
     let slot = expiries.find(key)
@@ -31,19 +28,19 @@ public struct FreshnessTable: ~Copyable, Sendable {
   }
 
   /// Whether an object may be served at a time in nanoseconds; objects without a limit always may.
-  public func isFresh(_ key: SegmentKey, now: Int64) -> Bool {
+  func isFresh(_ key: SegmentKey, now: Int64) -> Bool {
     let slot = expiries.find(key)
     return slot < 0 || now < expiries[slot].due
   }
 
   /// Until when an object may be served; `nil` for objects without a limit.
-  public func expiry(of key: SegmentKey) -> Int64? {
+  func expiry(of key: SegmentKey) -> Int64? {
     let slot = expiries.find(key)
     return slot < 0 ? nil : expiries[slot].due
   }
 
   /// Forgets the limits of all objects that are not kept.
-  public mutating func forgetAll(but isKept: (SegmentKey) -> Bool) {
+  mutating func forgetAll(but isKept: (SegmentKey) -> Bool) {
     for slot in 0..<Int32(expiries.slotLimit)
     where expiries.isOccupied(slot) && !isKept(expiries.key(at: slot)) {
       expiries.remove(at: slot)

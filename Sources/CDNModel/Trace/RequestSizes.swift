@@ -2,7 +2,7 @@
 ///
 /// Nothing a request while all sizes are equal, 4 bytes below 4 GiB, else 8: long traces are read at the speed of
 /// memory, and half of their memory would be zeros.
-public struct RequestSizes: Sendable, RandomAccessCollection, ExpressibleByArrayLiteral {
+package struct RequestSizes: Sendable, RandomAccessCollection, ExpressibleByArrayLiteral {
   /// How they are kept now.
   private enum Width {
     case equal
@@ -15,26 +15,26 @@ public struct RequestSizes: Sendable, RandomAccessCollection, ExpressibleByArray
   private var narrow: [UInt32] = []
   private var wide: [Int64] = []
   /// Number of requests.
-  public private(set) var count = 0
+  package private(set) var count = 0
   /// Requests for which room is made once sizes differ.
   var expectedCount = 0
 
   /// No requests.
-  public init() {}
+  init() {}
 
   /// The sizes of some requests.
-  public init(_ sizes: [Int64]) { sizes.withUnsafeBufferPointer { append(contentsOf: $0) } }
+  init(_ sizes: [Int64]) { sizes.withUnsafeBufferPointer { append(contentsOf: $0) } }
 
   /// The sizes of some requests.
-  public init(arrayLiteral sizes: Int64...) { self.init(sizes) }
+  package init(arrayLiteral sizes: Int64...) { self.init(sizes) }
 
   /// 0.
-  public var startIndex: Int { 0 }
+  package var startIndex: Int { 0 }
   /// Number of requests.
-  public var endIndex: Int { count }
+  package var endIndex: Int { count }
 
   /// The size of a request, in bytes.
-  public subscript(index: Int) -> Int64 {
+  package subscript(index: Int) -> Int64 {
     precondition(index >= 0 && index < count, "request \(index) of \(count)")
     switch width {
     case .equal: return common
@@ -122,5 +122,5 @@ public struct RequestSizes: Sendable, RandomAccessCollection, ExpressibleByArray
 
 extension RequestSizes: Equatable {
   /// Whether both hold the same sizes, however they keep them.
-  public static func == (left: RequestSizes, right: RequestSizes) -> Bool { left.elementsEqual(right) }
+  package static func == (left: RequestSizes, right: RequestSizes) -> Bool { left.elementsEqual(right) }
 }

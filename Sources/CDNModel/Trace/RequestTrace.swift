@@ -1,4 +1,4 @@
-public import AccessLogs
+import AccessLogs
 
 /// A trace in memory: object names replaced by dense numbers in order of first appearance.
 ///
@@ -7,17 +7,17 @@ public struct RequestTrace: Sendable {
   /// What the trace is called in tables.
   public var name: String
   /// Object number of each request, 0-based.
-  public package(set) var ids: [Int32] = []
+  package var ids: [Int32] = []
   /// Size of each request, in bytes, positive.
-  public package(set) var bytes = RequestSizes()
+  package var bytes = RequestSizes()
   /// Original name of each object, by number.
-  public package(set) var keys: [UInt64] = []
+  package var keys: [UInt64] = []
   /// Number of the next request for the same object, `.max` if none; empty until `linkRequests()`.
-  public package(set) var nextRequests: [Int32] = []
+  var nextRequests: [Int32] = []
   /// When each request arrived, in microseconds since the first one; empty unless asked for.
-  public package(set) var times: [Int64] = []
+  package var times: [Int64] = []
   /// What the cache that wrote the log did with each request; empty where no log says so.
-  public package(set) var answers: [LoggedAnswer] = []
+  var answers: [LoggedAnswer] = []
   /// The title, rendition and position of each object; empty unless asked for, or if the trace has no titles.
   package var videos: [VideoSegment] = []
   /// The requests for a part of their object, in order; `bytes` has the size of the whole object.
@@ -27,20 +27,20 @@ public struct RequestTrace: Sendable {
   /// Whether the objects are slices, which are always fetched whole.
   var isSliced = false
   /// Requests at the beginning that fill caches and are not counted.
-  public package(set) var warmUpCount = 0
+  package var warmUpCount = 0
   /// Requests of size zero that were left out.
-  public package(set) var skippedZeroSizes = 0
+  package var skippedZeroSizes = 0
   /// Requests that the trace held before sampling, equal to `count` if it was not sampled.
-  public package(set) var unsampledCount = 0
+  var unsampledCount = 0
   /// Bytes requested before sampling.
-  public package(set) var unsampledBytes: Int64 = 0
+  var unsampledBytes: Int64 = 0
   /// Share of the objects that were kept by sampling.
-  public package(set) var sampleRate = 1.0
+  package var sampleRate = 1.0
 
   /// A trace of already dense requests, mostly for tests.
   ///
   /// - Precondition: the numbers 0..<n all occur, in order of first appearance; sizes are positive.
-  public init(name: String, ids: [Int32], bytes: [Int64]) {
+  package init(name: String, ids: [Int32], bytes: [Int64]) {
     precondition(ids.count == bytes.count, "one size for each request")
     self.name = name
     self.ids = ids
@@ -72,7 +72,7 @@ public struct RequestTrace: Sendable {
   /// Lets the first requests fill caches without being counted.
   ///
   /// - Precondition: the trace has times.
-  public mutating func warmUp(nanoseconds: Int64) {
+  package mutating func warmUp(nanoseconds: Int64) {
     precondition(times.count == count, "a warm-up needs the times of requests")
     warmUpCount = times.firstIndex { $0 >= nanoseconds / 1000 } ?? count
     unsampledCount = count - warmUpCount
@@ -81,12 +81,12 @@ public struct RequestTrace: Sendable {
   }
 
   /// Replaces the times by equal distances: so many requests a second.
-  public mutating func setRate(perSecond rate: Double) {
+  package mutating func setRate(perSecond rate: Double) {
     times = (0..<count).map { Int64(Double($0) / rate * 1_000_000) }
   }
 
   /// What the cache that wrote the log counted, if each miss fetched a whole object; nil where the log does not say.
-  public func measuredCounts(ignoringSizes: Bool) -> ReplayCounts? {
+  func measuredCounts(ignoringSizes: Bool) -> ReplayCounts? {
     if answers.count != count || !answers.contains(.hit) { return nil }
     var counts = ReplayCounts()
     for index in warmUpCount..<count where answers[index] != .unknown {
@@ -102,7 +102,7 @@ public struct RequestTrace: Sendable {
   }
 
   /// Requests and first size of each object.
-  public func census(ignoringSizes: Bool) -> ObjectCensus {
+  func census(ignoringSizes: Bool) -> ObjectCensus {
     var requests = [Int32](repeating: 0, count: objectCount)
     var sizes = [Int64](repeating: 1, count: objectCount)
     for (id, size) in zip(ids, bytes) {
@@ -115,7 +115,7 @@ public struct RequestTrace: Sendable {
   /// Fills `nextRequests`, which clairvoyant policies need.
   ///
   /// - Complexity: O(requests).
-  public mutating func linkRequests() {
+  package mutating func linkRequests() {
     if nextRequests.count == ids.count { return }
     var upcoming = [Int32](repeating: .max, count: objectCount)
     var nexts = [Int32](repeating: .max, count: ids.count)
@@ -128,7 +128,7 @@ public struct RequestTrace: Sendable {
   }
 
   /// Whether an object is ever requested with different sizes.
-  public var changesSizes: Bool {
+  var changesSizes: Bool {
     var sizes = [Int64](repeating: 0, count: objectCount)
     for (id, size) in zip(ids, bytes) {
       if sizes[Int(id)] == 0 {
@@ -141,5 +141,5 @@ public struct RequestTrace: Sendable {
   }
 
   /// The largest size of any request, in bytes; 0 for an empty trace.
-  public var largestBytes: Int64 { bytes.max() ?? 0 }
+  var largestBytes: Int64 { bytes.max() ?? 0 }
 }

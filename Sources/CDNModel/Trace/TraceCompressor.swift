@@ -2,7 +2,7 @@ internal import CZlib
 internal import CZstd
 
 /// How the bytes of a trace file are packed.
-public enum TraceCompression: String, Sendable, CaseIterable {
+package enum TraceCompression: String, Sendable, CaseIterable {
   /// Not at all.
   case plain
   /// gzip.
@@ -11,13 +11,13 @@ public enum TraceCompression: String, Sendable, CaseIterable {
   case zstd = "zst"
 
   /// By the ending of a file name: `.gz`, `.zst`, else plain.
-  public init(fileName: String) {
+  package init(fileName: String) {
     self = fileName.hasSuffix(".gz") ? .gzip : fileName.hasSuffix(".zst") ? .zstd : .plain
   }
 }
 
 /// Packs the bytes of a trace file as they come; equal bytes always give equal files.
-public final class TraceCompressor {
+final class TraceCompressor {
   private let compression: TraceCompression
   private var deflater = z_stream()
   private var packer: OpaquePointer?
@@ -26,7 +26,7 @@ public final class TraceCompressor {
   /// A compressor at its default level.
   ///
   /// - Throws: `PolicyFailure` if there is no memory for it.
-  public init(_ compression: TraceCompression) throws(PolicyFailure) {
+  init(_ compression: TraceCompression) throws(PolicyFailure) {
     self.compression = compression
     switch compression {
     case .plain: break
@@ -43,10 +43,10 @@ public final class TraceCompressor {
   }
 
   /// Takes more bytes; returns what is ready for the file.
-  public func add(_ bytes: [UInt8]) -> [UInt8] { pack(bytes, last: false) }
+  func add(_ bytes: [UInt8]) -> [UInt8] { pack(bytes, last: false) }
 
   /// Ends the data; returns the rest of the file.
-  public func finish() -> [UInt8] { pack([], last: true) }
+  func finish() -> [UInt8] { pack([], last: true) }
 
   private func pack(_ bytes: [UInt8], last: Bool) -> [UInt8] {
     switch compression {

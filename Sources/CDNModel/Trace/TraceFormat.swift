@@ -14,13 +14,13 @@ public enum TraceFormat: String, Sendable, CaseIterable {
 
 /// Which columns of a text trace hold what, 1-based; without a size column every object has size 1, without a time
 /// column the order of lines is the order of time.
-public struct TraceColumns: Sendable, Equatable {
+package struct TraceColumns: Sendable, Equatable {
   /// Column of the request time in seconds, nil if there is none.
-  public var time: Int?
+  var time: Int?
   /// Column of the object's number.
-  public var id: Int
+  var id: Int
   /// Column of the size in bytes, nil if there is none.
-  public var size: Int?
+  var size: Int?
 
   /// Units of the time column in a second; nil where the header or the size of the numbers tells.
   package var timeUnitsPerSecond: Double?
@@ -36,7 +36,7 @@ public struct TraceColumns: Sendable, Equatable {
   }
 
   /// Columns by position.
-  public init(time: Int? = 1, id: Int = 2, size: Int? = 3) {
+  init(time: Int? = 1, id: Int = 2, size: Int? = 3) {
     self.time = time
     self.id = id
     self.size = size
@@ -46,7 +46,7 @@ public struct TraceColumns: Sendable, Equatable {
   /// state the unit of the time.
   ///
   /// - Throws: `PolicyFailure` that says what is wrong.
-  public init(_ text: String) throws(PolicyFailure) {
+  package init(_ text: String) throws(PolicyFailure) {
     var found: [String: Int] = [:]
     var unit: Double?
     for part in text.split(separator: ",", omittingEmptySubsequences: false) {

@@ -1,21 +1,21 @@
 /// Writes generated workloads as trace files.
-public struct TraceWriter: Sendable {
+package struct TraceWriter: Sendable {
   /// The header line of CSV traces.
-  public static let header = "time,obj_id,obj_size\n"
+  static let header = "time,obj_id,obj_size\n"
 
   private static let chunkBytes = 1 << 18
 
   /// What to write.
-  public var parameters: WorkloadParameters
+  var parameters: WorkloadParameters
   /// `csv` or `oracleGeneral`.
-  public var format: TraceFormat
+  var format: TraceFormat
   /// How the file is packed.
-  public var compression: TraceCompression
+  var compression: TraceCompression
 
   /// A writer of a workload.
   ///
   /// - Precondition: `format` is `csv` or `oracleGeneral`.
-  public init(_ parameters: WorkloadParameters, format: TraceFormat, compression: TraceCompression = .plain) {
+  package init(_ parameters: WorkloadParameters, format: TraceFormat, compression: TraceCompression = .plain) {
     precondition(format == .csv || format == .oracleGeneral, "traces are written as CSV or oracleGeneral")
     self.parameters = parameters
     self.format = format
@@ -23,7 +23,7 @@ public struct TraceWriter: Sendable {
   }
 
   /// The format that a file name asks for, whatever packs it; nil if it says nothing.
-  public static func format(fileName: String) -> TraceFormat? {
+  package static func format(fileName: String) -> TraceFormat? {
     var name = fileName[...]
     for ending in [".gz", ".zst"] where name.hasSuffix(ending) { name = name.dropLast(ending.count) }
     if name.hasSuffix(".csv") { return .csv }
@@ -36,7 +36,7 @@ public struct TraceWriter: Sendable {
   /// first time for its object numbers only: 8 bytes a request.
   ///
   /// - Throws: `PolicyFailure` if the parameters are wrong or a value does not fit the format; what `take` throws.
-  public func write(_ take: ([UInt8]) throws -> Void) throws { try write(take) { _ in } }
+  func write(_ take: ([UInt8]) throws -> Void) throws { try write(take) { _ in } }
 
   /// - Parameter progress: receives the share of the work that is done.
   package func write(_ take: ([UInt8]) throws -> Void, progress: (Double) -> Void) throws {

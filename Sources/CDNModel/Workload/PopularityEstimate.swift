@@ -6,25 +6,25 @@ internal import TextFormats
 /// Counts of one evening mislead: chance makes some titles look popular, and those that nobody watched are missing. So
 /// the counts are taken for Poisson draws around a Zipf-Mandelbrot law over an unknown number of titles, the law that
 /// makes them likeliest is found, and every title gets the rate that one with its count has on average.
-public struct PopularityEstimate: Sendable {
+package struct PopularityEstimate: Sendable {
   /// Titles that the catalog has, those that were never watched included.
-  public let titleCount: Int
+  let titleCount: Int
   /// The numbers of titles that explain the counts nearly as well: 95 % confidence, by the ratio of likelihoods.
-  public let titleCounts: ClosedRange<Int>
+  let titleCounts: ClosedRange<Int>
   /// Exponent of the law.
-  public let exponent: Double
+  package let exponent: Double
   /// The same for the exponent.
-  public let exponents: ClosedRange<Double>
+  package let exponents: ClosedRange<Double>
   /// Shift of the ranks.
-  public let shift: Double
+  package let shift: Double
   /// Expected views by title of the counts, as many again.
-  public let expectedViews: [Double]
+  package let expectedViews: [Double]
   /// Expected views of each title that was not seen.
-  public let unseenViews: Double
+  package let unseenViews: Double
   /// Titles that were not seen.
-  public var unseenCount: Int { titleCount - expectedViews.count }
+  package var unseenCount: Int { titleCount - expectedViews.count }
   /// The same for the numbers of `titleCounts`.
-  public var unseenCounts: ClosedRange<Int> {
+  package var unseenCounts: ClosedRange<Int> {
     (titleCounts.lowerBound - expectedViews.count)...(titleCounts.upperBound - expectedViews.count)
   }
 
@@ -32,7 +32,7 @@ public struct PopularityEstimate: Sendable {
   ///
   /// - Precondition: there is a count, and all are positive.
   /// - Complexity: some hundred sums over the catalog for each different count.
-  public init(views: [Int]) {
+  package init(views: [Int]) {
     precondition(!views.isEmpty && views.allSatisfy { $0 > 0 }, "only titles that were watched have a count")
     let total = Double(views.reduce(0, +))
     var frequencies: [Int: Int] = [:]

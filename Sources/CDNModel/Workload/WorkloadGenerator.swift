@@ -56,13 +56,13 @@ public struct WorkloadParameters: Sendable, Equatable {
 }
 
 /// One generated request.
-public struct GeneratedRequest: Sendable, Equatable {
+struct GeneratedRequest: Sendable, Equatable {
   /// Time in seconds since the start.
-  public var second: Int64
+  var second: Int64
   /// The object; its packed value is the object id of trace files.
-  public var key: SegmentKey
+  var key: SegmentKey
   /// Size in bytes.
-  public var bytes: Int64
+  var bytes: Int64
 }
 
 /// Makes the requests of a workload in order of time.
@@ -108,7 +108,7 @@ public struct WorkloadGenerator: Sendable {
   }
 
   /// The next request, nil when all have been made.
-  public mutating func next() -> GeneratedRequest? {
+  mutating func next() -> GeneratedRequest? {
     if made == parameters.requests { return nil }
     made += 1
     while sessions.first.map({ Double($0.due) >= nextArrival }) ?? true { startSession() }

@@ -1,7 +1,7 @@
 // Messages of the cluster bus and their real sizes.
 
 /// What a bus message is for.
-public enum BusMessageKind: UInt8, BitwiseCopyable, CaseIterable, Sendable {
+package enum BusMessageKind: UInt8, BitwiseCopyable, CaseIterable, Sendable {
   /// Are you there? Carries gossip.
   case ping
   /// The answer; also told to all after a promotion.
@@ -20,7 +20,7 @@ public enum BusMessageKind: UInt8, BitwiseCopyable, CaseIterable, Sendable {
   case handoverStart
 
   /// The name that tables use.
-  public var label: String {
+  package var label: String {
     switch self {
     case .ping: "ping"
     case .pong: "pong"
@@ -140,20 +140,20 @@ struct MessageSlab: ~Copyable {
 }
 
 /// Messages and bytes of each kind.
-public struct BusTraffic: Sendable {
+package struct BusTraffic: Sendable {
   /// Messages by kind.
-  public private(set) var messages = [Int64](repeating: 0, count: BusMessageKind.allCases.count)
+  private(set) var messages = [Int64](repeating: 0, count: BusMessageKind.allCases.count)
   /// Bytes by kind.
-  public private(set) var bytes = [Int64](repeating: 0, count: BusMessageKind.allCases.count)
+  private(set) var bytes = [Int64](repeating: 0, count: BusMessageKind.allCases.count)
 
   /// Messages of a kind.
-  public func messages(_ kind: BusMessageKind) -> Int64 { messages[Int(kind.rawValue)] }
+  package func messages(_ kind: BusMessageKind) -> Int64 { messages[Int(kind.rawValue)] }
   /// Bytes of a kind.
-  public func bytes(_ kind: BusMessageKind) -> Int64 { bytes[Int(kind.rawValue)] }
+  func bytes(_ kind: BusMessageKind) -> Int64 { bytes[Int(kind.rawValue)] }
   /// Messages of all kinds.
-  public var totalMessages: Int64 { messages.reduce(0, +) }
+  var totalMessages: Int64 { messages.reduce(0, +) }
   /// Bytes of all kinds.
-  public var totalBytes: Int64 { bytes.reduce(0, +) }
+  var totalBytes: Int64 { bytes.reduce(0, +) }
 
   mutating func count(_ kind: BusMessageKind, _ size: Int) {
     messages[Int(kind.rawValue)] += 1

@@ -1,11 +1,11 @@
 // Faults: processes that die, freeze and come back; networks that split, slow down and heal.
 
-public import SimEngine
+import SimEngine
 import TextFormats
 
 extension Cluster {
   /// The process dies: its connections are closed at once, what it had sent still arrives.
-  public mutating func kill(_ node: Int) {
+  mutating func kill(_ node: Int) {
     guard nodes[node].process != .dead else { return }
     nodes[node].process = .dead
     nodes[node].replication.saved = lastSavedWrite(of: node)
@@ -29,7 +29,7 @@ extension Cluster {
   }
 
   /// The process stops without a word: connections stay open, messages wait for it.
-  public mutating func freeze(_ node: Int) {
+  mutating func freeze(_ node: Int) {
     guard nodes[node].process != .dead, !nodes[node].isStopped else { return }
     nodes[node].isStopped = true
     nodes[node].process = .frozen
@@ -37,7 +37,7 @@ extension Cluster {
   }
 
   /// The process goes on and reads all that came meanwhile, if nothing else keeps it.
-  public mutating func thaw(_ node: Int) {
+  mutating func thaw(_ node: Int) {
     guard nodes[node].isStopped else { return }
     nodes[node].isStopped = false
     note(.thawed, node)
@@ -76,7 +76,7 @@ extension Cluster {
   }
 
   /// A dead process is started again with its configuration on disk, and with its keys if they are kept.
-  public mutating func restart(_ node: Int) {
+  mutating func restart(_ node: Int) {
     guard nodes[node].process == .dead, !nodes[node].hasLeft else { return }
     nodes[node].process = .running
     nodes[node].incarnation &+= 1
@@ -110,7 +110,7 @@ extension Cluster {
   }
 
   /// Cuts the network between nodes of different sides; nodes that are on no side keep all their connections.
-  public mutating func partition(_ sides: [[Int]], reason: String = "") {
+  mutating func partition(_ sides: [[Int]], reason: String = "") {
     var side = [Int](repeating: -1, count: nodeCount)
     for (index, members) in sides.enumerated() { for node in members { side[node] = index } }
     for from in 0..<nodeCount {
@@ -120,13 +120,13 @@ extension Cluster {
   }
 
   /// Cuts one direction: what `from` sends does not reach `to`.
-  public mutating func cut(_ from: Int, _ to: Int) {
+  mutating func cut(_ from: Int, _ to: Int) {
     if network.cuts.isEmpty { network.cuts = [Bool](repeating: false, count: capacity * capacity) }
     network.cuts[from * capacity + to] = true
   }
 
   /// Heals all cuts: connections that were not given up go on with what TCP kept, others are opened again.
-  public mutating func heal() {
+  mutating func heal() {
     guard !network.cuts.isEmpty else { return }
     network.cuts = []
     note(.healed, 0)
@@ -166,7 +166,7 @@ extension Cluster {
   }
 
   /// Everything to and from a node takes longer by `delay`, one way; zero ends it.
-  public mutating func slowDown(_ node: Int, by delay: SimDuration) {
+  mutating func slowDown(_ node: Int, by delay: SimDuration) {
     if network.extraDelays.isEmpty { network.extraDelays = [Int64](repeating: 0, count: capacity) }
     network.extraDelays[node] = delay.nanoseconds
   }
@@ -176,5 +176,5 @@ extension Cluster {
 
   /// Whether a node's process runs.
   @inline(__always)
-  public func isRunning(_ node: Int) -> Bool { nodes[node].process == .running }
+  func isRunning(_ node: Int) -> Bool { nodes[node].process == .running }
 }

@@ -3,7 +3,7 @@
 import SimEngine
 
 /// How a manual failover goes about it.
-public enum HandoverMode: String, CaseIterable, Sendable {
+package enum HandoverMode: String, CaseIterable, Sendable {
   /// The master pauses writes until the replica has everything; then the masters vote.
   case handshake = "default"
   /// The masters vote, the old master is not asked.
@@ -18,7 +18,7 @@ extension Cluster {
 
   /// `CLUSTER FAILOVER [FORCE | TAKEOVER]` on a replica.
   /// - Throws: `CommandError` with the reply of a node that refuses.
-  public mutating func failOver(_ node: Int, mode: HandoverMode = .handshake) throws(CommandError) {
+  mutating func failOver(_ node: Int, mode: HandoverMode = .handshake) throws(CommandError) {
     try checkRunning(node)
     let master = Int(belief(node, node).pointee.master)
     guard master >= 0 else { throw CommandError("You should send CLUSTER FAILOVER to a replica") }

@@ -5,7 +5,7 @@ extension Cluster {
   ///
   /// No two running masters serve one slot in the same epoch; every node's counts agree with its table of slots; no
   /// more writes are lost than were acknowledged. O(nodes^2) where no two masters share an epoch.
-  public func brokenInvariant() -> String? {
+  func brokenInvariant() -> String? {
     if writes.lost > writes.acknowledged {
       return "\(writes.lost) writes are lost, but only \(writes.acknowledged) were acknowledged"
     }
@@ -27,7 +27,7 @@ extension Cluster {
   /// Recounts every node's table of slots; `nil` if all counts are right.
   ///
   /// O(nodes x slots): for tests.
-  public func brokenCount() -> String? {
+  func brokenCount() -> String? {
     for node in 0..<nodeCount {
       var counts = [Int32](repeating: 0, count: nodeCount)
       var unassigned = 0

@@ -7,14 +7,14 @@ extension Cluster {
   private static let forgottenForMs: Int64 = 60_000
 
   /// Room for nodes that have not joined yet.
-  public var spareNodes: Int { capacity - nodeCount }
+  var spareNodes: Int { capacity - nodeCount }
 
   /// Starts an empty master and lets it meet a member; gossip tells the others.
   ///
   /// - Returns: its number.
   /// - Throws: `CommandError` if the member does not run, or `ClusterSettings.spareNodes` are used up.
   @discardableResult
-  public mutating func addNode(meeting member: Int) throws(CommandError) -> Int {
+  mutating func addNode(meeting member: Int) throws(CommandError) -> Int {
     try checkRunning(member)
     guard spareNodes > 0 else { throw CommandError("the cluster is at its limit of \(capacity) nodes") }
     let node = nodeCount
@@ -35,7 +35,7 @@ extension Cluster {
   }
 
   /// Whether every node that runs has a link to every other one: redis-cli waits for that before it goes on.
-  public var hasJoined: Bool {
+  var hasJoined: Bool {
     for node in 0..<nodeCount where nodes[node].process == .running {
       for peer in 0..<nodeCount where peer != node && nodes[peer].process == .running {
         guard !hasForgotten(peer, node) else { continue }
@@ -48,7 +48,7 @@ extension Cluster {
 
   /// `CLUSTER REPLICATE`: an empty node becomes a replica.
   /// - Throws: `CommandError` with the reply of a node that refuses.
-  public mutating func replicate(_ node: Int, of master: Int) throws(CommandError) {
+  mutating func replicate(_ node: Int, of master: Int) throws(CommandError) {
     try checkRunning(node)
     guard master != node else { throw CommandError("Can't replicate myself") }
     guard master >= 0, master < nodeCount, clock(node, master).pointee.flags.contains(.known) else {
@@ -63,7 +63,7 @@ extension Cluster {
 
   /// `CLUSTER FORGET`: a node takes another out of its table, and does not believe gossip about it for a minute.
   /// - Throws: `CommandError` with the reply of a node that refuses.
-  public mutating func forget(_ peer: Int, at node: Int) throws(CommandError) {
+  mutating func forget(_ peer: Int, at node: Int) throws(CommandError) {
     try checkRunning(node)
     guard peer >= 0, peer < nodeCount, peer == node || clock(node, peer).pointee.flags.contains(.known) else {
       throw CommandError("Unknown node \(peer)")
@@ -96,7 +96,7 @@ extension Cluster {
   ///
   /// Its replicas, if it has any, follow somebody else.
   /// - Throws: `CommandError` if it still serves slots.
-  public mutating func removeNode(_ node: Int) throws(CommandError) {
+  mutating func removeNode(_ node: Int) throws(CommandError) {
     try checkRunning(node)
     guard servedSlots(node) == 0 || !isMaster(node) else {
       throw CommandError("Node \(node) is not empty! Reshard data away and try again.")

@@ -1,6 +1,6 @@
 // The asynchronous stream from masters to replicas, and what becomes of acknowledged writes.
 
-public import SimEngine
+package import SimEngine
 
 /// The writes of one master in one reign.
 ///
@@ -55,14 +55,14 @@ struct ReplicationState {
 }
 
 /// Acknowledged writes, and those among them that no master has any more.
-public struct WriteCounts: RunningTotals, Equatable {
+package struct WriteCounts: RunningTotals, Equatable {
   /// Where its counters lie.
-  public static let counters = CounterLayout(WriteCounts())
+  package static let counters = CounterLayout(WriteCounts())
 
   /// Writes that a client was told to be done.
-  public internal(set) var acknowledged: Int64 = 0
+  package internal(set) var acknowledged: Int64 = 0
   /// Acknowledged writes that were lost.
-  public internal(set) var lost: Int64 = 0
+  package internal(set) var lost: Int64 = 0
 }
 
 extension Cluster {

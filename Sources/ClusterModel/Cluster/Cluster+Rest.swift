@@ -1,6 +1,6 @@
 // The steady state, skipped over: what large clusters do while nothing happens to them.
 
-public import SimEngine
+package import SimEngine
 
 extension Cluster {
   /// Whether nothing is going on: every node that runs sees all others as they are, and agrees with them.
@@ -8,7 +8,7 @@ extension Cluster {
   /// Dead nodes are no hindrance once all the others have taken them for failed for two node timeouts.
   ///
   /// O(nodes^2).
-  public var isAtRest: Bool {
+  var isAtRest: Bool {
     guard network.cuts.isEmpty, network.held.isEmpty, slotOnTheMove == nil else { return false }
     for node in 0..<nodeCount where nodes[node].process != .dead {
       let state = nodes + node
@@ -44,7 +44,7 @@ extension Cluster {
   /// whole seconds. The clocks' joint distribution stays what it was, so what follows a leap is distributed as after
   /// waiting. Leave out the leap within a timeout of a fault: `advance(through:)` is the exact mode. A leap costs
   /// O(nodes^2 + pending messages) however long it is.
-  public mutating func rest(until time: SimTime) {
+  package mutating func rest(until time: SimTime) {
     _ = leapOverRest(until: time)
     advance(through: time)
   }

@@ -1,6 +1,6 @@
 // A cluster of nodes that talk over a bus: storage, clock, and the loop over its events.
 
-public import SimEngine
+package import SimEngine
 
 /// A Redis-like cluster, node by node and message by message.
 ///
@@ -24,16 +24,16 @@ public import SimEngine
 ///     +Export       the hand-over of an atomic migration
 ///
 /// Memory: 120 bytes a pair of nodes, 33 KB a node. Times given to the cluster must not go back.
-public struct Cluster: ~Copyable {
+package struct Cluster: ~Copyable {
   /// What it was built from.
-  public var settings: ClusterSettings { boxedSettings.value }
+  var settings: ClusterSettings { boxedSettings.value }
   private let boxedSettings: Boxed<ClusterSettings>
   var rules: ProtocolRules { boxedSettings.value.rules }
   var timing: ClusterTiming { boxedSettings.value.timing }
   let timeoutMs: Int64
 
   /// Nodes, and the room for them.
-  public internal(set) var nodeCount: Int
+  package internal(set) var nodeCount: Int
   var capacity: Int
   var nodes: UnsafeMutablePointer<ClusterNode>
   var clocks: UnsafeMutablePointer<PeerClock>
@@ -65,26 +65,26 @@ public struct Cluster: ~Copyable {
   var falseFailovers: Int64 = 0
 
   /// What happened, in order; see `recordsEvents`.
-  public internal(set) var events: [ClusterEventRecord] = []
+  var events: [ClusterEventRecord] = []
   /// Further events, which `clearEvents` leaves.
   var notes: [ClusterNote] = []
   /// Whether happenings are kept in `events`.
-  public var recordsEvents = true
+  package var recordsEvents = true
   /// Messages sent and received.
-  public internal(set) var sent = BusTraffic()
+  package internal(set) var sent = BusTraffic()
   /// Messages received.
-  public internal(set) var received = BusTraffic()
+  var received = BusTraffic()
   /// Writes acknowledged and lost.
-  public internal(set) var writes = WriteCounts()
+  var writes = WriteCounts()
   /// Events handled so far.
-  public internal(set) var handledEvents: Int64 = 0
+  var handledEvents: Int64 = 0
   /// Bits that prove two runs equal.
-  public internal(set) var digest = RunDigest()
+  var digest = RunDigest()
 
   /// A cluster in its steady state: everybody knows everybody, links are up, pings are spread out.
   ///
   /// - Throws: `PlanRefusal` with the reason if the settings make no cluster.
-  public init(_ settings: ClusterSettings) throws(PlanRefusal) {
+  package init(_ settings: ClusterSettings) throws(PlanRefusal) {
     try settings.check()
     let ranges = try SlotAllocation.ranges(masters: settings.masters)
     queue = EventQueue()
@@ -129,10 +129,10 @@ public struct Cluster: ~Copyable {
   // MARK: Time
 
   /// The time of the last event, or what the cluster was advanced to.
-  public private(set) var now = SimTime.zero
+  package private(set) var now = SimTime.zero
 
   /// Random draws so far.
-  public var draws: UInt64 { random.draws &+ delays.draws }
+  var draws: UInt64 { random.draws &+ delays.draws }
 
   /// The nodes' clocks in milliseconds: they agree, as on machines with NTP.
   var nowMs: Int64 { Self.clockOrigin + now.nanoseconds / 1_000_000 }
@@ -140,7 +140,7 @@ public struct Cluster: ~Copyable {
   static let clockOrigin: Int64 = 1_000_000_000
 
   /// Lets time pass up to and including `time`.
-  public mutating func advance(through time: SimTime) {
+  package mutating func advance(through time: SimTime) {
     while let event = queue.popNext(through: time) { handle(event) }
     if time > now { now = time }
   }
@@ -156,7 +156,7 @@ public struct Cluster: ~Copyable {
   }
 
   /// Handles the next event if there is one up to `time`; tells whether there was.
-  public mutating func step(through time: SimTime) -> Bool {
+  mutating func step(through time: SimTime) -> Bool {
     guard let event = queue.popNext(through: time) else {
       if time > now { now = time }
       return false

@@ -1,11 +1,11 @@
 // What happened in a cluster: the rows of cluster_events.csv.
 
-public import SimEngine
+package import SimEngine
 
 /// One happening, as the log of the node it happened on would tell it.
-public struct ClusterEventRecord: Sendable, Equatable {
+package struct ClusterEventRecord: Sendable, Equatable {
   /// What kinds of happenings there are.
-  public enum Kind: String, Sendable, CaseIterable {
+  package enum Kind: String, Sendable, CaseIterable {
     /// A node suspects another: PFAIL.
     case suspected
     /// A node declares another as failed: enough masters told it so.
@@ -73,17 +73,17 @@ public struct ClusterEventRecord: Sendable, Equatable {
   }
 
   /// When.
-  public var time: SimTime
+  package var time: SimTime
   /// On which node.
-  public var node: Int
+  package var node: Int
   /// What.
-  public var kind: Kind
+  package var kind: Kind
   /// About which node, if any.
-  public var subject: Int?
+  package var subject: Int?
   /// A number that goes with it; see `Kind`.
-  public var value: Int64
+  package var value: Int64
   /// Why, where that is not plain.
-  public var reason: String
+  package var reason: String
 }
 
 extension ClusterEventRecord.Kind {
@@ -112,5 +112,5 @@ extension Cluster {
   }
 
   /// Forgets what happened so far; counters stay.
-  public mutating func clearEvents() { events.removeAll(keepingCapacity: true) }
+  mutating func clearEvents() { events.removeAll(keepingCapacity: true) }
 }

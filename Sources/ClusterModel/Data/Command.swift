@@ -1,7 +1,7 @@
 // Commands as a client writes them.
 
 /// A command that the model understands.
-public enum Command: Sendable, Equatable {
+package enum Command: Sendable, Equatable {
   /// PING.
   case ping
   /// GET key.
@@ -40,11 +40,11 @@ public enum Command: Sendable, Equatable {
   case discard
 
   /// A key and its value.
-  public struct KeyValue: Sendable, Equatable {
+  package struct KeyValue: Sendable, Equatable {
     /// The key.
-    public var key: String
+    var key: String
     /// Its value.
-    public var value: String
+    var value: String
     /// The words after the value of a SET.
     var options: [String] = []
   }
@@ -57,11 +57,11 @@ public enum Command: Sendable, Equatable {
 
   /// Reads a command; words are separated by spaces and may be quoted.
   /// - Throws: `CommandError` for an unknown word or a wrong number of arguments.
-  public init(_ text: String) throws(CommandError) { try self.init(words: Self.words(of: text)) }
+  init(_ text: String) throws(CommandError) { try self.init(words: Self.words(of: text)) }
 
   /// Reads a command that is split into words.
   /// - Throws: `CommandError` for an unknown word or a wrong number of arguments.
-  public init(words: [String]) throws(CommandError) {
+  init(words: [String]) throws(CommandError) {
     guard let name = words.first?.uppercased() else { throw CommandError("there is no command") }
     let arguments = Array(words.dropFirst())
     func require(_ isRight: Bool) throws(CommandError) {
@@ -146,7 +146,7 @@ public enum Command: Sendable, Equatable {
   }
 
   /// The keys it names, in order.
-  public var keys: [String] {
+  var keys: [String] {
     switch self {
     case .ping, .asking, .readOnly, .readWrite, .multi, .execute, .discard: []
     case .get(let key), .set(let key, _), .increment(let key, _), .append(let key, _), .length(let key),
@@ -159,7 +159,7 @@ public enum Command: Sendable, Equatable {
   }
 
   /// Whether it is flagged as changing data: a script is not, whatever it does.
-  public var isWrite: Bool {
+  var isWrite: Bool {
     switch self {
     case .set, .setMany, .delete, .increment, .append: true
     case .ping, .get, .getMany, .exists, .length, .type, .evaluate, .asking, .readOnly, .readWrite, .multi, .execute,
@@ -170,9 +170,9 @@ public enum Command: Sendable, Equatable {
 }
 
 /// A Lua script of one `return`: a number, or one `redis.call` on its keys and arguments.
-public struct KeyedScript: Sendable, Equatable {
+package struct KeyedScript: Sendable, Equatable {
   /// The keys that it was given.
-  public var keys: [String]
+  var keys: [String]
   /// The command that it calls, in words; empty if it returns `number`.
   var call: [String] = []
   var number = 0

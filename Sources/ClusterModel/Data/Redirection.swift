@@ -1,7 +1,7 @@
 // Whether a node serves a command, or where it sends the client.
 
 /// A node's decision about a command with keys.
-public enum Redirection: Sendable, Equatable {
+enum Redirection: Sendable, Equatable {
   /// It serves the command itself.
   case serve
   /// The slot is served by another node from now on.
@@ -21,24 +21,24 @@ public enum Redirection: Sendable, Equatable {
 }
 
 /// The keys of a command as one node meets them.
-public struct KeyedRequest: Sendable {
+struct KeyedRequest: Sendable {
   /// The slot of every key, in order.
-  public var slots: [Int]
+  var slots: [Int]
   /// How many of the keys the node has.
-  public var presentKeys: Int
+  var presentKeys: Int
   /// Whether the command writes.
-  public var isWrite: Bool
+  var isWrite: Bool
   /// Whether ASKING came just before.
-  public var isAsking = false
+  var isAsking = false
   /// Whether READONLY is in force on the connection.
-  public var isReadOnly = false
+  var isReadOnly = false
   /// Whether it names more than one key: naming one key twice does not count.
-  public var hasDistinctKeys: Bool
+  var hasDistinctKeys: Bool
   /// Whether it is a whole transaction: whether that writes matters to replicas only.
-  public var isTransaction = false
+  var isTransaction = false
 
   /// A command with keys.
-  public init(slots: [Int], presentKeys: Int, isWrite: Bool, isAsking: Bool = false, isReadOnly: Bool = false) {
+  init(slots: [Int], presentKeys: Int, isWrite: Bool, isAsking: Bool = false, isReadOnly: Bool = false) {
     self.slots = slots
     self.presentKeys = presentKeys
     self.isWrite = isWrite
@@ -52,7 +52,7 @@ extension Cluster {
   /// What a node does with a command, in the order of decisions of Redis 7.0.
   ///
   /// O(keys).
-  public func redirection(of request: KeyedRequest, at node: Int) -> Redirection {
+  func redirection(of request: KeyedRequest, at node: Int) -> Redirection {
     guard let slot = request.slots.first else { return .serve }
     guard let owner = owner(of: slot, for: node) else { return .slotNotServed }
     if request.slots.contains(where: { $0 != slot }) { return .crossSlot }

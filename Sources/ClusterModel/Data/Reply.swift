@@ -1,7 +1,7 @@
 // Replies as a script shows them, and what a connection remembers from command to command.
 
 /// A reply.
-public enum Reply: Sendable, Equatable, CustomStringConvertible {
+enum Reply: Sendable, Equatable, CustomStringConvertible {
   /// A status, for example OK.
   case status(String)
   /// A value, or nothing.
@@ -18,7 +18,7 @@ public enum Reply: Sendable, Equatable, CustomStringConvertible {
   case silence
 
   /// As scripts show it: a value as it is, several as a JSON array, an error after a minus sign.
-  public var description: String {
+  var description: String {
     switch self {
     case .status(let text): text
     case .value(let value): value ?? "null"
@@ -39,7 +39,7 @@ public enum Reply: Sendable, Equatable, CustomStringConvertible {
   }
 
   /// The error that a redirection is told by; nodes appear as HOST and their number.
-  public init?(_ redirection: Redirection) {
+  init?(_ redirection: Redirection) {
     switch redirection {
     case .serve: return nil
     case .moved(let slot, let node): self = .error("MOVED \(slot) HOST\(node)")
@@ -54,25 +54,22 @@ public enum Reply: Sendable, Equatable, CustomStringConvertible {
 }
 
 /// What a node answers to a command that it refuses.
-public struct CommandError: Error, Equatable, Sendable, CustomStringConvertible {
+package struct CommandError: Error, Equatable, Sendable, CustomStringConvertible {
   /// The reason.
-  public let description: String
+  package let description: String
 
   /// A refusal.
-  public init(_ reason: String) { description = reason }
+  init(_ reason: String) { description = reason }
 }
 
 /// One client's connection to a node: what lasts from command to command.
-public struct ClientConnection: Sendable {
+struct ClientConnection: Sendable {
   /// READONLY is in force.
-  public var isReadOnly = false
+  var isReadOnly = false
   /// ASKING holds for the next command, or to the end of the transaction.
-  public var isAsking = false
+  var isAsking = false
   /// The commands since MULTI; `nil` outside a transaction.
-  public internal(set) var queued: [Command]?
+  var queued: [Command]?
   /// A command of the transaction was refused: it will not run.
   var isTransactionRefused = false
-
-  /// A fresh connection.
-  public init() {}
 }

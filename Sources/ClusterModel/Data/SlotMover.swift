@@ -1,30 +1,27 @@
 // Moving slots while clients read and write: the steps that redis-cli takes, one after the other.
 
-public import SimEngine
+package import SimEngine
 
 /// How long the steps of a migration take.
-public struct MigrationTiming: Sendable {
+package struct MigrationTiming: Sendable {
   /// One command and its answer: 549 empty slots a second were measured, with six commands a slot in a cluster of 3.
-  public var command = SimDuration.microseconds(303)
+  package var command = SimDuration.microseconds(303)
   /// Keys moved by one MIGRATE (`--cluster-pipeline`).
-  public var pipeline = 10
+  package var pipeline = 10
   /// One MIGRATE, beside the keys: the measured CPU time of both ends.
-  public var migrate = SimDuration.microseconds(500)
+  var migrate = SimDuration.microseconds(500)
   /// One key of 100 bytes.
-  public var key = SimDuration.microseconds(20)
+  var key = SimDuration.microseconds(20)
   /// Bytes a second that a MIGRATE moves beyond that; both ends are blocked meanwhile.
-  public var bytesPerSecond = 100e6
+  var bytesPerSecond = 100e6
   /// Bytes of one key and its value.
-  public var keyBytes = 100.0
+  package var keyBytes = 100.0
   /// How much longer a round trip between two nodes is than on the local network of the measurements.
   package var extraRoundTrip = SimDuration.zero
   /// The bandwidth between two nodes.
   package var linkBytesPerSecond = 1.25e9
   /// Whether a store migrates whole slots atomically, and not key by key.
   package var isAtomic = false
-
-  /// The measured times.
-  public init() {}
 
   /// How long one MIGRATE of some keys takes, and blocks both ends.
   package func duration(keys: Int) -> SimDuration {
@@ -52,13 +49,13 @@ struct SlotOnTheMove: Sendable {
 ///       cluster.advance(through: next)      // and clients meanwhile
 ///       try mover.step(&cluster)
 ///     }
-public struct SlotMover: Sendable, SlotMoving {
+struct SlotMover: Sendable, SlotMoving {
   /// When the next step is due; `nil` once all is done.
-  public private(set) var nextStep: SimTime?
+  private(set) var nextStep: SimTime?
   /// Slots moved so far.
-  public private(set) var movedSlots = 0
+  private(set) var movedSlots = 0
   /// Keys moved so far.
-  public private(set) var movedKeys = 0
+  private(set) var movedKeys = 0
 
   private let moves: [SlotMove]
   /// Keys of all slots together, which share them as evenly as whole numbers allow.
@@ -89,7 +86,7 @@ public struct SlotMover: Sendable, SlotMoving {
   private static let noticeable = SimDuration.milliseconds(20)
 
   /// A plan to be carried out from `start` on; the owners of the plan are nodes by their numbers.
-  public init(_ plan: SlotPlan, keysPerSlot: Int, timing: MigrationTiming = MigrationTiming(), start: SimTime) {
+  init(_ plan: SlotPlan, keysPerSlot: Int, timing: MigrationTiming = MigrationTiming(), start: SimTime) {
     self.init(plan, keys: Int64(keysPerSlot) * Int64(HashSlot.count), timing: timing, start: start)
   }
 
@@ -103,7 +100,7 @@ public struct SlotMover: Sendable, SlotMoving {
 
   /// Takes the next step; the cluster must stand at `nextStep`.
   /// - Throws: `CommandError` when a node refuses: the migration stops there, as redis-cli does.
-  public mutating func step(_ cluster: inout Cluster) throws(CommandError) {
+  mutating func step(_ cluster: inout Cluster) throws(CommandError) {
     guard nextStep != nil, movedSlots < moves.count else { return }
     let move = moves[movedSlots]
     for node in blocked { cluster.unblock(node) }

@@ -1,18 +1,18 @@
 // A file that says which master serves which slots: the input of the planners.
 
-public import TextFormats
+import TextFormats
 
 /// Masters and their slots: `{"nodes": [{"id": "a", "slots": [[0, 5460]]}, ...]}` in configuration order.
-public struct ClusterLayout: Sendable, Equatable {
+package struct ClusterLayout: Sendable, Equatable {
   /// The masters in the order of the file.
-  public var owners: [SlotOwner]
+  package var owners: [SlotOwner]
 
   /// A layout of some masters.
-  public init(owners: [SlotOwner]) { self.owners = owners }
+  init(owners: [SlotOwner]) { self.owners = owners }
 
   /// The layout of a new cluster, masters named 0, 1, ...
   /// - Throws: `PlanRefusal` below 3 masters.
-  public init(masters: Int) throws(PlanRefusal) {
+  package init(masters: Int) throws(PlanRefusal) {
     owners = try SlotAllocation.ranges(masters: masters).enumerated().map { index, range in
       SlotOwner(name: "\(index)", slots: SlotSet([range]))
     }
@@ -21,7 +21,7 @@ public struct ClusterLayout: Sendable, Equatable {
   /// Reads a layout; every slot must be served by exactly one master.
   /// - Throws: `InputError` with everything that is wrong: unknown keys, names given twice, ranges that overlap, run
   ///   backwards or leave 0 to 16383, slots that nobody serves.
-  public init(_ text: JSONText) throws(InputError) {
+  init(_ text: JSONText) throws(InputError) {
     var reader = LayoutReader()
     if case .array(let rows) = text.root.content, !rows.isEmpty {
       reader.read(rows: rows)
@@ -32,7 +32,7 @@ public struct ClusterLayout: Sendable, Equatable {
   }
 
   /// The position of a master by its name.
-  public func index(of name: String) -> Int? { owners.firstIndex { $0.name == name } }
+  package func index(of name: String) -> Int? { owners.firstIndex { $0.name == name } }
 }
 
 /// Walks a layout and collects what is wrong with it.

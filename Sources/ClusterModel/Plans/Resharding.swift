@@ -11,7 +11,7 @@ extension SlotPlan {
   /// - Parameter sources: Positions of the masters to take from; all but the destination if `nil`.
   /// - Throws: `PlanRefusal` for a destination among the sources, a source named twice, no source, no slots to move,
   ///   or more slots than the sources have.
-  public init(
+  package init(
     resharding owners: [SlotOwner], count: Int, to destination: Int, from sources: [Int]? = nil
   ) throws(PlanRefusal) {
     let sources = sources ?? owners.indices.filter { $0 != destination && !owners[$0].slots.isEmpty }
@@ -50,16 +50,16 @@ extension SlotPlan {
   }
 
   /// How a rebalance weighs the masters.
-  public struct BalanceRule: Sendable {
+  package struct BalanceRule: Sendable {
     /// The weight of each master; a weight of zero drains it.
-    public var weights: [Float]
+    package var weights: [Float]
     /// Whether masters without slots take part.
-    public var usesEmptyMasters = false
+    package var usesEmptyMasters = false
     /// Masters nearer than this to what they should have are content; nothing moves if all are.
-    public var thresholdPercent: Float = 2
+    package var thresholdPercent: Float = 2
 
     /// Equal weights.
-    public init(masters: Int) { weights = [Float](repeating: 1, count: masters) }
+    package init(masters: Int) { weights = [Float](repeating: 1, count: masters) }
   }
 
   /// Evens out the masters by their weights.
@@ -68,7 +68,7 @@ extension SlotPlan {
   /// granted to those that have too few or just enough, in order. Then the neediest and the richest are paired until
   /// nobody needs anything; each pair moves the lowest slots first.
   /// - Throws: `PlanRefusal` when the weights do not fit or all are zero.
-  public init(rebalancing owners: [SlotOwner], by rule: BalanceRule) throws(PlanRefusal) {
+  package init(rebalancing owners: [SlotOwner], by rule: BalanceRule) throws(PlanRefusal) {
     guard rule.weights.count == owners.count, rule.weights.allSatisfy({ $0 >= 0 && $0.isFinite }) else {
       throw PlanRefusal("every master needs a weight that is not negative")
     }

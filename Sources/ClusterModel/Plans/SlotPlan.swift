@@ -3,63 +3,46 @@
 import TextFormats
 
 /// A master and the slots that it serves, as plans see it.
-public struct SlotOwner: Sendable, Equatable {
+package struct SlotOwner: Sendable, Equatable {
   /// Its name.
-  public var name: String
+  package var name: String
   /// The slots that it serves.
-  public var slots: SlotSet
+  package var slots: SlotSet
 
   /// A master with its slots.
-  public init(name: String, slots: SlotSet = SlotSet()) {
+  init(name: String, slots: SlotSet = SlotSet()) {
     self.name = name
     self.slots = slots
   }
 }
 
 /// One slot that changes hands; owners are positions in the list that the plan was made for.
-public struct SlotMove: Sendable, Equatable {
+package struct SlotMove: Sendable, Equatable {
   /// The slot's number.
-  public var slot: Int
+  var slot: Int
   /// Who serves it now.
-  public var source: Int
+  package var source: Int
   /// Who will serve it.
-  public var destination: Int
-
-  /// A slot with where it comes from and goes to.
-  public init(slot: Int, source: Int, destination: Int) {
-    self.slot = slot
-    self.source = source
-    self.destination = destination
-  }
+  package var destination: Int
 }
 
 /// A run of neighbouring slots that make the same move.
-public struct SlotMoveRange: Sendable, Equatable {
+package struct SlotMoveRange: Sendable, Equatable {
   /// The slots' numbers.
-  public var slots: ClosedRange<Int>
+  package var slots: ClosedRange<Int>
   /// Who serves them now.
-  public var source: Int
+  package var source: Int
   /// Who will serve them.
-  public var destination: Int
-
-  /// A run of slots with where they come from and go to.
-  public init(slots: ClosedRange<Int>, source: Int, destination: Int) {
-    self.slots = slots
-    self.source = source
-    self.destination = destination
-  }
+  package var destination: Int
 }
 
 /// Slots that change hands, in the order in which they are to be moved.
-public struct SlotPlan: Sendable, Equatable {
+package struct SlotPlan: Sendable, Equatable {
   /// The moves in order.
-  public var moves: [SlotMove] = []
-
-  /// Nothing to move.
-  public init() {}
+  package var moves: [SlotMove] = []
 
   /// The moves as maximal ranges in the order of slots.
-  public var ranges: [SlotMoveRange] {
+  package var ranges: [SlotMoveRange] {
     var ranges: [SlotMoveRange] = []
     for move in moves.sortedOutOfLine(by: { $0.slot < $1.slot }) {
       if let last = ranges.last, last.slots.upperBound == move.slot - 1, last.source == move.source,
@@ -75,7 +58,7 @@ public struct SlotPlan: Sendable, Equatable {
   }
 
   /// Lets every move happen.
-  public func apply(to owners: inout [SlotOwner]) {
+  func apply(to owners: inout [SlotOwner]) {
     for move in moves {
       owners[move.source].slots.remove(move.slot)
       owners[move.destination].slots.insert(move.slot)
@@ -89,5 +72,5 @@ public struct PlanRefusal: Error, Equatable, Sendable, CustomStringConvertible {
   public let description: String
 
   /// A refusal.
-  public init(_ reason: String) { description = reason }
+  init(_ reason: String) { description = reason }
 }

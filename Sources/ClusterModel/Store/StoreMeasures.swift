@@ -1,40 +1,40 @@
 // What is measured of a store: availability, latencies, lost writes, and a log of what happened.
 
-public import SimEngine
+package import SimEngine
 
 /// Totals of a store since the start of the run.
-public struct StoreTotals: RunningTotals {
+package struct StoreTotals: RunningTotals {
   /// Where its counters lie.
-  public static let counters = CounterLayout(StoreTotals())
+  package static let counters = CounterLayout(StoreTotals())
 
   /// Simulated time that they cover.
-  public var elapsed = SimDuration.zero
+  package var elapsed = SimDuration.zero
   /// Commands that were answered, and those among them that write.
-  public var commands: Int64 = 0
+  package var commands: Int64 = 0
   /// See `commands`.
-  public var writeCommands: Int64 = 0
+  package var writeCommands: Int64 = 0
   /// Commands that clients gave up, and those among them that write.
-  public var failedCommands: Int64 = 0
+  package var failedCommands: Int64 = 0
   /// See `failedCommands`.
-  public var failedWrites: Int64 = 0
+  var failedWrites: Int64 = 0
   /// Writes that too few replicas confirmed in time: their clients were told that they failed.
-  public var unconfirmedWrites: Int64 = 0
+  package var unconfirmedWrites: Int64 = 0
   /// Redirections, refusals and silences that clients met.
-  public var clients = ClientCounts()
+  package var clients = ClientCounts()
   /// Acknowledged writes, and those that were lost.
-  public var writes = WriteCounts()
+  package var writes = WriteCounts()
   /// How long at least one client could not use at least one slot.
-  public var unavailable = SimDuration.zero
+  package var unavailable = SimDuration.zero
   /// The same, each moment weighed by the share of the slots that the average client could not use.
-  public var unavailableSlots = SimDuration.zero
+  package var unavailableSlots = SimDuration.zero
   /// Messages and bytes on the bus.
-  public var busMessages: Int64 = 0
+  var busMessages: Int64 = 0
   /// See `busMessages`.
-  public var busBytes: Int64 = 0
+  package var busBytes: Int64 = 0
   /// Failovers that were won.
-  public var elections: Int64 = 0
+  package var elections: Int64 = 0
   /// Slots that changed hands in reshards.
-  public var movedSlots: Int64 = 0
+  package var movedSlots: Int64 = 0
   /// Automatic failovers of masters that had only stalled or were slow.
   package var falseFailovers: Int64 = 0
 }
@@ -132,7 +132,7 @@ extension SessionStore {
   /// Totals since the start.
   ///
   /// The store must have been advanced to the present.
-  public mutating func totals() -> StoreTotals {
+  package mutating func totals() -> StoreTotals {
     var totals = measures.totals(at: now, sent: cluster.sent)
     totals.clients = clients.reduce(ClientCounts()) { $0 + $1.counts }
     totals.writes = cluster.writes
@@ -141,22 +141,22 @@ extension SessionStore {
   }
 
   /// What happened so far, moves of single slots left out.
-  public var events: [ClusterEventRecord] { measures.events }
+  package var events: [ClusterEventRecord] { measures.events }
 
   /// Latencies of served reads, in seconds.
-  public var readLatency: LogLinearHistogram { measures.readLatency }
+  package var readLatency: LogLinearHistogram { measures.readLatency }
 
   /// Latencies of served writes, in seconds.
-  public var writeLatency: LogLinearHistogram { measures.writeLatency }
+  package var writeLatency: LogLinearHistogram { measures.writeLatency }
 
   /// Starts the histograms of latencies anew: the warm-up is over.
-  public mutating func restartLatencies() {
+  package mutating func restartLatencies() {
     measures.readLatency = LogLinearHistogram()
     measures.writeLatency = LogLinearHistogram()
   }
 
   /// Slots that a running master serves, by node; 0 for all others.
-  public func slots(servedBy node: Int) -> Int {
+  package func slots(servedBy node: Int) -> Int {
     cluster.isRunning(node) && cluster.isMaster(node) ? cluster.servedSlots(node) : 0
   }
 
@@ -165,7 +165,7 @@ extension SessionStore {
   /// Nothing is promised while a process is down or slots move, or on a network so bad that live nodes time out.
   /// Otherwise twelve node timeouts are enough for suspicion, agreement,
   /// elections that are tried again, and half a minute for data to be loaded and replicas to move.
-  public mutating func unconvergedClaim() -> String? {
+  package mutating func unconvergedClaim() -> String? {
     let bound = SimDuration.seconds(30) + .milliseconds(12 * settings.cluster.nodeTimeoutMs)
     let timing = settings.cluster.timing
     let delay = timing.latency + timing.jitterMean + cluster.longestExtraDelay
@@ -177,7 +177,7 @@ extension SessionStore {
   }
 
   /// What does not hold, if anything: see `Cluster.brokenInvariant`; and every lost write is in the log.
-  public func brokenInvariant() -> String? {
+  package func brokenInvariant() -> String? {
     if cluster.writes.lost != measures.explainedLosses {
       return "\(cluster.writes.lost) acknowledged writes are lost, but events explain \(measures.explainedLosses)"
     }

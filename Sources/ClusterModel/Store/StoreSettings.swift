@@ -1,42 +1,42 @@
 // What a session store is built from: its cluster, its clients, and what happens to it.
 
-public import SimEngine
+package import SimEngine
 
 /// Options of a session store.
-public struct StoreSettings: Sendable {
+package struct StoreSettings: Sendable {
   /// The cluster.
-  public var cluster = ClusterSettings()
+  package var cluster = ClusterSettings()
   /// Clients: each instance of the gateway keeps a map of slots of its own.
-  public var instances = 8
+  package var instances = 8
   /// One way between a client and a node.
-  public var clientLatency = SimDuration.microseconds(250)
+  package var clientLatency = SimDuration.microseconds(250)
   /// How long a client waits for an answer, and how often it then retries.
   package var clientTimeout = SlotMapClient.defaultTimeout
   package var clientRetries = SlotMapClient.defaultRetries
   /// How long a node works on one command; commands of one node wait for each other.
-  public var service = SimDuration.microseconds(20)
+  package var service = SimDuration.microseconds(20)
   /// Share of the whole load that the store is given: nodes are as busy as with all of it.
-  public var loadShare = 1.0
+  package var loadShare = 1.0
   /// Keys in the whole store: they decide how long it takes to move a slot.
-  public var keys: Int64 = 1_000_000
+  package var keys: Int64 = 1_000_000
   /// Replicas that must have a write before it is acknowledged (WAIT); a write that too few have after `waitTimeout` has
   /// failed as far as its client knows.
-  public var replicasAwaited = 0
+  package var replicasAwaited = 0
   /// How long a write waits for replicas.
-  public var waitTimeout = SimDuration.milliseconds(100)
+  var waitTimeout = SimDuration.milliseconds(100)
   /// How long the steps of moving a slot take.
-  public var migration = MigrationTiming()
+  package var migration = MigrationTiming()
   /// Whether quiet stretches are skipped over rather than simulated message by message.
-  public var leapsOverRest = false
+  package var leapsOverRest = false
   /// What happens to it, in any order.
-  public var operations: [StoreOperation] = []
+  package var operations: [StoreOperation] = []
 
   /// A small store that nothing happens to.
-  public init() {}
+  package init() {}
 
   /// Checks that a store can be built.
   /// - Throws: `PlanRefusal` with the reason.
-  public func check() throws(PlanRefusal) {
+  func check() throws(PlanRefusal) {
     try cluster.check()
     guard (1...10_000).contains(instances) else {
       throw PlanRefusal("the number of clients, \(instances), must be from 1 to 10000")
@@ -63,7 +63,7 @@ public struct StoreSettings: Sendable {
   ///
   /// - Parameter index: its place in ``operations``.
   /// - Throws: `Refusal` with the part that cannot be.
-  public func check(operation index: Int) throws(StoreOperation.Refusal) {
+  package func check(operation index: Int) throws(StoreOperation.Refusal) {
     let operation = operations[index]
     // Those before it have let masters join, or leave.
     var masters = cluster.masters
@@ -79,14 +79,14 @@ public struct StoreSettings: Sendable {
 }
 
 /// Something that happens to a store at a certain time.
-public struct StoreOperation: Sendable, Equatable {
+package struct StoreOperation: Sendable, Equatable {
   /// When.
-  public var at: SimTime
+  var at: SimTime
   /// What.
-  public var action: Action
+  var action: Action
 
   /// Kinds of happenings; nodes are named by their numbers, masters first, as the cluster was created.
-  public enum Action: Sendable, Equatable {
+  package enum Action: Sendable, Equatable {
     /// Nodes die; they are started again after `downFor`, if that is given.
     case kill(Targets, downFor: SimDuration?)
     /// Nodes stop without a word, and go on after `frozenFor`.
@@ -108,7 +108,7 @@ public struct StoreOperation: Sendable, Equatable {
   }
 
   /// Which nodes something happens to.
-  public enum Targets: Sendable, Equatable {
+  package enum Targets: Sendable, Equatable {
     /// So many masters, drawn at random.
     case masters(Int)
     /// These.
@@ -116,15 +116,15 @@ public struct StoreOperation: Sendable, Equatable {
   }
 
   /// A happening.
-  public init(at: SimTime, _ action: Action) {
+  package init(at: SimTime, _ action: Action) {
     self.at = at
     self.action = action
   }
 
   /// Why an operation cannot be, and which part of it is to blame.
-  public struct Refusal: Error, Equatable, Sendable {
+  package struct Refusal: Error, Equatable, Sendable {
     /// Parts of operations.
-    public enum Part: Sendable {
+    package enum Part: Sendable {
       /// How many masters.
       case masters
       /// Which nodes.
@@ -135,9 +135,9 @@ public struct StoreOperation: Sendable, Equatable {
       case interval
     }
     /// The part to blame.
-    public let part: Part
+    package let part: Part
     /// The reason, as a phrase.
-    public let reason: String
+    package let reason: String
 
     init(_ part: Part, _ reason: String) {
       self.part = part

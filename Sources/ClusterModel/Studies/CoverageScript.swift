@@ -1,7 +1,7 @@
 // Scripts of commands to a cluster some of whose masters are dead: what its options make nodes reply.
 
 import SimEngine
-public import TextFormats
+package import TextFormats
 
 /// Commands to the nodes of a cluster without replicas, while masters die.
 ///
@@ -9,34 +9,34 @@ public import TextFormats
 /// dead`), `asked` (`HOST0`), and `command`: `GET` or `SET` of a key of the node asked (`own`), of another one that lives
 /// (`other-live`) or of a dead one (`dead`), or `no-key PING`. Neighbouring rows with the same options share a cluster,
 /// where the key of node n has the value `vn` at first, and SET writes `w`. The last masters die.
-public struct CoverageScript: Sendable {
+package struct CoverageScript: Sendable {
   /// The names of its columns.
-  public static let columns = [
+  package static let columns = [
     "require_full_coverage", "allow_reads_when_down", "situation", "asked", "command",
   ]
 
   /// One command.
-  public struct Step: Sendable {
+  package struct Step: Sendable {
     /// The fields of its row, in the order of `columns`.
-    public var fields: [String]
+    package var fields: [String]
     /// Where it stands.
-    public var place: InputPlace
+    var place: InputPlace
   }
 
   /// What a node made of a command.
-  public struct Answer: Sendable, Equatable {
+  package struct Answer: Sendable, Equatable {
     /// `ok` or `fail`, as the node asked sees the cluster.
-    public var state: String
+    package var state: String
     /// The reply.
-    public var reply: String
+    package var reply: String
   }
 
   /// The commands in order.
-  public var steps: [Step] = []
+  package var steps: [Step] = []
 
   /// Reads a script.
   /// - Throws: `InputError` for a missing column, `FileError` for a file that cannot be read.
-  public init(file path: String) throws {
+  package init(file path: String) throws {
     let reader = try TableReader(TextInput(path: path), columns: Self.columns)
     let columns = try reader.header.find(Self.columns, others: .ignore).required
     while let row = try reader.next() {
@@ -45,13 +45,13 @@ public struct CoverageScript: Sendable {
   }
 
   /// Whether a file has the columns of such a script.
-  public static func isOne(file path: String) -> Bool {
+  package static func isOne(file path: String) -> Bool {
     (try? TableReader(TextInput(path: path), columns: columns).header.find(columns, others: .ignore)) != nil
   }
 
   /// The answer to every command, in order.
   /// - Throws: `InputError` for an option, situation, node or command that the model does not know.
-  public func answers() throws(InputError) -> [Answer] {
+  package func answers() throws(InputError) -> [Answer] {
     var answers: [Answer] = []
     var from = 0
     while from < steps.count {

@@ -1,34 +1,34 @@
 // What an idle cluster says to itself, and what that costs.
 
-public import SimEngine
+package import SimEngine
 
 /// Messages of one kind, per node and second.
-public struct GossipRate: Sendable, Equatable {
+package struct GossipRate: Sendable, Equatable {
   /// What they are for.
-  public var kind: BusMessageKind
+  package var kind: BusMessageKind
   /// Messages a node sends in a second, on average.
-  public var sentPerSecond: Double
+  package var sentPerSecond: Double
   /// Messages a node receives in a second, on average.
-  public var receivedPerSecond: Double
+  package var receivedPerSecond: Double
   /// Mean size of those sent.
-  public var meanBytes: Double
+  package var meanBytes: Double
   /// Bytes a node sends in a second, on average.
-  public var bytesPerSecond: Double
+  package var bytesPerSecond: Double
 }
 
 /// The bus traffic of an idle cluster.
-public struct GossipExperiment: Sendable {
+package struct GossipExperiment: Sendable {
   /// The cluster.
-  public var settings: ClusterSettings
+  var settings: ClusterSettings
   /// How long it is watched, after it has settled.
-  public var duration = SimDuration.seconds(60)
+  package var duration = SimDuration.seconds(60)
 
   /// An idle cluster.
-  public init(settings: ClusterSettings) { self.settings = settings }
+  package init(settings: ClusterSettings) { self.settings = settings }
 
   /// The rates of all kinds of messages.
   /// - Throws: `PlanRefusal` if the settings make no cluster.
-  public func rates() throws(PlanRefusal) -> [GossipRate] { try rates { _ in } }
+  func rates() throws(PlanRefusal) -> [GossipRate] { try rates { _ in } }
 
   /// - Parameter progress: receives the share of the work that is done.
   package func rates(progress: (Double) -> Void) throws(PlanRefusal) -> [GossipRate] {

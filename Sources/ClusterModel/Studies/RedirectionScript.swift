@@ -1,20 +1,20 @@
 // Scripts of commands around the migration of one slot: what each node replies at each stage.
 
-public import TextFormats
+package import TextFormats
 import SimEngine
 
 /// One command of a script.
-public struct ScriptStep: Sendable {
+package struct ScriptStep: Sendable {
   /// The stage of the migration.
-  public var stage: String
+  package var stage: String
   /// The node asked: `src`, `dst`, `third`, or one of their replicas.
-  public var node: String
+  package var node: String
   /// Commands sent just before on the same connection.
-  public var prefix: String
+  package var prefix: String
   /// The command.
-  public var command: String
+  package var command: String
   /// Where it stands.
-  public var place: InputPlace
+  var place: InputPlace
 }
 
 /// A script: commands to the nodes of a cluster of three masters while one slot moves from `src` to `dst`.
@@ -27,16 +27,16 @@ public struct ScriptStep: Sendable {
 ///
 /// Several commands of one connection are separated by `/`; their replies are joined by ` | `. A word `own` is a key of
 /// the node that is asked, `other-slot` one of another slot of its, `other-node` one of another node.
-public struct RedirectionScript: Sendable {
+package struct RedirectionScript: Sendable {
   /// The nodes that can be asked.
-  public static let nodes = ["src", "dst", "third", "src_replica", "dst_replica", "third_replica"]
+  package static let nodes = ["src", "dst", "third", "src_replica", "dst_replica", "third_replica"]
 
   /// The commands in order.
-  public var steps: [ScriptStep]
+  package var steps: [ScriptStep]
 
   /// Reads a script: CSV with the columns `step,node,prefix_commands,command`; others are ignored.
   /// - Throws: `InputError` for a missing column, `FileError` for a file that cannot be read.
-  public init(file path: String) throws {
+  package init(file path: String) throws {
     let names = ["step", "node", "prefix_commands", "command"]
     let reader = try TableReader(TextInput(path: path), columns: names)
     let columns = try reader.header.find(names, others: .ignore).required
@@ -51,7 +51,7 @@ public struct RedirectionScript: Sendable {
 
   /// The reply to every command, in order.
   /// - Throws: `InputError` for a stage, node or command that the model does not know.
-  public func replies() throws(InputError) -> [String] {
+  package func replies() throws(InputError) -> [String] {
     let tag = tag
     var stage = ScriptStage(tag: tag, keys: keys(with: tag))
     var replies: [String] = []

@@ -2,20 +2,20 @@
 ///
 /// Text inputs carry line and column (1-based, columns in Unicode scalars), binary inputs a byte offset, structured
 /// inputs also the path of the value (`cdn.edge.policy`, `moov/trak/mdia`).
-public struct InputPlace: Hashable, Sendable, CustomStringConvertible {
+package struct InputPlace: Hashable, Sendable, CustomStringConvertible {
   /// File name as the user gave it, or the option that carried the text.
-  public var source: String
+  package var source: String
   /// 1-based line.
-  public var line: Int?
+  package var line: Int?
   /// 1-based column in Unicode scalars.
-  public var column: Int?
+  var column: Int?
   /// Offset from the start of a binary input, in bytes.
-  public var byteOffset: UInt64?
+  package var byteOffset: UInt64?
   /// Path of the value inside a structured input.
-  public var path: String?
+  package var path: String?
 
   /// A place; parts that the input does not have stay `nil`.
-  public init(source: String, line: Int? = nil, column: Int? = nil, byteOffset: UInt64? = nil, path: String? = nil) {
+  package init(source: String, line: Int? = nil, column: Int? = nil, byteOffset: UInt64? = nil, path: String? = nil) {
     self.source = source
     self.line = line
     self.column = column
@@ -24,7 +24,7 @@ public struct InputPlace: Hashable, Sendable, CustomStringConvertible {
   }
 
   /// `source[:line[:column]][ byte N][ (path)]`.
-  public var description: String {
+  package var description: String {
     var text = source
     if let line { text += ":\(line)" }
     if line != nil, let column { text += ":\(column)" }
@@ -35,23 +35,23 @@ public struct InputPlace: Hashable, Sendable, CustomStringConvertible {
 }
 
 /// One finding about an input: where, what is wrong, and what was probably meant.
-public struct InputDiagnostic: Hashable, Sendable, CustomStringConvertible {
+package struct InputDiagnostic: Hashable, Sendable, CustomStringConvertible {
   /// Where it was found.
-  public var place: InputPlace
+  package var place: InputPlace
   /// What is wrong, as a phrase without a final full stop.
-  public var message: String
+  package var message: String
   /// What was probably meant, for example `did you mean 'policy'?`.
-  public var suggestion: String?
+  package var suggestion: String?
 
   /// A finding.
-  public init(place: InputPlace, message: String, suggestion: String? = nil) {
+  package init(place: InputPlace, message: String, suggestion: String? = nil) {
     self.place = place
     self.message = message
     self.suggestion = suggestion
   }
 
   /// `place: message (suggestion)`.
-  public var description: String {
+  package var description: String {
     let hint = suggestion.map { " (\($0))" } ?? ""
     return "\(place): \(message)\(hint)"
   }
@@ -62,13 +62,13 @@ public struct InputDiagnostic: Hashable, Sendable, CustomStringConvertible {
 /// Ends the tool with exit status 65.
 public struct InputError: Error, Equatable, Sendable, CustomStringConvertible {
   /// Every finding, in the order of the input.
-  public var diagnostics: [InputDiagnostic]
+  package var diagnostics: [InputDiagnostic]
 
   /// An error with all findings.
-  public init(_ diagnostics: [InputDiagnostic]) { self.diagnostics = diagnostics }
+  package init(_ diagnostics: [InputDiagnostic]) { self.diagnostics = diagnostics }
 
   /// An error with one finding.
-  public init(_ place: InputPlace, _ message: String, suggestion: String? = nil) {
+  package init(_ place: InputPlace, _ message: String, suggestion: String? = nil) {
     diagnostics = [InputDiagnostic(place: place, message: message, suggestion: suggestion)]
   }
 
@@ -77,9 +77,9 @@ public struct InputError: Error, Equatable, Sendable, CustomStringConvertible {
 }
 
 /// A file that cannot be read or written.
-public struct FileError: Error, Equatable, Sendable, CustomStringConvertible {
+package struct FileError: Error, Equatable, Sendable, CustomStringConvertible {
   /// What was tried; it decides the exit status.
-  public enum Operation: Sendable {
+  package enum Operation: Sendable {
     /// The file does not exist: exit status 66.
     case find
     /// Reading failed: exit status 74.
@@ -88,19 +88,19 @@ public struct FileError: Error, Equatable, Sendable, CustomStringConvertible {
     case write
   }
   /// What was tried.
-  public var operation: Operation
+  package var operation: Operation
   /// The path as the user gave it.
-  public var path: String
+  package var path: String
   /// The system's reason, for example `Permission denied`.
-  public var reason: String
+  package var reason: String
 
   /// A failed file operation.
-  public init(_ operation: Operation, path: String, reason: String) {
+  package init(_ operation: Operation, path: String, reason: String) {
     self.operation = operation
     self.path = path
     self.reason = reason
   }
 
   /// `cannot write out/summary.csv: Permission denied`.
-  public var description: String { "cannot \(operation) \(path): \(reason)" }
+  package var description: String { "cannot \(operation) \(path): \(reason)" }
 }

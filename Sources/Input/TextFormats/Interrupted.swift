@@ -3,10 +3,10 @@
 /// The work was interrupted by the user or the system.
 ///
 /// Ends the tool with exit status 130; results that were written before are marked as incomplete.
-public struct Interrupted: Error, Equatable, Sendable, CustomStringConvertible {
+package struct Interrupted: Error, Equatable, Sendable, CustomStringConvertible {
   /// An interruption.
-  public init() {}
+  package init() {}
 
   /// `interrupted`.
-  public var description: String { "interrupted" }
+  package var description: String { "interrupted" }
 }

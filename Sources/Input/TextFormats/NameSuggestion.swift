@@ -1,13 +1,13 @@
 // "Did you mean": the nearest of a set of names to one that nothing answers to.
 
 /// Suggestions for mistyped names.
-public enum NameSuggestion {
+package enum NameSuggestion {
   /// The candidate that was probably meant, or `nil` if none is near.
   ///
   /// A candidate that differs only in case or in `-`, `_` and spaces is taken first; else the nearest by
   /// ``distance(_:_:)``, at most 2 and at most half the length of the name. Ties go to the earlier candidate.
   /// - Complexity: O(candidates * n * m) for names up to 64 letters; longer names have no suggestion.
-  public static func closest(to name: String, in candidates: [String]) -> String? {
+  package static func closest(to name: String, in candidates: [String]) -> String? {
     let plain = normalised(name)
     guard !plain.isEmpty, plain.count <= 64 else { return nil }
     if let same = candidates.first(where: { normalised($0) == plain }) { return same }
@@ -23,7 +23,7 @@ public enum NameSuggestion {
   }
 
   /// `did you mean 'policy'?`, or `nil` if no candidate is near.
-  public static func phrase(for name: String, in candidates: [String]) -> String? {
+  package static func phrase(for name: String, in candidates: [String]) -> String? {
     closest(to: name, in: candidates).map { "did you mean '\($0)'?" }
   }
 
@@ -35,7 +35,7 @@ public enum NameSuggestion {
   /// Fewest insertions, deletions, substitutions and transpositions of neighbours that turn one sequence into the
   /// other (Damerau 1964; the unrestricted distance by Lowrance and Wagner 1975).
   /// - Complexity: O(n * m).
-  public static func distance<Letter: Hashable>(_ first: [Letter], _ second: [Letter]) -> Int {
+  package static func distance<Letter: Hashable>(_ first: [Letter], _ second: [Letter]) -> Int {
     let far = first.count + second.count
     let width = second.count + 2
     var table = [Int](repeating: far, count: (first.count + 2) * width)

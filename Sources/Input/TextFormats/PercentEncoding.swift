@@ -1,9 +1,9 @@
 // Bytes of addresses that are written as %20 (RFC 3986 section 2.1).
 
 /// Percent-encoding of addresses.
-public enum PercentEncoding {
+package enum PercentEncoding {
   /// The text with its `%20` replaced by the bytes that they stand for; a `%` without two hexadecimal digits stays.
-  public static func decoded(_ text: String) -> String {
+  package static func decoded(_ text: String) -> String {
     guard text.utf8.contains(UInt8(ascii: "%")) else { return text }
     var bytes: [UInt8] = []
     var rest = Array(text.utf8)[...]

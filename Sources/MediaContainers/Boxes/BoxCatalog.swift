@@ -1,9 +1,9 @@
 /// What is known about box types: which carry fields, which carry boxes.
 ///
 /// This is the one place that maps types to descriptions; anything absent here stays opaque bytes.
-public enum BoxCatalog {
+enum BoxCatalog {
   /// Extended type of a `uuid` box.
-  public typealias ExtendedType = [UInt8]
+  typealias ExtendedType = [UInt8]
 
   /// PIFF sample encryption.
   static let piffSampleEncryption: ExtendedType = [

@@ -1,24 +1,24 @@
 /// One box in a file: where it lies, not what it holds.
-public struct BoxRecord: Sendable {
+package struct BoxRecord: Sendable {
   /// First byte of the header.
-  public let offset: Int
+  package let offset: Int
   /// Bytes present in the file, header included; less than the header says where the file is cut.
-  public let size: Int
+  package let size: Int
   /// Type.
-  public let type: FourCC
+  package let type: FourCC
   /// Index of the enclosing box in the tree, or -1.
-  public let parent: Int32
+  let parent: Int32
   /// Index after the last box inside this one.
-  public internal(set) var subtreeEnd: Int32
+  package internal(set) var subtreeEnd: Int32
   /// 8, 16 (64-bit size), and 16 more for `uuid`.
-  public let headerSize: UInt8
+  let headerSize: UInt8
   /// Number of enclosing boxes.
-  public let depth: UInt8
+  let depth: UInt8
   /// How the header writes the size.
-  public let sizeForm: SizeForm
+  let sizeForm: SizeForm
 
   /// The three ways to write a box size (ISO/IEC 14496-12 section 4.2).
-  public enum SizeForm: UInt8, Sendable {
+  enum SizeForm: UInt8, Sendable {
     /// 32 bits.
     case compact
     /// 64 bits after the type.
@@ -28,27 +28,27 @@ public struct BoxRecord: Sendable {
   }
 
   /// Bytes of the payload in the file.
-  public var payload: Range<Int> { min(offset + Int(headerSize), offset + size)..<offset + size }
+  package var payload: Range<Int> { min(offset + Int(headerSize), offset + size)..<offset + size }
   /// All bytes of the box in the file.
-  public var range: Range<Int> { offset..<offset + size }
+  package var range: Range<Int> { offset..<offset + size }
 }
 
 /// All boxes of a file or of one part of it, in file order, parents before children.
 ///
 /// Payloads are not touched, except the few bytes that decide where children begin.
-public struct BoxTree: Sendable {
+package struct BoxTree: Sendable {
   /// Deepest nesting that is entered.
   ///
   /// Real files stay below 12.
-  public static let depthLimit = 32
+  static let depthLimit = 32
   /// Most boxes of a file; a day of live video in fragments of one frame has 20 million.
-  public static let boxLimit = 1 << 25
+  static let boxLimit = 1 << 25
 
   /// Boxes in file order.
-  public private(set) var records: [BoxRecord] = []
+  package private(set) var records: [BoxRecord] = []
 
   /// Indices of the boxes that no box encloses.
-  public var roots: BoxSiblings { BoxSiblings(records: records, position: 0, end: records.count) }
+  package var roots: BoxSiblings { BoxSiblings(records: records, position: 0, end: records.count) }
 
   /// Indices of the boxes that no box encloses and whose type passes.
   package func roots(where passes: (FourCC) -> Bool) -> [Int] {
@@ -62,12 +62,12 @@ public struct BoxTree: Sendable {
   }
 
   /// Indices of the boxes directly inside one box.
-  public func children(of index: Int) -> BoxSiblings {
+  package func children(of index: Int) -> BoxSiblings {
     BoxSiblings(records: records, position: index + 1, end: Int(records[index].subtreeEnd))
   }
 
   /// The first box of a type directly inside one box.
-  public func child(_ type: FourCC, of index: Int) -> Int? {
+  func child(_ type: FourCC, of index: Int) -> Int? {
     var next = index + 1
     let end = Int(records[index].subtreeEnd)
     while next < end {
@@ -78,7 +78,7 @@ public struct BoxTree: Sendable {
   }
 
   /// The first box at the end of a path of types below one box.
-  public func descendant(_ path: FourCC..., of index: Int) -> Int? {
+  func descendant(_ path: FourCC..., of index: Int) -> Int? {
     var index = index
     for type in path {
       guard let next = child(type, of: index) else { return nil }
@@ -88,7 +88,7 @@ public struct BoxTree: Sendable {
   }
 
   /// Types of the boxes around and including one box, joined by `/`.
-  public func path(of index: Int) -> String {
+  func path(of index: Int) -> String {
     var names: [String] = []
     var index = index
     while index >= 0 {
@@ -110,13 +110,13 @@ public struct BoxTree: Sendable {
 }
 
 /// The boxes on one level, as indices into a tree.
-public struct BoxSiblings: Sequence, IteratorProtocol {
+package struct BoxSiblings: Sequence, IteratorProtocol {
   package let records: [BoxRecord]
   var position: Int
   package let end: Int
 
   /// The next index on this level.
-  public mutating func next() -> Int? {
+  package mutating func next() -> Int? {
     guard position < end else { return nil }
     defer { position = Int(records[position].subtreeEnd) }
     return position

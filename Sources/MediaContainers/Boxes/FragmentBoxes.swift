@@ -1,37 +1,37 @@
 // Boxes of movie fragments: ISO/IEC 14496-12 section 8.8, and the Smooth Streaming timing boxes ([MS-SSTR] 2.2.4).
 
 /// `mfhd`: sequence number of a fragment (section 8.8.5).
-public struct MovieFragmentHeaderBox: BoxFields {
+package struct MovieFragmentHeaderBox: BoxFields {
   package var version: UInt8 = 0
   var flags: UInt32 = 0
   /// Grows from fragment to fragment.
-  public var sequenceNumber: UInt32 = 1
+  var sequenceNumber: UInt32 = 1
   /// An empty box.
-  public init() {}
+  init() {}
   /// Visits the fields.
-  public mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
+  mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
     try coder.versionAndFlags(&version, &flags)
     try coder.integer("sequence_number", &sequenceNumber)
   }
 }
 
 /// `tfhd`: the track and its defaults in one fragment (section 8.8.7).
-public struct TrackFragmentHeaderBox: BoxFields {
+package struct TrackFragmentHeaderBox: BoxFields {
   package var version: UInt8 = 0
   /// Which fields are present, and the base rules (section 8.8.7.1).
-  public var flags: UInt32 = Self.defaultBaseIsMoof
+  var flags: UInt32 = Self.defaultBaseIsMoof
   /// The track.
-  public var trackID: UInt32 = 1
+  var trackID: UInt32 = 1
   /// Base of data offsets, from the start of the file.
-  public var baseDataOffset: UInt64 = 0
+  var baseDataOffset: UInt64 = 0
   /// 1-based sample entry.
-  public var sampleDescriptionIndex: UInt32 = 0
+  var sampleDescriptionIndex: UInt32 = 0
   /// Media ticks.
-  public var sampleDuration: UInt32 = 0
+  var sampleDuration: UInt32 = 0
   /// Bytes.
-  public var sampleSize: UInt32 = 0
+  var sampleSize: UInt32 = 0
   /// Sample flags (section 8.8.3.1).
-  public var sampleFlags: UInt32 = 0
+  var sampleFlags: UInt32 = 0
 
   static let hasBaseDataOffset: UInt32 = 0x1
   static let hasDescriptionIndex: UInt32 = 0x2
@@ -41,9 +41,9 @@ public struct TrackFragmentHeaderBox: BoxFields {
   static let defaultBaseIsMoof: UInt32 = 0x2_0000
 
   /// An empty box.
-  public init() {}
+  init() {}
   /// Visits the fields.
-  public mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
+  mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
     try coder.versionAndFlags(&version, &flags)
     try coder.integer("track_ID", &trackID)
     if flags & Self.hasBaseDataOffset != 0 { try coder.integer("base_data_offset", &baseDataOffset) }
@@ -57,32 +57,32 @@ public struct TrackFragmentHeaderBox: BoxFields {
 }
 
 /// `tfdt`: decode time of a fragment's first sample (section 8.8.12).
-public struct TrackFragmentDecodeTimeBox: BoxFields {
+package struct TrackFragmentDecodeTimeBox: BoxFields {
   package var version: UInt8 = 1
   var flags: UInt32 = 0
   /// Media ticks.
-  public var baseMediaDecodeTime: UInt64 = 0
+  var baseMediaDecodeTime: UInt64 = 0
   /// An empty box.
-  public init() {}
+  init() {}
   /// Visits the fields.
-  public mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
+  mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
     try coder.versionAndFlags(&version, &flags, latest: 1)
     try coder.integer("baseMediaDecodeTime", &baseMediaDecodeTime, wide: version == 1)
   }
 }
 
 /// `trun`: a run of samples (section 8.8.8).
-public struct TrackRunBox: BoxFields {
+package struct TrackRunBox: BoxFields {
   /// Version 1 makes composition offsets signed.
-  public var version: UInt8 = 0
+  var version: UInt8 = 0
   /// Which fields are present (section 8.8.8.1).
-  public var flags: UInt32 = 0
+  var flags: UInt32 = 0
   /// Samples.
-  public var count: UInt32 = 0
+  var count: UInt32 = 0
   /// Of the first sample, from the base that the track fragment header fixes.
-  public var dataOffset: Int32 = 0
+  var dataOffset: Int32 = 0
   /// Flags of the first sample where it differs from the rest.
-  public var firstSampleFlags: UInt32 = 0
+  var firstSampleFlags: UInt32 = 0
   /// Per-sample fields, `stride` bytes a sample.
   package var entries = ByteField.empty
 
@@ -97,9 +97,9 @@ public struct TrackRunBox: BoxFields {
   var stride: Int { (flags & 0xF00).nonzeroBitCount * 4 }
 
   /// An empty box.
-  public init() {}
+  init() {}
   /// Visits the fields.
-  public mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
+  mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
     try coder.versionAndFlags(&version, &flags, latest: 1)
     try coder.integer("sample_count", &count)
     if flags & Self.hasDataOffset != 0 { try coder.signed("data_offset", &dataOffset) }
@@ -109,11 +109,11 @@ public struct TrackRunBox: BoxFields {
 }
 
 /// `tfra`: random access points of one track (section 8.8.10).
-public struct TrackFragmentRandomAccessBox: BoxFields {
+package struct TrackFragmentRandomAccessBox: BoxFields {
   package var version: UInt8 = 1
   var flags: UInt32 = 0
   /// The track.
-  public var trackID: UInt32 = 1
+  var trackID: UInt32 = 1
   /// Three 2-bit widths less one: traf, trun and sample numbers.
   var lengthSizes: UInt32 = 0
   package var count: UInt32 = 0
@@ -124,9 +124,9 @@ public struct TrackFragmentRandomAccessBox: BoxFields {
     return (version == 1 ? 16 : 8) + widths
   }
   /// An empty box.
-  public init() {}
+  init() {}
   /// Visits the fields.
-  public mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
+  mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
     try coder.versionAndFlags(&version, &flags, latest: 1)
     try coder.integer("track_ID", &trackID)
     try coder.integer("length_sizes", &lengthSizes)
@@ -147,17 +147,17 @@ struct RandomAccessOffsetBox: BoxFields {
 }
 
 /// Extended type 6d1d9b05...: time and duration of a Smooth Streaming fragment ([MS-SSTR] 2.2.4.4).
-public struct SmoothFragmentTimeBox: BoxFields {
+package struct SmoothFragmentTimeBox: BoxFields {
   package var version: UInt8 = 1
   var flags: UInt32 = 0
   /// Absolute time, ticks of the stream's timescale.
-  public var time: UInt64 = 0
+  var time: UInt64 = 0
   /// Duration, ticks of the stream's timescale.
-  public var duration: UInt64 = 0
+  var duration: UInt64 = 0
   /// An empty box.
-  public init() {}
+  init() {}
   /// Visits the fields.
-  public mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
+  mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
     try coder.versionAndFlags(&version, &flags, latest: 1)
     try coder.integer("fragment_absolute_time", &time, wide: version == 1)
     try coder.integer("fragment_duration", &duration, wide: version == 1)
@@ -167,15 +167,15 @@ public struct SmoothFragmentTimeBox: BoxFields {
 /// Extended type d4807ef2...: times of the next fragments of a live stream ([MS-SSTR] 2.2.4.5).
 ///
 /// The page prints a 4-byte count; files and other parsers have one byte.
-public struct SmoothNextFragmentsBox: BoxFields {
+package struct SmoothNextFragmentsBox: BoxFields {
   package var version: UInt8 = 1
   var flags: UInt32 = 0
   package var count: UInt8 = 0
   package var entries = ByteField.empty
   /// An empty box.
-  public init() {}
+  init() {}
   /// Visits the fields.
-  public mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
+  mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
     try coder.versionAndFlags(&version, &flags, latest: 1)
     try coder.integer("fragment_count", &count)
     try coder.table("fragments", &entries, count: count, stride: version == 1 ? 16 : 8)

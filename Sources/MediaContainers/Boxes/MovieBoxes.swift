@@ -1,17 +1,17 @@
 // Boxes of the movie and its tracks: ISO/IEC 14496-12 sections 4.3 (file type) and 8.2 to 8.6 (movie structure).
 
 /// `ftyp`, `styp`: which specifications the file follows (section 4.3).
-public struct FileTypeBox: BoxFields {
+struct FileTypeBox: BoxFields {
   /// The best use.
-  public var majorBrand: FourCC = "isom"
+  var majorBrand: FourCC = "isom"
   /// Informative version of the major brand.
-  public var minorVersion: UInt32 = 0
+  var minorVersion: UInt32 = 0
   /// Compatible brands, four bytes each.
-  public var compatibleBrands = ByteField.empty
+  var compatibleBrands = ByteField.empty
   /// An empty box.
-  public init() {}
+  init() {}
   /// Visits the fields.
-  public mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
+  mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
     try coder.code("major_brand", &majorBrand)
     try coder.integer("minor_version", &minorVersion)
     if coder.isDecoding, coder.remaining % 4 != 0 { coder.violation("the brand list is not a multiple of 4 bytes") }
@@ -20,26 +20,26 @@ public struct FileTypeBox: BoxFields {
 }
 
 /// `mvhd`: the movie's clock (section 8.2.2).
-public struct MovieHeaderBox: BoxFields {
+package struct MovieHeaderBox: BoxFields {
   package var version: UInt8 = 0
   var flags: UInt32 = 0
   var creationTime: UInt64 = 0
   var modificationTime: UInt64 = 0
   /// Ticks a second of movie time.
-  public var timescale: UInt32 = 1000
+  var timescale: UInt32 = 1000
   /// Length in movie ticks; all ones means unknown.
-  public var duration: UInt64 = 0
+  var duration: UInt64 = 0
   package var rate: UInt32 = 0x0001_0000
   var volume: UInt16 = 0x0100
   var reserved = ByteField.owned([UInt8](repeating: 0, count: 10))
   var matrix = ByteField.owned(identityMatrix)
   var predefined = ByteField.owned([UInt8](repeating: 0, count: 24))
   /// An identifier that no track uses yet.
-  public var nextTrackID: UInt32 = 2
+  var nextTrackID: UInt32 = 2
   /// An empty box.
-  public init() {}
+  init() {}
   /// Visits the fields.
-  public mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
+  mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
     try coder.versionAndFlags(&version, &flags, latest: 1)
     let wide = version == 1
     try coder.integer("creation_time", &creationTime, wide: wide)
@@ -62,16 +62,16 @@ let identityMatrix: [UInt8] = [
 ]
 
 /// `tkhd`: a track's identity and place on the screen (section 8.3.2).
-public struct TrackHeaderBox: BoxFields {
+package struct TrackHeaderBox: BoxFields {
   package var version: UInt8 = 0
   var flags: UInt32 = 3
   var creationTime: UInt64 = 0
   var modificationTime: UInt64 = 0
   /// Identifier, not zero, unique in the movie.
-  public var trackID: UInt32 = 1
+  var trackID: UInt32 = 1
   var reserved1: UInt32 = 0
   /// Length in movie ticks; all ones means unknown.
-  public var duration: UInt64 = 0
+  var duration: UInt64 = 0
   var reserved2: UInt64 = 0
   var layer: UInt16 = 0
   var alternateGroup: UInt16 = 0
@@ -79,13 +79,13 @@ public struct TrackHeaderBox: BoxFields {
   var reserved3: UInt16 = 0
   var matrix = ByteField.owned(identityMatrix)
   /// Width on the screen, 16.16 fixed point pixels.
-  public var width: UInt32 = 0
+  var width: UInt32 = 0
   /// Height on the screen, 16.16 fixed point pixels.
-  public var height: UInt32 = 0
+  var height: UInt32 = 0
   /// An empty box.
-  public init() {}
+  init() {}
   /// Visits the fields.
-  public mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
+  mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
     try coder.versionAndFlags(&version, &flags, latest: 1)
     let wide = version == 1
     try coder.integer("creation_time", &creationTime, wide: wide)
@@ -108,22 +108,22 @@ public struct TrackHeaderBox: BoxFields {
 }
 
 /// `mdhd`: a track's clock and language (section 8.4.2).
-public struct MediaHeaderBox: BoxFields {
+package struct MediaHeaderBox: BoxFields {
   package var version: UInt8 = 0
   var flags: UInt32 = 0
   var creationTime: UInt64 = 0
   var modificationTime: UInt64 = 0
   /// Ticks a second of media time.
-  public var timescale: UInt32 = 1000
+  var timescale: UInt32 = 1000
   /// Length in media ticks; all ones means unknown.
-  public var duration: UInt64 = 0
+  var duration: UInt64 = 0
   /// Three 5-bit letters, each offset by 0x60; `und` by default.
-  public var language: UInt16 = 0x55C4
+  var language: UInt16 = 0x55C4
   var quality: UInt16 = 0
   /// An empty box.
-  public init() {}
+  init() {}
   /// Visits the fields.
-  public mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
+  mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
     try coder.versionAndFlags(&version, &flags, latest: 1)
     let wide = version == 1
     try coder.integer("creation_time", &creationTime, wide: wide)
@@ -135,7 +135,7 @@ public struct MediaHeaderBox: BoxFields {
     if timescale == 0 { coder.violation("mdhd timescale is 0") }
   }
   /// ISO 639-2/T code, for example `und`.
-  public var languageText: String {
+  var languageText: String {
     var text = ""
     for shift: UInt16 in [10, 5, 0] {
       text.unicodeScalars.append(Unicode.Scalar(UInt8((language >> shift) & 31) + 0x60))
@@ -145,20 +145,20 @@ public struct MediaHeaderBox: BoxFields {
 }
 
 /// `hdlr`: what kind of media a track holds (section 8.4.3).
-public struct HandlerBox: BoxFields {
+package struct HandlerBox: BoxFields {
   package var version: UInt8 = 0
   var flags: UInt32 = 0
   /// Zero, or the QuickTime component type (`mhlr`, `dhlr`).
   var predefined: FourCC = FourCC(0)
   /// `vide`, `soun`, `text`, `subt`, `meta`, ...
-  public var handler: FourCC = "vide"
+  var handler: FourCC = "vide"
   var reserved = ByteField.owned([UInt8](repeating: 0, count: 12))
   /// Name for people: zero-terminated, or a Pascal string in QuickTime files; may be absent.
-  public var name = ByteField.empty
+  var name = ByteField.empty
   /// An empty box.
-  public init() {}
+  init() {}
   /// Visits the fields.
-  public mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
+  mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
     try coder.versionAndFlags(&version, &flags)
     try coder.code("pre_defined", &predefined)
     try coder.code("handler_type", &handler)
@@ -225,15 +225,15 @@ struct DataLocationBox: BoxFields {
 }
 
 /// `elst`: how media time maps to movie time (section 8.6.6).
-public struct EditListBox: BoxFields {
+package struct EditListBox: BoxFields {
   package var version: UInt8 = 0
   var flags: UInt32 = 0
   package var count: UInt32 = 0
   package var entries = ByteField.empty
   /// An empty box.
-  public init() {}
+  init() {}
   /// Visits the fields.
-  public mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
+  mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
     try coder.versionAndFlags(&version, &flags, latest: 1)
     try coder.integer("entry_count", &count)
     try coder.table("edits", &entries, count: count, stride: version == 1 ? 20 : 12)
@@ -241,38 +241,38 @@ public struct EditListBox: BoxFields {
 }
 
 /// `mehd`: length of a fragmented movie in movie ticks (section 8.8.2).
-public struct MovieExtendsHeaderBox: BoxFields {
+package struct MovieExtendsHeaderBox: BoxFields {
   package var version: UInt8 = 0
   var flags: UInt32 = 0
   /// Length in movie ticks.
-  public var fragmentDuration: UInt64 = 0
+  var fragmentDuration: UInt64 = 0
   /// An empty box.
-  public init() {}
+  init() {}
   /// Visits the fields.
-  public mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
+  mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
     try coder.versionAndFlags(&version, &flags, latest: 1)
     try coder.integer("fragment_duration", &fragmentDuration, wide: version == 1)
   }
 }
 
 /// `trex`: defaults of a track's fragments (section 8.8.3).
-public struct TrackExtendsBox: BoxFields {
+package struct TrackExtendsBox: BoxFields {
   package var version: UInt8 = 0
   var flags: UInt32 = 0
   /// The track.
-  public var trackID: UInt32 = 1
+  var trackID: UInt32 = 1
   /// 1-based sample entry.
-  public var sampleDescriptionIndex: UInt32 = 1
+  var sampleDescriptionIndex: UInt32 = 1
   /// Media ticks.
-  public var sampleDuration: UInt32 = 0
+  var sampleDuration: UInt32 = 0
   /// Bytes.
-  public var sampleSize: UInt32 = 0
+  var sampleSize: UInt32 = 0
   /// Sample flags (section 8.8.3.1).
-  public var sampleFlags: UInt32 = 0
+  var sampleFlags: UInt32 = 0
   /// An empty box.
-  public init() {}
+  init() {}
   /// Visits the fields.
-  public mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
+  mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
     try coder.versionAndFlags(&version, &flags)
     try coder.integer("track_ID", &trackID)
     try coder.integer("default_sample_description_index", &sampleDescriptionIndex)

@@ -1,30 +1,30 @@
 // Boxes of protected media: ISO/IEC 14496-12 section 8.12, ISO/IEC 23001-7 (common encryption), and the PIFF forms.
 
 /// `frma`: the sample entry type before protection (ISO/IEC 14496-12 section 8.12.2).
-public struct OriginalFormatBox: BoxFields {
+struct OriginalFormatBox: BoxFields {
   /// For example `avc1`.
-  public var format: FourCC = "avc1"
+  var format: FourCC = "avc1"
   /// An empty box.
-  public init() {}
+  init() {}
   /// Visits the fields.
-  public mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
+  mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
     try coder.code("data_format", &format)
   }
 }
 
 /// `schm`: the protection scheme (section 8.12.5).
-public struct SchemeTypeBox: BoxFields {
+package struct SchemeTypeBox: BoxFields {
   package var version: UInt8 = 0
   var flags: UInt32 = 0
   /// `cenc`, `cbcs`, `piff`, ...
-  public var scheme: FourCC = "cenc"
+  var scheme: FourCC = "cenc"
   /// Version of the scheme.
-  public var schemeVersion: UInt32 = 0x0001_0000
+  var schemeVersion: UInt32 = 0x0001_0000
   var location = ByteField.empty
   /// An empty box.
-  public init() {}
+  init() {}
   /// Visits the fields.
-  public mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
+  mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
     try coder.versionAndFlags(&version, &flags)
     try coder.code("scheme_type", &scheme)
     try coder.integer("scheme_version", &schemeVersion)
@@ -35,24 +35,24 @@ public struct SchemeTypeBox: BoxFields {
 /// `tenc`: default encryption of a track (ISO/IEC 23001-7 section 8.2).
 ///
 /// The PIFF extended type has the fields of version 0 with a 24-bit algorithm.
-public struct TrackEncryptionBox: BoxFields {
+package struct TrackEncryptionBox: BoxFields {
   package var version: UInt8 = 0
   var flags: UInt32 = 0
   var reserved: UInt8 = 0
   /// Encrypted and clear 16-byte blocks of the pattern, four bits each (version 1).
-  public var pattern: UInt8 = 0
+  var pattern: UInt8 = 0
   /// 1 where samples are encrypted.
-  public var isProtected: UInt8 = 1
+  var isProtected: UInt8 = 1
   /// Bytes of the per-sample vector: 0, 8 or 16.
-  public var vectorSize: UInt8 = 8
+  var vectorSize: UInt8 = 8
   /// Key identifier, 16 bytes.
-  public var keyID = ByteField.owned([UInt8](repeating: 0, count: 16))
+  var keyID = ByteField.owned([UInt8](repeating: 0, count: 16))
   var constantVectorSize: UInt8 = 0
   var constantVector = ByteField.empty
   /// An empty box.
-  public init() {}
+  init() {}
   /// Visits the fields.
-  public mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
+  mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
     try coder.versionAndFlags(&version, &flags, latest: 1)
     try coder.integer("reserved", &reserved)
     try coder.integer("pattern", &pattern)
@@ -72,22 +72,22 @@ public struct TrackEncryptionBox: BoxFields {
 /// `senc`: vectors and subsample ranges of a fragment's samples (ISO/IEC 23001-7 section 7.2).
 ///
 /// How long a vector is stands in `tenc`, so the entries are checked where the track is known.
-public struct SampleEncryptionBox: BoxFields {
+package struct SampleEncryptionBox: BoxFields {
   package var version: UInt8 = 0
   /// Bit 1: subsample ranges follow each vector.
   ///
   /// Bit 0 (PIFF): the algorithm is overridden here.
-  public var flags: UInt32 = 0
+  var flags: UInt32 = 0
   var algorithm: UInt32 = 0
   var vectorSize: UInt8 = 0
   var keyID = ByteField.empty
   /// Samples.
-  public var count: UInt32 = 0
+  var count: UInt32 = 0
   package var entries = ByteField.empty
   /// An empty box.
-  public init() {}
+  init() {}
   /// Visits the fields.
-  public mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
+  mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
     try coder.versionAndFlags(&version, &flags)
     if flags & 1 != 0 {
       try coder.integer("AlgorithmID", &algorithm, width: 3)
@@ -145,20 +145,20 @@ struct AuxiliaryOffsetsBox: BoxFields {
 }
 
 /// `pssh`: data for one protection system (ISO/IEC 23001-7 section 8.1).
-public struct ProtectionSystemBox: BoxFields {
+package struct ProtectionSystemBox: BoxFields {
   package var version: UInt8 = 0
   var flags: UInt32 = 0
   /// System identifier, 16 bytes.
-  public var systemID = ByteField.owned([UInt8](repeating: 0, count: 16))
+  var systemID = ByteField.owned([UInt8](repeating: 0, count: 16))
   var keyCount: UInt32 = 0
   var keyIDs = ByteField.empty
   var dataSize: UInt32 = 0
   /// Opaque data of the system.
-  public var data = ByteField.empty
+  var data = ByteField.empty
   /// An empty box.
-  public init() {}
+  init() {}
   /// Visits the fields.
-  public mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
+  mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
     try coder.versionAndFlags(&version, &flags, latest: 1)
     try coder.bytes("SystemID", &systemID, count: 16)
     if version >= 1 {

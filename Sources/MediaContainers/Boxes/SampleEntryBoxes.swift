@@ -1,14 +1,14 @@
 // Sample entries and the codec configuration boxes inside them.
 
 /// `avc1`, `hvc1`, `av01`, ...: a visual sample entry up to its child boxes (ISO/IEC 14496-12 section 12.1.3).
-public struct VisualSampleEntry: BoxFields {
+struct VisualSampleEntry: BoxFields {
   var reserved = ByteField.owned([UInt8](repeating: 0, count: 6))
   var dataReferenceIndex: UInt16 = 1
   var predefined = ByteField.owned([UInt8](repeating: 0, count: 16))
   /// Coded width, pixels.
-  public var width: UInt16 = 0
+  var width: UInt16 = 0
   /// Coded height, pixels.
-  public var height: UInt16 = 0
+  var height: UInt16 = 0
   var horizontalResolution: UInt32 = 0x0048_0000
   var verticalResolution: UInt32 = 0x0048_0000
   var reserved2: UInt32 = 0
@@ -17,9 +17,9 @@ public struct VisualSampleEntry: BoxFields {
   var depth: UInt16 = 0x18
   var predefined2: UInt16 = 0xFFFF
   /// An empty entry.
-  public init() {}
+  init() {}
   /// Visits the fields.
-  public mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
+  mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
     try coder.bytes("reserved", &reserved, count: 6)
     try coder.integer("data_reference_index", &dataReferenceIndex)
     try coder.bytes("pre_defined", &predefined, count: 16)
@@ -38,26 +38,26 @@ public struct VisualSampleEntry: BoxFields {
 /// `mp4a`, `Opus`, `ac-3`, ...: an audio sample entry up to its child boxes (section 12.2.3).
 ///
 /// QuickTime versions 1 and 2 append fields of their own; `extension` holds them.
-public struct AudioSampleEntry: BoxFields {
+package struct AudioSampleEntry: BoxFields {
   var reserved = ByteField.owned([UInt8](repeating: 0, count: 6))
   var dataReferenceIndex: UInt16 = 1
   /// 0 in ISO files; 1 or 2 in QuickTime files.
   package var version: UInt16 = 0
   var revisionAndVendor = ByteField.owned([UInt8](repeating: 0, count: 6))
   /// Channels as the entry declares them; the codec configuration may know better.
-  public var channelCount: UInt16 = 2
+  var channelCount: UInt16 = 2
   /// Bits a sample.
-  public var sampleSize: UInt16 = 16
+  var sampleSize: UInt16 = 16
   var predefined: UInt16 = 0
   var reserved2: UInt16 = 0
   /// Hertz, 16.16 fixed point.
-  public var sampleRate: UInt32 = 0
+  var sampleRate: UInt32 = 0
   /// QuickTime fields after the ISO ones.
   var quickTimeExtension = ByteField.empty
   /// An empty entry.
-  public init() {}
+  init() {}
   /// Visits the fields.
-  public mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
+  mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
     try coder.bytes("reserved", &reserved, count: 6)
     try coder.integer("data_reference_index", &dataReferenceIndex)
     try coder.integer("version", &version)
@@ -84,29 +84,29 @@ struct OtherSampleEntry: BoxFields {
 }
 
 /// `avcC`: decoder configuration of AVC (ISO/IEC 14496-15 section 5.3.3.1).
-public struct AVCConfigurationBox: BoxFields {
+struct AVCConfigurationBox: BoxFields {
   var configurationVersion: UInt8 = 1
   /// profile_idc.
-  public var profile: UInt8 = 0
+  var profile: UInt8 = 0
   /// Constraint flags.
-  public var compatibility: UInt8 = 0
+  var compatibility: UInt8 = 0
   /// level_idc.
-  public var level: UInt8 = 0
+  var level: UInt8 = 0
   /// Six reserved ones, then the NAL unit length size less one.
   var lengthSize: UInt8 = 0xFF
   /// Three reserved ones, then the number of sequence parameter sets.
   var sequenceSetCount: UInt8 = 0xE0
   /// Sequence parameter sets.
-  public var sequenceSets: [ByteField] = []
+  var sequenceSets: [ByteField] = []
   var pictureSetCount: UInt8 = 0
   /// Picture parameter sets.
-  public var pictureSets: [ByteField] = []
+  var pictureSets: [ByteField] = []
   /// Chroma format and bit depths of the high profiles; absent in many files.
   var highProfile = ByteField.empty
   /// An empty box.
-  public init() {}
+  init() {}
   /// Visits the fields.
-  public mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
+  mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
     try coder.integer("configurationVersion", &configurationVersion)
     try coder.integer("AVCProfileIndication", &profile)
     try coder.integer("profile_compatibility", &compatibility)
@@ -134,21 +134,21 @@ public struct AVCConfigurationBox: BoxFields {
 }
 
 /// `hvcC`: decoder configuration of HEVC; parameter set arrays stay opaque (ISO/IEC 14496-15 section 8.3.3.1).
-public struct HEVCConfigurationBox: BoxFields {
+struct HEVCConfigurationBox: BoxFields {
   var configurationVersion: UInt8 = 1
   /// Two bits profile space, one bit tier, five bits profile.
-  public var profileByte: UInt8 = 0
+  var profileByte: UInt8 = 0
   /// Compatibility flags, most significant first.
-  public var compatibility: UInt32 = 0
+  var compatibility: UInt32 = 0
   /// Six bytes of constraint flags.
-  public var constraints: UInt64 = 0
+  var constraints: UInt64 = 0
   /// general_level_idc.
-  public var level: UInt8 = 0
+  var level: UInt8 = 0
   var rest = ByteField.empty
   /// An empty box.
-  public init() {}
+  init() {}
   /// Visits the fields.
-  public mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
+  mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
     try coder.integer("configurationVersion", &configurationVersion)
     try coder.integer("general_profile", &profileByte)
     try coder.integer("general_profile_compatibility_flags", &compatibility)
@@ -159,18 +159,18 @@ public struct HEVCConfigurationBox: BoxFields {
 }
 
 /// `av1C`: decoder configuration of AV1 (AV1 codec ISO media file format binding, section 2.3).
-public struct AV1ConfigurationBox: BoxFields {
+struct AV1ConfigurationBox: BoxFields {
   var marker: UInt8 = 0x81
   /// Three bits profile, five bits level.
-  public var profileAndLevel: UInt8 = 0
+  var profileAndLevel: UInt8 = 0
   /// Tier, bit depth, monochrome and chroma bits.
-  public var format: UInt8 = 0
+  var format: UInt8 = 0
   var delay: UInt8 = 0
   var configuration = ByteField.empty
   /// An empty box.
-  public init() {}
+  init() {}
   /// Visits the fields.
-  public mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
+  mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
     try coder.integer("marker_and_version", &marker)
     try coder.integer("seq_profile_and_level", &profileAndLevel)
     try coder.integer("format", &format)
@@ -180,20 +180,20 @@ public struct AV1ConfigurationBox: BoxFields {
 }
 
 /// `vpcC`: decoder configuration of VP8 and VP9 (VP codec ISO media file format binding).
-public struct VPConfigurationBox: BoxFields {
+package struct VPConfigurationBox: BoxFields {
   package var version: UInt8 = 1
   var flags: UInt32 = 0
   /// Profile.
-  public var profile: UInt8 = 0
+  var profile: UInt8 = 0
   /// Level, ten times the number.
-  public var level: UInt8 = 0
+  var level: UInt8 = 0
   /// Four bits depth, three bits subsampling, one bit range.
-  public var format: UInt8 = 0
+  var format: UInt8 = 0
   var color = ByteField.empty
   /// An empty box.
-  public init() {}
+  init() {}
   /// Visits the fields.
-  public mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
+  mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
     try coder.versionAndFlags(&version, &flags, latest: 1)
     try coder.integer("profile", &profile)
     try coder.integer("level", &level)
@@ -203,30 +203,30 @@ public struct VPConfigurationBox: BoxFields {
 }
 
 /// `esds`: MPEG-4 elementary stream descriptor; the descriptors are read by `ElementaryStreamDescriptor`.
-public struct ElementaryStreamBox: BoxFields {
+package struct ElementaryStreamBox: BoxFields {
   package var version: UInt8 = 0
   var flags: UInt32 = 0
   var descriptor = ByteField.empty
   /// An empty box.
-  public init() {}
+  init() {}
   /// Visits the fields.
-  public mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
+  mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
     try coder.versionAndFlags(&version, &flags)
     try coder.rest("ES_descriptor", &descriptor)
   }
 }
 
 /// `btrt`: buffer size and bit rates (ISO/IEC 14496-12 section 8.5.2.2).
-public struct BitRateBox: BoxFields {
+struct BitRateBox: BoxFields {
   var bufferSize: UInt32 = 0
   /// Bits a second, largest over any second.
-  public var maximumBitrate: UInt32 = 0
+  var maximumBitrate: UInt32 = 0
   /// Bits a second over the whole track.
-  public var averageBitrate: UInt32 = 0
+  var averageBitrate: UInt32 = 0
   /// An empty box.
-  public init() {}
+  init() {}
   /// Visits the fields.
-  public mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
+  mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
     try coder.integer("bufferSizeDB", &bufferSize)
     try coder.integer("maxBitrate", &maximumBitrate)
     try coder.integer("avgBitrate", &averageBitrate)

@@ -1,5 +1,5 @@
 /// A media container.
-public enum MediaContainer: String, Sendable, CaseIterable {
+package enum MediaContainer: String, Sendable, CaseIterable {
   /// ISO base media with sample tables, QuickTime included.
   case mp4
   /// ISO base media in movie fragments.
@@ -22,23 +22,23 @@ public enum MediaContainer: String, Sendable, CaseIterable {
 
 /// Tells containers apart by their first bytes, as an extractor chain does: every format says how sure it is, the
 /// surest wins.
-public enum ContainerSniffer {
+package enum ContainerSniffer {
   /// Bytes that are looked at, at most.
-  public static let prefixBytes = 65_536
+  static let prefixBytes = 65_536
 
   /// One format's claim.
-  public struct Claim: Equatable, Sendable {
+  package struct Claim: Equatable, Sendable {
     /// The container.
-    public var container: MediaContainer
+    package var container: MediaContainer
     /// 0 to 1.
     ///
     /// A magic number of 32 bits and more that is followed by valid structure gives 0.9 and above; a sync word alone
     /// stays below 0.5, because ordinary bytes hold one now and then.
-    public var confidence: Double
+    package var confidence: Double
   }
 
   /// All claims above zero, surest first; equal ones in the order of `MediaContainer.allCases`.
-  public static func claims(_ bytes: MediaBytes) -> [Claim] {
+  package static func claims(_ bytes: MediaBytes) -> [Claim] {
     let head = bytes.copy(0..<min(bytes.count, prefixBytes))
     var claims: [Claim] = []
     for container in MediaContainer.allCases {
@@ -53,7 +53,7 @@ public enum ContainerSniffer {
   }
 
   /// The surest claim, or `nil` if no format recognises the bytes.
-  public static func container(_ bytes: MediaBytes) -> Claim? { claims(bytes).first }
+  package static func container(_ bytes: MediaBytes) -> Claim? { claims(bytes).first }
 
   private static func confidence(of container: MediaContainer, _ bytes: MediaBytes, _ head: [UInt8]) -> Double {
     switch container {

@@ -1,13 +1,13 @@
 import Glibc
-public import TextFormats
+package import TextFormats
 
 /// The bytes of one media file: a read-only memory map, or a copy of bytes in memory.
 ///
 /// Opening costs the same for any size; pages are read when touched, so payload that nobody asks for is never read.
 /// Every access is checked against the length.
-public final class MediaBytes: @unchecked Sendable {
+package final class MediaBytes: @unchecked Sendable {
   /// Length in bytes.
-  public let count: Int
+  package let count: Int
   /// First byte; undefined memory is never reachable through the checked accessors.
   package let base: UnsafeRawPointer
   private let isMapped: Bool
@@ -15,7 +15,7 @@ public final class MediaBytes: @unchecked Sendable {
   /// Maps a file.
   ///
   /// - Throws: `FileError` if the file does not exist or cannot be read.
-  public init(path: String) throws(FileError) {
+  package init(path: String) throws(FileError) {
     let descriptor = open(path, O_RDONLY | O_CLOEXEC)
     guard descriptor >= 0 else { throw Self.failure(path) }
     defer { close(descriptor) }
@@ -39,7 +39,7 @@ public final class MediaBytes: @unchecked Sendable {
   }
 
   /// Copies bytes.
-  public init(_ bytes: [UInt8]) {
+  package init(_ bytes: [UInt8]) {
     count = bytes.count
     let copy = UnsafeMutableRawPointer.allocate(byteCount: max(1, bytes.count), alignment: 16)
     bytes.withUnsafeBytes { copy.copyMemory(from: $0.baseAddress ?? UnsafeRawPointer(copy), byteCount: $0.count) }
@@ -69,7 +69,7 @@ public final class MediaBytes: @unchecked Sendable {
   }
 
   /// A copy of part of the bytes; parts outside are left out.
-  public func copy(_ range: Range<Int>) -> [UInt8] {
+  package func copy(_ range: Range<Int>) -> [UInt8] {
     let inside = range.clamped(to: 0..<count)
     return [UInt8](UnsafeRawBufferPointer(start: base + inside.lowerBound, count: inside.count))
   }

@@ -1,9 +1,9 @@
-public import TextFormats
+package import TextFormats
 
 /// A fault that makes media unreadable: what, at which byte, and inside which boxes.
-public struct MediaError: Error, Equatable, Sendable, CustomStringConvertible {
+package struct MediaError: Error, Equatable, Sendable, CustomStringConvertible {
   /// The class of the fault.
-  public enum Fault: String, Sendable {
+  package enum Fault: String, Sendable {
     /// The input ends inside a structure.
     case truncated
     /// A box size that cannot be: below its header, or beyond its parent.
@@ -22,16 +22,16 @@ public struct MediaError: Error, Equatable, Sendable, CustomStringConvertible {
     case notMedia
   }
   /// The class of the fault.
-  public var fault: Fault
+  var fault: Fault
   /// Offset from the start of the file, in bytes.
-  public var offset: Int
+  package var offset: Int
   /// Types of the enclosing boxes, outermost first, joined by `/`.
-  public var path: String
+  var path: String
   /// What is wrong, as a phrase without a final full stop.
-  public var message: String
+  package var message: String
 
   /// A fault; the path may be filled in by a caller that knows it.
-  public init(_ fault: Fault, at offset: Int, path: String = "", _ message: String) {
+  package init(_ fault: Fault, at offset: Int, path: String = "", _ message: String) {
     self.fault = fault
     self.offset = offset
     self.path = path
@@ -39,31 +39,31 @@ public struct MediaError: Error, Equatable, Sendable, CustomStringConvertible {
   }
 
   /// `byte 652 (moov/trak/mdia): mdhd is larger than its parent`.
-  public var description: String { "byte \(offset)\(path.isEmpty ? "" : " (\(path))"): \(message)" }
+  package var description: String { "byte \(offset)\(path.isEmpty ? "" : " (\(path))"): \(message)" }
 
   /// The same fault as an error of the named input.
-  public func inputError(source: String) -> InputError {
+  package func inputError(source: String) -> InputError {
     InputError(InputPlace(source: source, byteOffset: UInt64(max(0, offset)), path: path), message)
   }
 }
 
 /// A finding about media that could still be read.
-public struct MediaDiagnostic: Hashable, Sendable {
+package struct MediaDiagnostic: Hashable, Sendable {
   /// How much it matters.
-  public enum Severity: String, Sendable {
+  package enum Severity: String, Sendable {
     /// The format is broken; strict reading refuses the input.
     case violation
     /// Legal or harmless, yet worth a look; never refused.
     case remark
   }
   /// How much it matters.
-  public var severity: Severity
+  package var severity: Severity
   /// Offset from the start of the file, in bytes.
-  public var offset: Int
+  package var offset: Int
   /// Types of the enclosing boxes, outermost first, joined by `/`.
-  public var path: String
+  package var path: String
   /// What was found, as a phrase without a final full stop.
-  public var message: String
+  package var message: String
 }
 
 /// Collects findings while a file is read; a flood is cut so that hostile input costs bounded memory.

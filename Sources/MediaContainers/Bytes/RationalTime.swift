@@ -9,12 +9,12 @@ public struct RationalTime: Hashable, Sendable, Comparable, CustomStringConverti
   public let timescale: Int64
 
   /// No time at all.
-  public static let zero = RationalTime(ticks: 0, timescale: 1)
+  package static let zero = RationalTime(ticks: 0, timescale: 1)
 
   /// `ticks / timescale` seconds.
   ///
   /// - Precondition: `timescale` is positive.
-  public init(ticks: Int64, timescale: Int64) {
+  package init(ticks: Int64, timescale: Int64) {
     precondition(timescale > 0, "a timescale is positive")
     let divisor = Self.greatestCommonDivisor(ticks.magnitude, timescale.magnitude)
     self.ticks = ticks / Int64(divisor)
@@ -22,10 +22,10 @@ public struct RationalTime: Hashable, Sendable, Comparable, CustomStringConverti
   }
 
   /// Whole seconds.
-  public init(seconds: Int64) { self.init(ticks: seconds, timescale: 1) }
+  package init(seconds: Int64) { self.init(ticks: seconds, timescale: 1) }
 
   /// A decimal such as `4.004`, exactly; `nil` unless it is digits with at most one point and fits 64 bits.
-  public init?(decimal text: some StringProtocol) {
+  package init?(decimal text: some StringProtocol) {
     var digits: Int64 = 0
     var scale: Int64 = 1
     var seenPoint = false
@@ -60,14 +60,14 @@ public struct RationalTime: Hashable, Sendable, Comparable, CustomStringConverti
   }
 
   /// The exact sum, or `nil` if it does not fit 64 bits in lowest terms.
-  public func adding(_ other: RationalTime) -> RationalTime? {
+  package func adding(_ other: RationalTime) -> RationalTime? {
     Self.exact(
       Int128(ticks) * Int128(other.timescale) + Int128(other.ticks) * Int128(timescale),
       Int128(timescale) * Int128(other.timescale))
   }
 
   /// The exact difference, or `nil` if it does not fit 64 bits in lowest terms.
-  public func subtracting(_ other: RationalTime) -> RationalTime? {
+  package func subtracting(_ other: RationalTime) -> RationalTime? {
     Self.exact(
       Int128(ticks) * Int128(other.timescale) - Int128(other.ticks) * Int128(timescale),
       Int128(timescale) * Int128(other.timescale))
@@ -87,7 +87,7 @@ public struct RationalTime: Hashable, Sendable, Comparable, CustomStringConverti
   public var seconds: Double { Double(ticks) / Double(timescale) }
 
   /// Nanoseconds, rounded down from the exact value; `nil` beyond 64 bits (292 years).
-  public var nanoseconds: Int64? {
+  package var nanoseconds: Int64? {
     let product = Int128(ticks) * 1_000_000_000
     let quotient = product / Int128(timescale)
     let floored = product % Int128(timescale) < 0 ? quotient - 1 : quotient

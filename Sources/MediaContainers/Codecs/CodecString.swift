@@ -1,7 +1,7 @@
 /// Codec names for the `codecs` parameter (RFC 6381; ISO/IEC 14496-15 annex E; the AV1 and VP bindings).
 ///
 /// Hexadecimal digits are lower case. Protected entries are named after the codec that they protect.
-public struct CodecString: Sendable {
+package struct CodecString: Sendable {
   package let source: MediaBytes
   package let tree: BoxTree
 

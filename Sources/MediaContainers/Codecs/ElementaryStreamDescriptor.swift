@@ -1,9 +1,9 @@
 /// What an MPEG-4 elementary stream descriptor says about the codec (ISO/IEC 14496-1 section 7.2.6).
-public struct ElementaryStreamDescriptor: Equatable, Sendable {
+struct ElementaryStreamDescriptor: Equatable, Sendable {
   /// objectTypeIndication: 0x40 MPEG-4 audio, 0x20 MPEG-4 visual, 0x69 and 0x6B MP3, ...
-  public private(set) var objectType: UInt8 = 0
+  private(set) var objectType: UInt8 = 0
   /// Decoder specific information, for AAC the AudioSpecificConfig.
-  public private(set) var decoderSpecific: [UInt8] = []
+  private(set) var decoderSpecific: [UInt8] = []
 
   private static let streamTag: UInt8 = 3
   private static let configurationTag: UInt8 = 4
@@ -12,7 +12,7 @@ public struct ElementaryStreamDescriptor: Equatable, Sendable {
   /// Reads the descriptors of an `esds` box.
   ///
   /// - Throws: `MediaError` where a descriptor leaves its parent or a length does not end within four bytes.
-  public init(_ source: MediaBytes, _ box: ElementaryStreamBox) throws(MediaError) {
+  init(_ source: MediaBytes, _ box: ElementaryStreamBox) throws(MediaError) {
     guard case .mapped(let offset, let count) = box.descriptor else { return }
     try read(source, offset..<offset + count)
   }
@@ -68,7 +68,7 @@ public struct ElementaryStreamDescriptor: Equatable, Sendable {
   }
 
   /// MPEG-4 audio object type of an AudioSpecificConfig (ISO/IEC 14496-3 section 1.6.2.1), 0 if there is none.
-  public var audioObjectType: Int {
+  var audioObjectType: Int {
     guard let first = decoderSpecific.first else { return 0 }
     let type = Int(first >> 3)
     guard type == 31 else { return type }

@@ -2,7 +2,7 @@ internal import TextFormats
 
 /// What `simrun media inspect` writes to a pipe: one JSON object with the boxes, tracks, fragments, indexes, events
 /// and findings of a file.
-public struct MediaInspection: Sendable {
+package struct MediaInspection: Sendable {
   package let file: MediaFile
   private let hasInitialization: Bool
 
@@ -10,7 +10,7 @@ public struct MediaInspection: Sendable {
   ///
   /// - Parameter hasInitialization: true if the tracks come from a separate initialisation segment; they are then
   ///   described as that segment declares them, without the samples of this file.
-  public init(_ file: MediaFile, hasInitialization: Bool = false) {
+  package init(_ file: MediaFile, hasInitialization: Bool = false) {
     self.file = file
     self.hasInitialization = hasInitialization
   }
@@ -18,13 +18,13 @@ public struct MediaInspection: Sendable {
   /// Reads a file and its initialisation segment, if there is one.
   ///
   /// - Throws: `FileError`, or `InputError` with byte offset and box path.
-  public init(path: String, initialization: String? = nil, mode: MediaFile.Mode = .lenient) throws {
+  package init(path: String, initialization: String? = nil, mode: MediaFile.Mode = .lenient) throws {
     let first = try initialization.map { try MediaFile(path: $0) }
     self.init(try MediaFile(path: path, initialization: first, mode: mode), hasInitialization: first != nil)
   }
 
   /// The JSON text, ending in a line feed.
-  public var json: String {
+  package var json: String {
     var out = JSONWriter()
     out.open("{")
     out.line()

@@ -1,27 +1,27 @@
 /// Maps media time to presentation time through an edit list (ISO/IEC 14496-12 section 8.6.6).
-public struct EditTimeline: Sendable {
+package struct EditTimeline: Sendable {
   /// One stretch of media on the presentation timeline.
-  public struct Stretch: Equatable, Sendable {
+  struct Stretch: Equatable, Sendable {
     /// Where it begins on the presentation timeline, seconds.
-    public var start: RationalTime
+    var start: RationalTime
     /// First media tick.
-    public var mediaTime: Int64
+    var mediaTime: Int64
     /// Media ticks shown; `nil` means to the end of the media.
-    public var mediaDuration: Int64?
+    var mediaDuration: Int64?
     /// True if one picture is held (rate 0).
-    public var isHeld: Bool
+    var isHeld: Bool
   }
 
   /// Stretches in order of presentation.
-  public private(set) var stretches: [Stretch] = []
+  private(set) var stretches: [Stretch] = []
   /// Media ticks a second.
-  public let timescale: Int64
+  let timescale: Int64
 
   /// Prepares the mapping of a track; without edits, media time is presentation time.
   ///
   /// - Parameter movieTimescale: ticks a second of the edits' lengths.
   /// - Returns: `nil` if a timescale is 0 or a sum leaves 64 bits.
-  public init?(_ track: MediaTrack, movieTimescale: UInt32) {
+  package init?(_ track: MediaTrack, movieTimescale: UInt32) {
     guard let timescale = track.timescale, timescale > 0 else { return nil }
     self.timescale = Int64(timescale)
     guard !track.edits.isEmpty else {
@@ -48,7 +48,7 @@ public struct EditTimeline: Sendable {
   }
 
   /// Where a sample is presented: once a stretch that shows it, in order; empty if it is cut away.
-  public func presentations(of sample: MediaSample) -> [RationalTime] {
+  package func presentations(of sample: MediaSample) -> [RationalTime] {
     stretches.compactMap { stretch in
       let relative = sample.compositionTime &- stretch.mediaTime
       guard relative >= 0 || relative &+ Int64(sample.duration) > 0 else { return nil }
@@ -59,7 +59,7 @@ public struct EditTimeline: Sendable {
 
   /// Composition time of a sample moved to the presentation timeline by the first stretch, shown or not: what
   /// demultiplexers print as the presentation timestamp.
-  public func timestamp(of sample: MediaSample) -> RationalTime? {
+  package func timestamp(of sample: MediaSample) -> RationalTime? {
     guard let first = stretches.first else { return nil }
     let (relative, overflow) = sample.compositionTime.subtractingReportingOverflow(first.mediaTime)
     return overflow ? nil : RationalTime(ticks: relative, timescale: timescale).adding(first.start)

@@ -14,23 +14,23 @@ public struct MediaFile: Sendable {
   }
 
   /// The bytes that were read.
-  public let bytes: MediaBytes
+  package let bytes: MediaBytes
   /// All boxes.
-  public let tree: BoxTree
+  package let tree: BoxTree
   /// The movie of this file, or of the initialisation segment; `nil` for a lone segment.
-  public private(set) var movie: MediaMovie?
+  package private(set) var movie: MediaMovie?
   /// Tracks of the movie, then tracks known only from fragments.
   public private(set) var tracks: [MediaTrack] = []
   /// Fragments in file order.
-  public private(set) var fragments: [MovieFragment] = []
+  package private(set) var fragments: [MovieFragment] = []
   /// Segment indexes in file order.
-  public private(set) var indexes: [SegmentIndex] = []
+  package private(set) var indexes: [SegmentIndex] = []
   /// Event messages in file order.
-  public private(set) var events: [EventMessage] = []
+  private(set) var events: [EventMessage] = []
   /// Random access points that the file lists at its end (`mfra`), in file order.
-  public private(set) var randomAccessPoints: [RandomAccessPoint] = []
+  private(set) var randomAccessPoints: [RandomAccessPoint] = []
   /// Findings in file order of their discovery.
-  public private(set) var diagnostics: [MediaDiagnostic] = []
+  package private(set) var diagnostics: [MediaDiagnostic] = []
 
   /// Reads a file or a part of one.
   ///
@@ -39,7 +39,7 @@ public struct MediaFile: Sendable {
   ///   - range: the part to read, all of it by default.
   ///   - initialization: the initialisation segment of a media segment; its tracks and defaults are used.
   /// - Throws: `MediaError` where reading cannot go on.
-  public init(
+  package init(
     _ bytes: MediaBytes, range: Range<Int>? = nil, initialization: MediaFile? = nil
   ) throws(MediaError) {
     self.bytes = bytes

@@ -1,13 +1,13 @@
 /// The movie-wide facts of an initialisation segment or a progressive file.
-public struct MediaMovie: Sendable {
+package struct MediaMovie: Sendable {
   /// Ticks a second of movie time; 0 if the header is missing or broken.
-  public internal(set) var timescale: UInt32 = 0
+  package internal(set) var timescale: UInt32 = 0
   /// Declared length, movie ticks.
-  public internal(set) var duration: UInt64 = 0
+  var duration: UInt64 = 0
   /// Length that `mehd` declares for all fragments, movie ticks.
-  public internal(set) var fragmentDuration: UInt64?
+  var fragmentDuration: UInt64?
   /// True if `mvex` announces fragments.
-  public internal(set) var isFragmented = false
+  package internal(set) var isFragmented = false
 }
 
 /// Reads a `moov`: the movie, its tracks, and the sample tables of progressive files.

@@ -1,17 +1,17 @@
 /// A place at which decoding of a track can start, as `mfra` lists it (ISO/IEC 14496-12 section 8.8.10).
-public struct RandomAccessPoint: Equatable, Sendable {
+package struct RandomAccessPoint: Equatable, Sendable {
   /// track_ID.
-  public var trackID: UInt32
+  var trackID: UInt32
   /// Presentation time, media ticks.
-  public var time: UInt64
+  var time: UInt64
   /// First byte of the `moof`.
-  public var fragmentOffset: UInt64
+  var fragmentOffset: UInt64
   /// 1-based number of the `traf` in it.
-  public var trackFragmentNumber: UInt32
+  var trackFragmentNumber: UInt32
   /// 1-based number of the `trun` in that.
-  public var runNumber: UInt32
+  var runNumber: UInt32
   /// 1-based number of the sample in that.
-  public var sampleNumber: UInt32
+  var sampleNumber: UInt32
   /// First byte of the entry itself.
   var entryOffset: Int
 

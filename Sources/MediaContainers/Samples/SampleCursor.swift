@@ -66,10 +66,10 @@ extension SampleTable {
   public var samples: SampleCursor { SampleCursor(self, rows: 0..<count) }
 
   /// Some samples in order.
-  public func samples(in rows: Range<Int>) -> SampleCursor { SampleCursor(self, rows: rows.clamped(to: 0..<count)) }
+  package func samples(in rows: Range<Int>) -> SampleCursor { SampleCursor(self, rows: rows.clamped(to: 0..<count)) }
 
   /// Bytes of some samples; O(rows) where sizes vary, else O(runs).
-  public func bytes(in rows: Range<Int>) -> Int64 {
+  func bytes(in rows: Range<Int>) -> Int64 {
     var total: Int64 = 0
     var row = rows.lowerBound
     var run = lastIndex(in: sizeStarts, notAbove: row)

@@ -1,38 +1,38 @@
-public import TextFormats
+package import TextFormats
 
 /// The samples of a file, one row a sample, track after track; rows are made on demand.
-public struct SampleRows: Sequence, Sendable {
+package struct SampleRows: Sequence, Sendable {
   /// Column names.
-  public static let columns = [
+  package static let columns = [
     "track", "index", "dts", "cts", "duration", "size", "sync", "offset", "desc_index", "moof_number",
   ]
   private let file: MediaFile
 
   /// Rows of a file that was read.
-  public init(_ file: MediaFile) { self.file = file }
+  init(_ file: MediaFile) { self.file = file }
 
   /// Rows of a file on disk.
   ///
   /// - Throws: `FileError`, or `InputError` with byte offset and box path.
-  public init(path: String, initialization: String? = nil) throws {
+  package init(path: String, initialization: String? = nil) throws {
     let first = try initialization.map { try MediaFile(path: $0) }
     file = try MediaFile(path: path, initialization: first)
   }
 
   /// Walks the rows.
-  public func makeIterator() -> Iterator { Iterator(file.tracks) }
+  package func makeIterator() -> Iterator { Iterator(file.tracks) }
 
   /// A sample with its place.
-  public struct Row: Sendable {
+  package struct Row: Sendable {
     /// ID of the track.
-    public let track: UInt32
+    let track: UInt32
     /// Number of the sample in its track, from 0.
-    public let index: Int
+    let index: Int
     /// The sample.
-    public let sample: MediaSample
+    let sample: MediaSample
 
     /// Appends the fields of the row to a table of these columns.
-    public func append(to table: inout Table) {
+    package func append(to table: inout Table) {
       table.append(track)
       table.append(index)
       table.append(sample.decodeTime)
@@ -47,7 +47,7 @@ public struct SampleRows: Sequence, Sendable {
   }
 
   /// Walks the samples of one track after the other.
-  public struct Iterator: IteratorProtocol {
+  package struct Iterator: IteratorProtocol {
     private var tracks: ArraySlice<MediaTrack>
     private var cursor: SampleCursor?
     private var index = 0
@@ -58,7 +58,7 @@ public struct SampleRows: Sequence, Sendable {
     }
 
     /// The next row.
-    public mutating func next() -> Row? {
+    package mutating func next() -> Row? {
       while let track = tracks.first {
         if let sample = cursor?.next() {
           defer { index += 1 }

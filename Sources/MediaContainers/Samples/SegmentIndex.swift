@@ -1,35 +1,35 @@
 /// A segment index (`sidx`), read: which bytes hold which stretch of time (ISO/IEC 14496-12 section 8.16.3).
-public struct SegmentIndex: Sendable {
+package struct SegmentIndex: Sendable {
   /// One reference.
-  public struct Reference: Equatable, Sendable {
+  struct Reference: Equatable, Sendable {
     /// True if the bytes hold another index, false if they hold media.
-    public var isIndex: Bool
+    var isIndex: Bool
     /// Bytes referenced.
-    public var size: UInt32
+    var size: UInt32
     /// Ticks of the index.
-    public var duration: UInt32
+    var duration: UInt32
     /// True if the bytes start with a stream access point.
-    public var startsWithAccessPoint: Bool
+    var startsWithAccessPoint: Bool
     /// Type of the first access point, 0 to 7.
-    public var accessPointType: UInt8
+    var accessPointType: UInt8
     /// Ticks from the start to the first access point.
-    public var accessPointDelta: UInt32
+    var accessPointDelta: UInt32
   }
 
   /// First byte of the box.
-  public let offset: Int
+  package let offset: Int
   /// Bytes of the box.
-  public let size: Int
+  let size: Int
   /// Track whose times are meant.
-  public let referenceID: UInt32
+  let referenceID: UInt32
   /// Ticks a second.
-  public let timescale: UInt32
+  let timescale: UInt32
   /// Ticks.
-  public let earliestPresentationTime: UInt64
+  let earliestPresentationTime: UInt64
   /// Bytes from the end of the box to the first reference.
-  public let firstOffset: UInt64
+  let firstOffset: UInt64
   /// References in order.
-  public let references: [Reference]
+  let references: [Reference]
 
   init(_ source: MediaBytes, _ tree: BoxTree, _ index: Int) throws(MediaError) {
     let record = tree.records[index]
@@ -66,21 +66,21 @@ public struct SegmentIndex: Sendable {
   }
 
   /// A media stretch that an index, or an index below it, refers to.
-  public struct Entry: Equatable, Sendable {
+  package struct Entry: Equatable, Sendable {
     /// Bytes in the file.
-    public var range: Range<Int>
+    package var range: Range<Int>
     /// Start, ticks of the index at the top.
-    public var time: UInt64
+    package var time: UInt64
     /// Ticks of the index that names it.
-    public var duration: UInt32
+    package var duration: UInt32
     /// Ticks a second of the index that names it.
-    public var timescale: UInt32
+    package var timescale: UInt32
   }
 
   /// All media stretches below one index, indexes of indexes resolved.
   ///
   /// - Throws: `MediaError` for a reference that leads nowhere or in a circle.
-  public static func entries(of top: SegmentIndex, among indexes: [SegmentIndex]) throws(MediaError) -> [Entry] {
+  package static func entries(of top: SegmentIndex, among indexes: [SegmentIndex]) throws(MediaError) -> [Entry] {
     var result: [Entry] = []
     try collect(top, indexes, depth: 0, into: &result)
     return result
@@ -134,17 +134,17 @@ public struct SegmentIndex: Sendable {
 }
 
 /// An event message (`emsg`), read (ISO/IEC 23009-1 section 5.10.3.3).
-public struct EventMessage: Sendable {
+struct EventMessage: Sendable {
   /// First byte of the box.
-  public let offset: Int
+  let offset: Int
   /// The fields; `presentationTimeDelta` counts in version 0, `presentationTime` in version 1.
-  public let fields: EventMessageBox
+  let fields: EventMessageBox
   /// Scheme identifier.
-  public let scheme: String
+  let scheme: String
   /// Value in the scheme.
-  public let value: String
+  let value: String
   /// Bytes of the message.
-  public let messageSize: Int
+  let messageSize: Int
 
   init(_ source: MediaBytes, _ tree: BoxTree, _ index: Int) throws(MediaError) {
     offset = tree.records[index].offset

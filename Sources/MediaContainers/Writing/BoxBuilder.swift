@@ -1,12 +1,12 @@
 /// Builds boxes from their descriptions: fields first, child boxes inside, the size filled in at the end.
-public struct BoxBuilder: Sendable {
+package struct BoxBuilder: Sendable {
   private var encoder: FieldEncoder
 
   /// An empty buffer; `source` is the file that mapped fields refer to, if there are any.
-  public init(source: MediaBytes? = nil) { encoder = FieldEncoder(source: source) }
+  init(source: MediaBytes? = nil) { encoder = FieldEncoder(source: source) }
 
   /// What was built so far.
-  public var bytes: [UInt8] { encoder.output }
+  var bytes: [UInt8] { encoder.output }
 
   /// Bytes built so far.
   package var count: Int { encoder.output.count }
@@ -14,7 +14,7 @@ public struct BoxBuilder: Sendable {
   /// Appends a box.
   ///
   /// - Throws: `MediaError` if a field does not fit its width or the box exceeds 4 GiB.
-  public mutating func box(
+  mutating func box(
     _ type: FourCC, _ fields: (any BoxFields)? = nil,
     _ children: (inout BoxBuilder) throws(MediaError) -> Void = { (_: inout BoxBuilder) in }
   ) throws(MediaError) {
@@ -31,7 +31,7 @@ public struct BoxBuilder: Sendable {
   }
 
   /// Appends bytes as they are, for example a box copied from another file.
-  public mutating func raw(_ bytes: [UInt8]) { encoder.output += bytes }
+  mutating func raw(_ bytes: [UInt8]) { encoder.output += bytes }
 
   mutating func append32(_ value: UInt32) {
     for shift: UInt32 in [24, 16, 8, 0] { encoder.output.append(UInt8(truncatingIfNeeded: value >> shift)) }

@@ -1,16 +1,16 @@
 /// A sample to be written.
-public struct SampleToWrite: Sendable {
+package struct SampleToWrite: Sendable {
   /// Media ticks.
-  public var duration: UInt32
+  var duration: UInt32
   /// Composition time less decode time, media ticks.
-  public var compositionOffset: Int32
+  var compositionOffset: Int32
   /// True if decoding can start here.
-  public var isSync: Bool
+  var isSync: Bool
   /// Payload.
-  public var payload: [UInt8]
+  var payload: [UInt8]
 
   /// A sample.
-  public init(duration: UInt32, compositionOffset: Int32 = 0, isSync: Bool, payload: [UInt8]) {
+  package init(duration: UInt32, compositionOffset: Int32 = 0, isSync: Bool, payload: [UInt8]) {
     self.duration = duration
     self.compositionOffset = compositionOffset
     self.isSync = isSync
@@ -22,23 +22,23 @@ public struct SampleToWrite: Sendable {
 ///
 /// One data offset is computed in one place, from sizes that are known before anything is written. Values that all
 /// samples of a run share go into the defaults. The same samples give the same bytes.
-public struct FragmentWriter: Sendable {
+package struct FragmentWriter: Sendable {
   /// Flags of a sample at which decoding can start: depends on no other.
   static let syncFlags: UInt32 = 0x0200_0000
   /// Flags of any other sample: depends on others, not a sync sample.
   static let otherFlags: UInt32 = 0x0101_0000
 
   /// Samples of one track in one fragment.
-  public struct Part: Sendable {
+  package struct Part: Sendable {
     /// track_ID.
-    public var trackID: UInt32
+    var trackID: UInt32
     /// Decode time of the first sample, media ticks.
-    public var decodeTime: UInt64
+    var decodeTime: UInt64
     /// Samples in decode order.
-    public var samples: [SampleToWrite]
+    var samples: [SampleToWrite]
 
     /// A part.
-    public init(trackID: UInt32, decodeTime: UInt64, samples: [SampleToWrite]) {
+    package init(trackID: UInt32, decodeTime: UInt64, samples: [SampleToWrite]) {
       self.trackID = trackID
       self.decodeTime = decodeTime
       self.samples = samples
@@ -46,15 +46,15 @@ public struct FragmentWriter: Sendable {
   }
 
   /// Sequence number of the next fragment.
-  public private(set) var sequenceNumber: UInt32
+  private(set) var sequenceNumber: UInt32
 
   /// A writer that starts with a sequence number.
-  public init(sequenceNumber: UInt32 = 1) { self.sequenceNumber = sequenceNumber }
+  package init(sequenceNumber: UInt32 = 1) { self.sequenceNumber = sequenceNumber }
 
   /// A fragment with the samples of one or more tracks.
   ///
   /// - Throws: `MediaError` if payload or offsets exceed what the fields hold.
-  public mutating func fragment(_ parts: [Part]) throws(MediaError) -> [UInt8] {
+  package mutating func fragment(_ parts: [Part]) throws(MediaError) -> [UInt8] {
     var header = MovieFragmentHeaderBox()
     header.sequenceNumber = sequenceNumber
     let tables = parts.map { Self.table($0.samples) }

@@ -1,14 +1,14 @@
 /// Writes initialisation segments: `ftyp` and a `moov` without samples (ISO/IEC 14496-12 section 8.8).
 ///
 /// The same description gives the same bytes: no dates, no names of tools.
-public enum InitializationWriter {
+enum InitializationWriter {
   /// Ticks a second of movie time.
   static let movieTimescale: UInt32 = 1000
 
   /// The bytes of an initialisation segment.
   ///
   /// - Throws: `MediaError` if a value does not fit its field.
-  public static func bytes(_ tracks: [TrackDescription]) throws(MediaError) -> [UInt8] {
+  static func bytes(_ tracks: [TrackDescription]) throws(MediaError) -> [UInt8] {
     var builder = BoxBuilder()
     var type = FileTypeBox()
     type.majorBrand = "iso6"

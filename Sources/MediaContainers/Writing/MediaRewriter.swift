@@ -2,12 +2,12 @@
 ///
 /// Every described box goes through its fields: decoded, then encoded by the same description. Opaque boxes and
 /// payload are copied. A valid file comes out byte for byte as it went in, which proves the descriptions.
-public struct MediaRewriter: Sendable {
+package struct MediaRewriter: Sendable {
   private let source: MediaBytes
   private let tree: BoxTree
 
   /// Prepares to rewrite a file.
-  public init(_ file: MediaFile) {
+  package init(_ file: MediaFile) {
     source = file.bytes
     tree = file.tree
   }
@@ -15,7 +15,7 @@ public struct MediaRewriter: Sendable {
   /// Sends the new file piece by piece to `sink`.
   ///
   /// - Throws: `MediaError` if a field cannot be encoded, or whatever the sink throws.
-  public func write(to sink: (UnsafeRawBufferPointer) throws -> Void) throws {
+  package func write(to sink: (UnsafeRawBufferPointer) throws -> Void) throws {
     var position = 0
     for root in tree.roots {
       let record = tree.records[root]
@@ -35,7 +35,7 @@ public struct MediaRewriter: Sendable {
   /// The new file as bytes.
   ///
   /// - Throws: `MediaError` if a field cannot be encoded.
-  public func bytes() throws -> [UInt8] {
+  package func bytes() throws -> [UInt8] {
     var output: [UInt8] = []
     try write { output += $0 }
     return output

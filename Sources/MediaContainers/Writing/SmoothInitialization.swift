@@ -1,6 +1,6 @@
 /// Makes the initialisation segment that Smooth Streaming leaves out, from what the manifest says about a quality
 /// level ([MS-SSTR] section 2.2.2.5).
-public enum SmoothInitialization {
+package enum SmoothInitialization {
   package typealias PictureSize = (width: Int, height: Int)
 
   /// The bytes of an initialisation segment for the fragments of a quality level.

@@ -1,22 +1,22 @@
 /// What an initialisation segment says about one track.
-public struct TrackDescription: Sendable {
+struct TrackDescription: Sendable {
   /// track_ID, not zero.
-  public var id: UInt32
+  var id: UInt32
   /// What it holds.
-  public var kind: MediaKind
+  var kind: MediaKind
   /// Media ticks a second.
-  public var timescale: UInt32
+  var timescale: UInt32
   /// Three lower-case letters.
-  public var language = "und"
+  var language = "und"
   /// Pixels; 0 for sound.
-  public var width = 0
+  var width = 0
   /// Pixels; 0 for sound.
-  public var height = 0
+  var height = 0
   /// The sample entry, a whole box.
-  public var sampleEntry: [UInt8]
+  var sampleEntry: [UInt8]
 
   /// A track with its sample entry.
-  public init(id: UInt32, kind: MediaKind, timescale: UInt32, sampleEntry: [UInt8]) {
+  init(id: UInt32, kind: MediaKind, timescale: UInt32, sampleEntry: [UInt8]) {
     self.id = id
     self.kind = kind
     self.timescale = timescale
@@ -26,7 +26,7 @@ public struct TrackDescription: Sendable {
   /// The description of a track that was read, its first sample entry copied.
   ///
   /// - Returns: `nil` if the file does not hold the track's `moov`.
-  public init?(_ track: MediaTrack, in file: MediaFile) {
+  init?(_ track: MediaTrack, in file: MediaFile) {
     guard let timescale = track.timescale, let entry = Self.entry(of: track.id, in: file) else { return nil }
     self.init(
       id: track.id, kind: track.kind, timescale: timescale,

@@ -6,12 +6,12 @@ import TextFormats
 ///
 /// Declared and real values differ a little in real files, so differences are judged against the length of a sample
 /// and reported with both numbers, never asserted.
-public struct MediaCheck {
+package struct MediaCheck {
   /// Column names of the findings table.
-  public static let columns = ["severity", "check", "representation", "segment", "place", "message"]
+  package static let columns = ["severity", "check", "representation", "segment", "place", "message"]
 
   /// Findings in the order of the manifest.
-  public private(set) var findings: [MediaFinding] = []
+  package private(set) var findings: [MediaFinding] = []
   /// The audio and video renditions that were checked, and their segments.
   package private(set) var checked = (renditions: 0, segments: 0)
   var coverage = CheckCoverage()
@@ -26,10 +26,10 @@ public struct MediaCheck {
   package var unchecked: [String] { coverage.phrases }
 
   /// True if there is an error among the findings.
-  public var hasErrors: Bool { findings.contains { $0.severity == .error } }
+  package var hasErrors: Bool { findings.contains { $0.severity == .error } }
 
   /// The findings as rows of the table.
-  public var rows: [[String]] {
+  package var rows: [[String]] {
     findings.map {
       [
         $0.severity.rawValue, $0.check.rawValue, $0.representation, $0.segment.map { "\($0)" } ?? "", $0.place,
@@ -41,7 +41,7 @@ public struct MediaCheck {
   /// Checks a manifest on disk.
   ///
   /// - Throws: `FileError` or `InputError` if the manifest itself, its playlists or its indexes cannot be read.
-  public init(manifest path: String) throws {
+  package init(manifest path: String) throws {
     folder = LocalResources(manifest: path)
     let presentation = try Presentation(manifest: path, skipsOpaqueIndexes: true)
     checkPlaylists(presentation, manifest: path)

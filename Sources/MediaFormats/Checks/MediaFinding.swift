@@ -1,7 +1,7 @@
 /// One finding of the cross-check between a manifest and the media that it names.
-public struct MediaFinding: Hashable, Sendable {
+package struct MediaFinding: Hashable, Sendable {
   /// How much it matters.
-  public enum Severity: String, Sendable, Comparable {
+  package enum Severity: String, Sendable, Comparable {
     /// Odd, and harmless.
     case note
     /// Players cope, or some do not.
@@ -18,11 +18,11 @@ public struct MediaFinding: Hashable, Sendable {
     }
 
     /// Notes before warnings before errors.
-    public static func < (left: Severity, right: Severity) -> Bool { left.rank < right.rank }
+    package static func < (left: Severity, right: Severity) -> Bool { left.rank < right.rank }
   }
 
   /// What was checked.
-  public enum Check: String, Sendable {
+  package enum Check: String, Sendable {
     /// The resource exists and can be read.
     case file
     /// The bytes are media with samples of the right kind.
@@ -50,15 +50,15 @@ public struct MediaFinding: Hashable, Sendable {
   }
 
   /// How much it matters.
-  public var severity: Severity
+  package var severity: Severity
   /// What was checked.
-  public var check: Check
+  package var check: Check
   /// Representation, or empty for the whole presentation.
-  public var representation: String
+  package var representation: String
   /// Position of the segment; `nil` for the whole representation.
-  public var segment: Int?
+  var segment: Int?
   /// File, with byte offset or range where that helps.
-  public var place: String
+  package var place: String
   /// What was found, with the numbers.
-  public var message: String
+  package var message: String
 }

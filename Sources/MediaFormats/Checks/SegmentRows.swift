@@ -1,14 +1,14 @@
 /// The segments of a manifest, one row a segment; a representation without listed segments has one row.
-public enum SegmentRows {
+package enum SegmentRows {
   /// Column names; `start` and `duration` are exact fractions of seconds.
-  public static let columns = [
+  package static let columns = [
     "rep", "bandwidth", "codecs", "width", "height", "init", "index", "url", "range", "start", "duration",
   ]
 
   /// All rows of a manifest on disk, segment indexes read from the files beside it.
   ///
   /// - Throws: `FileError` or `InputError`.
-  public static func rows(manifest path: String) throws -> [[String]] { try listing(manifest: path).rows }
+  static func rows(manifest path: String) throws -> [[String]] { try listing(manifest: path).rows }
 
   /// The rows, and one line for each reason why something is not listed.
   package static func listing(manifest path: String) throws -> (rows: [[String]], notes: [String]) {
@@ -29,7 +29,7 @@ public enum SegmentRows {
   }
 
   /// All rows of a presentation; child playlists and segment indexes that were not loaded are not expanded.
-  public static func rows(_ presentation: Presentation) -> [[String]] {
+  package static func rows(_ presentation: Presentation) -> [[String]] {
     var rows: [[String]] = []
     for track in presentation.tracks {
       for representation in track.representations {

@@ -3,18 +3,18 @@ import TextFormats
 /// Where decoding of a real title can start: the decode times of its sync samples, from the samples themselves.
 ///
 /// A manifest says where segments begin; only the samples say where keyframes are inside them.
-public struct KeyframeTimes: Sendable, Equatable {
+package struct KeyframeTimes: Sendable, Equatable {
   /// Decode times of the keyframes since the first sample, ascending.
-  public let times: [RationalTime]
+  package let times: [RationalTime]
   /// Sum of the sample durations.
-  public let duration: RationalTime
+  package let duration: RationalTime
 
   /// Reads a media file, or a manifest with the files beside it, of which the video of the lowest declared bandwidth
   /// counts.
   ///
   /// - Throws: `FileError` for files that cannot be read; `InputError` for media that cannot be understood, that has
   ///   no video, or whose video does not begin with a keyframe.
-  public init(path: String) throws {
+  package init(path: String) throws {
     let bytes = try MediaBytes(path: path)
     // Manifests say what they are at once; media would be copied for nothing.
     let isManifest = Presentation.isManifest(head: bytes.copy(0..<min(bytes.count, 4_096)))

@@ -28,7 +28,7 @@ public struct MediaLadder: Sendable {
     public var start: RationalTime
 
     /// A segment.
-    public init(bytes: Int, duration: RationalTime, start: RationalTime) {
+    init(bytes: Int, duration: RationalTime, start: RationalTime) {
       self.bytes = bytes
       self.duration = duration
       self.start = start
@@ -76,7 +76,7 @@ public struct MediaLadder: Sendable {
   }
 
   /// The format of the manifest.
-  public let format: Presentation.Format
+  package let format: Presentation.Format
   /// The representations from which a player chooses, video before audio, in the order of the manifest.
   public let representations: [Representation]
   /// The tags of the manifest's audio tracks, each once.

@@ -18,7 +18,7 @@ extension Presentation {
   /// which the manifest lets players switch. Left out are trick play, what nobody can show who does not know its
   /// `unknownProperties`, backup copies, and what has another codec than the first representation: decoders are not
   /// exchanged in the middle of a title.
-  public func choices(of kind: MediaKind) -> [PresentationTrack?] {
+  package func choices(of kind: MediaKind) -> [PresentationTrack?] {
     periods.map { period in
       var choice = PlayerChoice(period, format: format)
       return choice.track(of: kind).flatMap { $0.isMuxed ? nil : $0 }

@@ -1,25 +1,25 @@
-public import TextFormats
+import TextFormats
 
 /// A media playlist (RFC 8216 section 4.3.3): the segments of one rendition.
-public struct HLSMediaPlaylist: Sendable {
+struct HLSMediaPlaylist: Sendable {
   /// EXT-X-VERSION, 1 if absent.
-  public var version = 1
+  var version = 1
   /// EXT-X-TARGETDURATION, seconds: no rounded segment duration is above it.
-  public var targetDuration = 0
+  var targetDuration = 0
   /// Number of the first segment.
-  public var mediaSequence: UInt64 = 0
+  var mediaSequence: UInt64 = 0
   /// Number of the first discontinuity.
-  public var discontinuitySequence: UInt64 = 0
+  var discontinuitySequence: UInt64 = 0
   /// `VOD`, `EVENT`, or empty.
-  public var playlistType = ""
+  var playlistType = ""
   /// True if every segment can be decoded alone.
-  public var hasIndependentSegments = false
+  var hasIndependentSegments = false
   /// True if no segment will be added.
-  public var isEnded = false
+  var isEnded = false
   /// Segments, URLs relative to the playlist.
-  public var segments: [Segment] = []
+  var segments: [Segment] = []
   /// Places of the segments' URI lines, in the same order; empty for playlists that were made.
-  public private(set) var places: [InputPlace] = []
+  private(set) var places: [InputPlace] = []
 
   /// EXT-X-I-FRAMES-ONLY: each segment is one key frame, cut from a regular segment.
   var isIFramesOnly = false
@@ -31,12 +31,12 @@ public struct HLSMediaPlaylist: Sendable {
   var isLive: Bool { !isEnded && playlistType != "VOD" }
 
   /// An empty playlist.
-  public init() {}
+  init() {}
 
   /// Reads playlist text.
   ///
   /// - Throws: `InputError` with the line.
-  public init(text bytes: [UInt8], source: String) throws(InputError) {
+  init(text bytes: [UInt8], source: String) throws(InputError) {
     var variables = HLSVariables()
     try self.init(
       lines: HLSLine.lines(Presentation.decoded(bytes, source: source), source: source, variables: &variables),

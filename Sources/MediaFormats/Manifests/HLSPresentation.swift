@@ -108,11 +108,11 @@ extension Representation {
 }
 
 /// A child playlist that a master playlist names.
-public struct HLSChild: Hashable, Sendable {
+struct HLSChild: Hashable, Sendable {
   /// Relative to the master.
-  public var uri: String
+  var uri: String
   /// What the master says about it, for people.
-  public var role: String
+  var role: String
   /// Group of the sound that belongs to a variant; empty if it is in the same segments.
-  public var soundGroup = ""
+  var soundGroup = ""
 }

@@ -1,7 +1,7 @@
 import TextFormats
 
 /// Initialisation segments of a manifest's representations: what `simrun media init` writes.
-public enum InitializationSegments {
+package enum InitializationSegments {
   /// The initialisation segment of one representation, as bytes.
   ///
   /// For Smooth Streaming it is made from CodecPrivateData, with the track number that the fragments beside the
@@ -10,7 +10,7 @@ public enum InitializationSegments {
   /// - Parameter quality: position of the representation in the order of the manifest, all tracks counted through,
   ///   from 0.
   /// - Throws: `FileError`, or `InputError` if there is no such representation or no initialisation segment.
-  public static func bytes(manifest path: String, quality: Int) throws -> [UInt8] {
+  package static func bytes(manifest path: String, quality: Int) throws -> [UInt8] {
     let presentation = try Presentation(manifest: path)
     let folder = LocalResources(manifest: path)
     let all = presentation.tracks.flatMap(\.representations)

@@ -1,12 +1,12 @@
-public import TextFormats
+import TextFormats
 
 /// A presentation as a manifest describes it: tracks that play together, representations to choose from, and segments
 /// with exact times.
 ///
 /// DASH, HLS and Smooth Streaming all read into this one shape.
-public struct Presentation: Sendable {
+package struct Presentation: Sendable {
   /// The manifest format.
-  public enum Format: String, Sendable {
+  package enum Format: String, Sendable {
     /// MPEG-DASH (ISO/IEC 23009-1).
     case dash
     /// HTTP Live Streaming (RFC 8216).
@@ -16,13 +16,13 @@ public struct Presentation: Sendable {
   }
 
   /// The manifest format.
-  public var format: Format
+  package var format: Format
   /// True if the presentation still grows.
-  public var isLive = false
+  var isLive = false
   /// Length; `nil` where it is unknown.
-  public var duration: RationalTime?
+  var duration: RationalTime?
   /// Tracks in the order of the manifest; a DASH period starts new ones.
-  public var tracks: [PresentationTrack] = []
+  package var tracks: [PresentationTrack] = []
   /// HLS: the audio renditions that have no playlist, because the segments of the variants hold them.
   var muxedAudio: [PresentationTrack] = []
   /// Parts of the manifest that did not become tracks.
@@ -45,31 +45,31 @@ public struct Presentation: Sendable {
   var liveWindow: RationalTime { min(timeShiftDepth ?? Self.assumedLength, Self.assumedLength) }
 
   /// An empty presentation.
-  public init(format: Format) { self.format = format }
+  init(format: Format) { self.format = format }
 }
 
 /// Representations of the same content, of which a player plays one at a time.
-public struct PresentationTrack: Sendable {
+package struct PresentationTrack: Sendable {
   /// What the track holds.
-  public var kind: MediaKind
+  var kind: MediaKind
   /// Name in the manifest: the id of an AdaptationSet, a Smooth stream name, or an HLS group.
-  public var name = ""
+  var name = ""
   /// Where the manifest describes it; `nil` where nothing but the whole manifest can be told.
-  public var place: InputPlace?
+  var place: InputPlace?
   /// Schemes that a player must know to show the track, and that are unknown here (DASH `EssentialProperty`).
-  public var unknownProperties: [String] = []
+  var unknownProperties: [String] = []
   /// Of several tracks of a kind players take one with the highest (DASH).
-  public var selectionPriority: UInt64 = 1
+  var selectionPriority: UInt64 = 1
   /// Names of the tracks to whose representations players may switch from this one (DASH).
-  public var switchesTo: [String] = []
+  var switchesTo: [String] = []
   /// Language tag; empty where none is given.
-  public var language = ""
+  var language = ""
   /// Start of the enclosing period.
-  public var periodStart = RationalTime.zero
+  var periodStart = RationalTime.zero
   /// Number of segments that the manifest states beside the timeline (Smooth Streaming `Chunks`).
-  public var declaredSegmentCount: Int?
+  var declaredSegmentCount: Int?
   /// The choices, in the order of the manifest.
-  public var representations: [Representation] = []
+  package var representations: [Representation] = []
   /// What the track is for.
   var role = Role.none
   /// HLS: whether it is audio within the video segments, and so has no representations.
@@ -96,49 +96,49 @@ public struct PresentationTrack: Sendable {
   }
 
   /// A track without representations.
-  public init(kind: MediaKind) { self.kind = kind }
+  init(kind: MediaKind) { self.kind = kind }
 }
 
 /// Bytes that a URL names, relative to the manifest: all of a resource, or a range of it.
-public struct ResourceRange: Hashable, Sendable {
+package struct ResourceRange: Hashable, Sendable {
   /// Reference relative to the manifest, or absolute.
-  public var url: String
+  package var url: String
   /// Byte range, end excluded; `nil` means all of it.
-  public var range: Range<UInt64>?
+  var range: Range<UInt64>?
 
   /// A resource or a part of one.
-  public init(url: String, range: Range<UInt64>? = nil) {
+  init(url: String, range: Range<UInt64>? = nil) {
     self.url = url
     self.range = range
   }
 }
 
 /// One encoding of a track.
-public struct Representation: Sendable {
+package struct Representation: Sendable {
   /// Identifier in the manifest.
-  public var id: String
+  package var id: String
   /// Declared bits a second: a mean in most DASH manifests, a peak in HLS, nominal in Smooth.
-  public var bandwidth: Int
+  package var bandwidth: Int
   /// Declared mean bits a second, where the manifest tells it apart (HLS).
-  public var averageBandwidth: Int?
+  var averageBandwidth: Int?
   /// Codec names (RFC 6381), or the FourCC of Smooth Streaming.
-  public var codecs: String
+  var codecs: String
   /// Pixels; `nil` where unknown.
-  public var width: Int?
+  package var width: Int?
   /// Pixels; `nil` where unknown.
-  public var height: Int?
+  package var height: Int?
   /// Frames a second as the manifest writes it.
-  public var frameRate = ""
+  var frameRate = ""
   /// Initialisation segment; `nil` for self-initialising media and for Smooth Streaming.
-  public var initialization: ResourceRange?
+  var initialization: ResourceRange?
   /// Smooth Streaming: what the initialisation segment is made from.
-  public var smooth: SmoothQuality?
+  package var smooth: SmoothQuality?
   /// HLS: the playlist that lists the segments, where a master playlist named it.
-  public var playlist: HLSChild?
+  var playlist: HLSChild?
   /// Bytes of a segment index that is still to be read (DASH `indexRange`).
-  public var index: ResourceRange?
+  var index: ResourceRange?
   /// Segments in order of time.
-  public var segments: SegmentSequence
+  package var segments: SegmentSequence
   /// Audio channels, where the manifest gives them.
   var channels: Int?
   /// Where the manifest describes it.
@@ -173,7 +173,7 @@ public struct Representation: Sendable {
   var expiredSegments: UInt64 = 0
 
   /// A representation without segments.
-  public init(id: String, bandwidth: Int, codecs: String = "") {
+  package init(id: String, bandwidth: Int, codecs: String = "") {
     self.id = id
     self.bandwidth = bandwidth
     self.codecs = codecs
@@ -182,17 +182,17 @@ public struct Representation: Sendable {
 }
 
 /// One segment.
-public struct Segment: Hashable, Sendable {
+package struct Segment: Hashable, Sendable {
   /// Its bytes.
-  public var resource: ResourceRange
+  package var resource: ResourceRange
   /// Start on the presentation timeline.
-  public var start: RationalTime
+  var start: RationalTime
   /// Length as the manifest declares it.
-  public var duration: RationalTime
+  package var duration: RationalTime
   /// Its initialisation segment where it differs from the representation's (HLS).
-  public var initialization: ResourceRange?
+  var initialization: ResourceRange?
   /// True if timestamps or encoding may jump here (HLS).
-  public var isDiscontinuity = false
+  var isDiscontinuity = false
   /// HLS: whether it has no media, so that players do not load it (EXT-X-GAP).
   var isGap = false
   /// HLS: whether it is encrypted as a whole, container included.
@@ -201,7 +201,7 @@ public struct Segment: Hashable, Sendable {
   var bitrate: Int?
 
   /// A segment.
-  public init(resource: ResourceRange, start: RationalTime, duration: RationalTime) {
+  init(resource: ResourceRange, start: RationalTime, duration: RationalTime) {
     self.resource = resource
     self.start = start
     self.duration = duration

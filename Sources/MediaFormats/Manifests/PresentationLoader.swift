@@ -1,11 +1,11 @@
-public import TextFormats
+package import TextFormats
 
 extension Presentation {
   /// Reads a manifest file and what it needs from the files beside it: segment indexes and child playlists.
   ///
   /// - Throws: `FileError` for files that cannot be read, `InputError` with line and column, or byte offset and box
   ///   path, for ones that cannot be understood.
-  public init(manifest path: String) throws { try self.init(manifest: path, skipsOpaqueIndexes: false) }
+  package init(manifest path: String) throws { try self.init(manifest: path, skipsOpaqueIndexes: false) }
 
   /// - Parameter skipsOpaqueIndexes: whether an indexed file that is not MP4 stays without segments, instead of failing.
   init(manifest path: String, skipsOpaqueIndexes: Bool) throws {
@@ -27,7 +27,7 @@ extension Presentation {
   /// Reads manifest text without touching any other file.
   ///
   /// - Throws: `InputError` with line and column.
-  public init(text bytes: [UInt8], source: String) throws(InputError) {
+  package init(text bytes: [UInt8], source: String) throws(InputError) {
     try self.init(text: bytes, source: source, audio: AudioPreference())
   }
 
@@ -55,7 +55,7 @@ extension Presentation {
 
   /// Whether a file that begins with these bytes is text that could be a manifest: XML or a playlist, with or without a
   /// byte order mark.
-  public static func isManifest(head: [UInt8]) -> Bool { ManifestSyntax(head) != nil }
+  package static func isManifest(head: [UInt8]) -> Bool { ManifestSyntax(head) != nil }
 
   /// Most bytes of a manifest.
   private static let textLimit = 256 << 20

@@ -5,19 +5,19 @@ import TextFormats
 ///
 /// Initialisation segments are read once. For Smooth Streaming, which has none, they are made from CodecPrivateData
 /// ([MS-SSTR] section 2.2.2.5) with the track number that the fragments carry.
-public struct SegmentFiles {
+package struct SegmentFiles {
   private let folder: LocalResources
   private var initializations: [ResourceRange: MediaFile] = [:]
   private var synthesised: [String: MediaFile] = [:]
 
   /// The files beside a manifest.
-  public init(manifest path: String) { folder = LocalResources(manifest: path) }
+  package init(manifest path: String) { folder = LocalResources(manifest: path) }
 
   /// A segment of a representation.
   ///
   /// - Throws: `FileError` for files that cannot be read, `InputError` for ones that cannot be understood, that are
   ///   shorter than the manifest says, or that are not beside the manifest.
-  public mutating func media(_ segment: Segment, of representation: Representation) throws -> MediaFile {
+  package mutating func media(_ segment: Segment, of representation: Representation) throws -> MediaFile {
     try folder.media(segment.resource, initialization: try initialization(of: segment, representation))
   }
 
@@ -49,7 +49,7 @@ public struct SegmentFiles {
 
   /// Where the samples of a segment begin on the presentation's timeline, if the media itself does not tell: fragments
   /// of Smooth Streaming without a decode time count from their own start.
-  public static func start(of media: MediaFile, _ segment: Segment, of representation: Representation) -> RationalTime?
+  package static func start(of media: MediaFile, _ segment: Segment, of representation: Representation) -> RationalTime?
   {
     guard let quality = representation.smooth, let fragment = media.fragments.first?.tracks.first,
       fragment.decodeTime == nil

@@ -1,11 +1,11 @@
 /// The segments of a representation, listed one by one or generated from timeline runs on demand.
 ///
 /// A repeat count in a manifest costs nothing until somebody walks the segments, and then no memory.
-public struct SegmentSequence: RandomAccessCollection, Sendable {
+package struct SegmentSequence: RandomAccessCollection, Sendable {
   /// Most segments of one representation: a week of two-second segments.
   ///
   /// More is refused as hostile.
-  public static let limit = 302_400
+  static let limit = 302_400
 
   /// Equal segments in a row.
   struct Run: Equatable, Sendable {
@@ -60,15 +60,15 @@ public struct SegmentSequence: RandomAccessCollection, Sendable {
   private let storage: Storage
 
   /// Segments listed one by one.
-  public init(_ segments: [Segment]) { storage = .listed(segments) }
+  init(_ segments: [Segment]) { storage = .listed(segments) }
 
   init(_ timeline: Timeline) { storage = .timeline(timeline) }
 
   /// Position of the first segment.
-  public var startIndex: Int { 0 }
+  package var startIndex: Int { 0 }
 
   /// Number of segments.
-  public var endIndex: Int {
+  package var endIndex: Int {
     switch storage {
     case .listed(let segments): segments.count
     case .timeline(let timeline): timeline.count
@@ -76,7 +76,7 @@ public struct SegmentSequence: RandomAccessCollection, Sendable {
   }
 
   /// The segment at a position; O(log runs).
-  public subscript(index: Int) -> Segment {
+  package subscript(index: Int) -> Segment {
     switch storage {
     case .listed(let segments): return segments[index]
     case .timeline(let timeline):

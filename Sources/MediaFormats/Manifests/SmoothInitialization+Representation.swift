@@ -3,7 +3,7 @@ extension SmoothInitialization {
   ///
   /// - Parameter trackID: the track_ID that the fragments carry, 1 unless they say otherwise.
   /// - Throws: `MediaError` for codecs that cannot be set up from the manifest, and for broken CodecPrivateData.
-  public static func bytes(_ representation: Representation, trackID: UInt32 = 1) throws(MediaError) -> [UInt8] {
+  package static func bytes(_ representation: Representation, trackID: UInt32 = 1) throws(MediaError) -> [UInt8] {
     guard let quality = representation.smooth else {
       throw MediaError(.missing, at: 0, "representation \(representation.id) is not from a Smooth Streaming manifest")
     }

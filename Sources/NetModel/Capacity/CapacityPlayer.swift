@@ -1,9 +1,9 @@
 // Whatever changes the capacity of a link over time, behind one face.
 
-public import SimEngine
+package import SimEngine
 
 /// A capacity over time: constant, recorded or random.
-public enum CapacityPlayer: Sendable {
+package enum CapacityPlayer: Sendable {
   /// Never changes.
   case constant(BitRate)
   /// A trace, played again and again.
@@ -12,7 +12,7 @@ public enum CapacityPlayer: Sendable {
   case markov(MarkovPlayer)
 
   /// The present capacity.
-  public var capacity: BitRate {
+  package var capacity: BitRate {
     switch self {
     case .constant(let capacity): capacity
     case .trace(let player): player.capacity
@@ -21,7 +21,7 @@ public enum CapacityPlayer: Sendable {
   }
 
   /// When the capacity changes next; `.distantFuture` if it never does.
-  public var nextChange: SimTime {
+  package var nextChange: SimTime {
     switch self {
     case .constant: .distantFuture
     case .trace(let player): player.nextChange
@@ -30,7 +30,7 @@ public enum CapacityPlayer: Sendable {
   }
 
   /// Enters the next period; to be called at `nextChange`.
-  public mutating func step() {
+  package mutating func step() {
     switch self {
     case .constant: break
     case .trace(var player):

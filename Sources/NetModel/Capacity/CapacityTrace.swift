@@ -1,6 +1,6 @@
 // Capacity that was measured: a list of periods, played again and again.
 
-public import SimEngine
+package import SimEngine
 
 /// A recorded capacity over time.
 ///
@@ -8,16 +8,16 @@ public import SimEngine
 /// rounding does not add up.
 public struct CapacityTrace: Hashable, Sendable {
   /// A time in which the capacity is constant.
-  public struct Period: Hashable, Sendable {
+  package struct Period: Hashable, Sendable {
     /// Where the period ends, from the start of the trace.
-    public var end: SimDuration
+    package var end: SimDuration
     /// The capacity in it.
-    public var capacity: BitRate
+    package var capacity: BitRate
     /// The latency in it, for traces that record one.
-    public var latency: SimDuration?
+    package var latency: SimDuration?
 
     /// A period.
-    public init(end: SimDuration, capacity: BitRate, latency: SimDuration? = nil) {
+    init(end: SimDuration, capacity: BitRate, latency: SimDuration? = nil) {
       self.end = end
       self.capacity = capacity
       self.latency = latency
@@ -25,12 +25,12 @@ public struct CapacityTrace: Hashable, Sendable {
   }
 
   /// The periods, ends ascending; at least one.
-  public let periods: [Period]
+  package let periods: [Period]
 
   /// A trace of periods in ascending order; those that take no time are dropped.
   ///
   /// `nil` if none is left or one goes back.
-  public init?(periods: [Period]) {
+  init?(periods: [Period]) {
     var end = SimDuration.zero
     var kept: [Period] = []
     for period in periods {
@@ -43,10 +43,10 @@ public struct CapacityTrace: Hashable, Sendable {
   }
 
   /// How long one round of the trace takes.
-  public var length: SimDuration { periods[periods.count - 1].end }
+  package var length: SimDuration { periods[periods.count - 1].end }
 
   /// Capacity averaged over one round.
-  public var meanCapacity: BitRate {
+  package var meanCapacity: BitRate {
     var bits = 0.0
     var start = SimDuration.zero
     for period in periods {
@@ -57,7 +57,7 @@ public struct CapacityTrace: Hashable, Sendable {
   }
 
   /// The trace multiplied by a factor, zero or more.
-  public func scaled(by factor: Double) -> CapacityTrace {
+  package func scaled(by factor: Double) -> CapacityTrace {
     var copy = periods
     for index in copy.indices {
       copy[index].capacity = BitRate(bitsPerSecond: copy[index].capacity.bitsPerSecond * factor)
@@ -74,21 +74,21 @@ public struct CapacityTrace: Hashable, Sendable {
 ///       player.step()
 ///       link.setCapacity(player.capacity, at: now)
 ///       queue.schedule(.traceStep, at: player.nextChange)
-public struct TracePlayer: Hashable, Sendable {
+package struct TracePlayer: Hashable, Sendable {
   /// What is played.
-  public let trace: CapacityTrace
+  let trace: CapacityTrace
   private var index = 0
   private var roundStart: SimTime
 
   /// Plays a trace from its beginning at `start`.
-  public init(_ trace: CapacityTrace, from start: SimTime = .zero) {
+  init(_ trace: CapacityTrace, from start: SimTime = .zero) {
     self.trace = trace
     roundStart = start
   }
 
   /// Plays a trace so that at `start` it is `offset` into the first round (modulo its length); gives the viewers of
   /// one trace different phases.
-  public init(_ trace: CapacityTrace, from start: SimTime = .zero, offset: SimDuration) {
+  package init(_ trace: CapacityTrace, from start: SimTime = .zero, offset: SimDuration) {
     self.init(trace, from: start)
     let into = SimDuration(nanoseconds: offset.nanoseconds % trace.length.nanoseconds)
     roundStart = start - into
@@ -96,16 +96,16 @@ public struct TracePlayer: Hashable, Sendable {
   }
 
   /// The present capacity.
-  public var capacity: BitRate { trace.periods[index].capacity }
+  var capacity: BitRate { trace.periods[index].capacity }
 
   /// The present latency, for traces that record one.
-  public var latency: SimDuration? { trace.periods[index].latency }
+  var latency: SimDuration? { trace.periods[index].latency }
 
   /// When the present period ends.
-  public var nextChange: SimTime { roundStart + trace.periods[index].end }
+  var nextChange: SimTime { roundStart + trace.periods[index].end }
 
   /// Enters the next period.
-  public mutating func step() {
+  mutating func step() {
     index += 1
     guard index == trace.periods.count else { return }
     index = 0

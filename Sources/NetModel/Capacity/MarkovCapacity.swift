@@ -1,28 +1,22 @@
 // Capacity that jumps between a few levels at random times: what traces look like, without a trace.
 
-public import SimEngine
+package import SimEngine
 
 /// A capacity modulated by a Markov chain in continuous time.
 ///
 /// In state i the capacity is constant for an exponential time, then the chain goes to state j with probability
 /// p(i, j). Two states make an on-off source.
-public struct MarkovCapacity: Hashable, Sendable {
+package struct MarkovCapacity: Hashable, Sendable {
   /// One level of the capacity.
-  public struct State: Hashable, Sendable {
+  struct State: Hashable, Sendable {
     /// The capacity while in the state.
-    public var capacity: BitRate
+    var capacity: BitRate
     /// Mean time spent in the state on each visit.
-    public var meanStay: SimDuration
-
-    /// A state.
-    public init(capacity: BitRate, meanStay: SimDuration) {
-      self.capacity = capacity
-      self.meanStay = meanStay
-    }
+    var meanStay: SimDuration
   }
 
   /// The states; the first is the initial one.
-  public let states: [State]
+  let states: [State]
   /// Sums of the jump probabilities from each state to the states up to each index.
   private let cumulative: [[Double]]
 
@@ -30,7 +24,7 @@ public struct MarkovCapacity: Hashable, Sendable {
   ///
   /// `nil` unless there are as many rows and columns as states, weights are zero or more, every row can go to another
   /// state, and every stay takes time.
-  public init?(states: [State], jumps: [[Double]]) {
+  init?(states: [State], jumps: [[Double]]) {
     guard !states.isEmpty, jumps.count == states.count else { return nil }
     var cumulative: [[Double]] = []
     for (index, row) in jumps.enumerated() {
@@ -51,7 +45,7 @@ public struct MarkovCapacity: Hashable, Sendable {
   }
 
   /// A link that is up at a capacity for a while and then at another, for example zero.
-  public static func onOff(
+  package static func onOff(
     on: BitRate, meanOn: SimDuration, off: BitRate = .zero, meanOff: SimDuration
   ) -> MarkovCapacity? {
     MarkovCapacity(
@@ -60,7 +54,7 @@ public struct MarkovCapacity: Hashable, Sendable {
   }
 
   /// Levels that move only to their neighbours, up and down alike: a fading radio channel.
-  public static func birthDeath(levels: [BitRate], meanStay: SimDuration) -> MarkovCapacity? {
+  static func birthDeath(levels: [BitRate], meanStay: SimDuration) -> MarkovCapacity? {
     let jumps = levels.indices.map { row in levels.indices.map { abs($0 - row) == 1 ? 1.0 : 0.0 } }
     return MarkovCapacity(states: levels.map { State(capacity: $0, meanStay: meanStay) }, jumps: jumps)
   }
@@ -72,16 +66,16 @@ public struct MarkovCapacity: Hashable, Sendable {
 }
 
 /// A run of a `MarkovCapacity`; used like a `TracePlayer`.
-public struct MarkovPlayer: Sendable {
+package struct MarkovPlayer: Sendable {
   /// The chain.
-  public let chain: MarkovCapacity
+  let chain: MarkovCapacity
   /// When the present state ends.
-  public private(set) var nextChange: SimTime
+  private(set) var nextChange: SimTime
   private var state = 0
   private var stream: RandomStream
 
   /// Starts in the first state at `start`, with a stream of its own.
-  public init(_ chain: MarkovCapacity, from start: SimTime = .zero, stream: RandomStream) {
+  package init(_ chain: MarkovCapacity, from start: SimTime = .zero, stream: RandomStream) {
     self.chain = chain
     self.stream = stream
     nextChange = start
@@ -89,10 +83,10 @@ public struct MarkovPlayer: Sendable {
   }
 
   /// The present capacity.
-  public var capacity: BitRate { chain.states[state].capacity }
+  var capacity: BitRate { chain.states[state].capacity }
 
   /// Enters the next state.
-  public mutating func step() {
+  mutating func step() {
     state = chain.successor(of: state, by: stream.uniform())
     stay()
   }

@@ -4,7 +4,7 @@ import SimEngine
 
 extension SharingProblem {
   /// Weighted max-min fair rates in kbit/s, in the order of `flows`.
-  public func rates() -> [Double] {
+  package func rates() -> [Double] {
     var filling = WaterFilling()
     for link in links { _ = filling.addLink(capacity: link.capacityKbps) }
     for flow in flows {
@@ -21,7 +21,7 @@ extension SharingProblem {
   ///
   /// Rates change at every start and completion; times are whole nanoseconds, rounded up. The problem must have been
   /// read with `timed`; a flow without size is complete when it starts.
-  public func completionsSeconds() -> [Double?] { completionsSeconds { _ in } }
+  func completionsSeconds() -> [Double?] { completionsSeconds { _ in } }
 
   /// - Parameter progress: receives an estimate of the share of the work that is done.
   package func completionsSeconds(progress: (Double) -> Void) -> [Double?] {

@@ -1,39 +1,39 @@
 // The files of `simrun network share` and `simrun network transfer`: links, and flows across them.
 
-public import TextFormats
+import TextFormats
 
 /// One named problem of sharing links.
-public struct SharingProblem: Sendable {
+package struct SharingProblem: Sendable {
   /// A one-way link.
-  public struct Link: Hashable, Sendable {
+  struct Link: Hashable, Sendable {
     /// Name, unique in the problem.
-    public var id: String
+    var id: String
     /// Capacity in kbit/s, zero or more.
-    public var capacityKbps: Double
+    var capacityKbps: Double
   }
 
   /// A flow across some links.
-  public struct Flow: Hashable, Sendable {
+  package struct Flow: Hashable, Sendable {
     /// Name, unique in the problem.
-    public var id: String
+    package var id: String
     /// Indices into `links`; distinct, may be empty if there is a cap.
-    public var path: [Int]
+    var path: [Int]
     /// Most that the flow may get, in kbit/s.
-    public var capKbps: Double?
+    var capKbps: Double?
     /// Its share relative to others, above zero.
-    public var weight: Double
+    var weight: Double
     /// When it starts; given for `transfer` only.
-    public var startSeconds: Double?
+    var startSeconds: Double?
     /// Its size in kbit; given for `transfer` only.
-    public var sizeKbit: Double?
+    var sizeKbit: Double?
   }
 
   /// Name, first column of the results.
-  public var name: String
+  package var name: String
   /// Links by index.
-  public var links: [Link]
+  var links: [Link]
   /// Flows in the order of the file, which is the order of the results.
-  public var flows: [Flow]
+  package var flows: [Flow]
 
   /// Largest capacity or cap that a file may give, in kbit/s; `completionsSeconds` takes 1e12 and more for the same.
   static let largestRate = 1e15
@@ -46,12 +46,12 @@ public struct SharingProblem: Sendable {
   ///
   /// - Parameter timed: whether flows must have `start_s` and `size_kbit`.
   /// - Throws: `FileError`, or `InputError` with everything that is wrong and its place.
-  public static func read(file path: String, timed: Bool) throws -> [SharingProblem] {
+  package static func read(file path: String, timed: Bool) throws -> [SharingProblem] {
     try read(JSONText(readingFile: path), timed: timed)
   }
 
   /// Reads parsed JSON; keys that mean nothing here are ignored, so that files may carry expectations.
-  public static func read(_ text: JSONText, timed: Bool) throws(InputError) -> [SharingProblem] {
+  static func read(_ text: JSONText, timed: Bool) throws(InputError) -> [SharingProblem] {
     var reader = SharingReader(isTimed: timed)
     let problems: [SharingProblem]
     if case .array(let items) = text.root.content {

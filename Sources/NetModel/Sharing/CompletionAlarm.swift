@@ -13,17 +13,17 @@ public import SimEngine
 /// An event that was scheduled for a time which has since moved back is left in the queue: it finds that the alarm does
 /// not ring, or comes in time to be the new one. That is cheaper than cancelling, because most moves are forward.
 @frozen
-public struct CompletionAlarm: Hashable, Sendable, BitwiseCopyable {
+@usableFromInline package struct CompletionAlarm: Hashable, Sendable, BitwiseCopyable {
   /// When the alarm rings, `.distantFuture` while it is not set.
   @usableFromInline var time = SimTime.distantFuture
 
   /// An alarm that is not set.
   @inlinable
-  public init() {}
+  package init() {}
 
   /// Call after every change of the network; the time to schedule an event at, if one is needed.
   @inlinable
-  public mutating func move(to completion: SimTime?) -> SimTime? {
+  package mutating func move(to completion: SimTime?) -> SimTime? {
     guard let completion, completion < time else { return nil }
     time = completion
     return completion
@@ -33,7 +33,7 @@ public struct CompletionAlarm: Hashable, Sendable, BitwiseCopyable {
   ///
   /// The alarm is not set afterwards.
   @inlinable
-  public mutating func rings(at now: SimTime) -> Bool {
+  package mutating func rings(at now: SimTime) -> Bool {
     guard now == time else { return false }
     time = .distantFuture
     return true

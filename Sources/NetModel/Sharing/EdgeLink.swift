@@ -42,11 +42,11 @@ public struct EdgeLink: ~Copyable {
   /// Flows that are neither complete nor cancelled.
   public var activeFlows: Int { flows.activeCount }
   /// Flows completed so far.
-  public private(set) var completedFlows = 0
+  private(set) var completedFlows = 0
   /// Sum of the sizes of all completed flows, in bytes.
-  public var completedBytes: Int64 { flows.completedBytes }
+  package var completedBytes: Int64 { flows.completedBytes }
   /// Whole bytes that cancelled flows had received, in sum.
-  public var cancelledBytes: Int64 { flows.cancelledBytes }
+  var cancelledBytes: Int64 { flows.cancelledBytes }
   /// Bytes that the link could have carried until its capacity last changed, and when that was.
   private var possibleBefore = (bytes: 0.0, time: Int64(0))
 
@@ -101,7 +101,7 @@ public struct EdgeLink: ~Copyable {
   /// Complexity: O(1) amortised.
   ///
   /// - Returns: `false` if the flow is already complete or cancelled; nothing has changed then.
-  public mutating func extend(_ flow: FlowID, by bytes: Int64, at time: SimTime) -> Bool {
+  @usableFromInline package mutating func extend(_ flow: FlowID, by bytes: Int64, at time: SimTime) -> Bool {
     guard flows.isActive(flow) else { return false }
     advance(to: time)
     isStale = true
@@ -144,7 +144,7 @@ public struct EdgeLink: ~Copyable {
   /// Whether the flow is neither complete nor cancelled.
   ///
   /// Complexity: O(1).
-  public func isActive(_ flow: FlowID) -> Bool { flows.isActive(flow) }
+  package func isActive(_ flow: FlowID) -> Bool { flows.isActive(flow) }
 
   /// When the next flow is complete, rounded up to the nanosecond; `nil` while every flow is starved or none is there.
   ///
@@ -213,7 +213,7 @@ public struct EdgeLink: ~Copyable {
   /// Complexity: O(classes) if there is a queue, else O(1).
   ///
   /// - Parameter isNew: whether it belongs to no flow that was on the link a moment ago.
-  public mutating func wait(isNew: Bool, roundTrip: SimDuration, at time: SimTime) -> SimDuration {
+  package mutating func wait(isNew: Bool, roundTrip: SimDuration, at time: SimTime) -> SimDuration {
     settle()
     guard standing.quanta > 0 || standing.growth > 0 else { return .zero }
     advance(to: time)
@@ -226,13 +226,13 @@ public struct EdgeLink: ~Copyable {
   }
 
   /// What stands in the queue at a time, in bytes.
-  public mutating func queuedBytes(at time: SimTime) -> Double {
+  package mutating func queuedBytes(at time: SimTime) -> Double {
     settle()
     return standing(at: time.nanoseconds) / Double(1 << Quanta.shift)
   }
 
   /// So many bytes stand in the queue at a time: the link goes on where another one ended.
-  public mutating func setQueuedBytes(_ bytes: Double, at time: SimTime) {
+  package mutating func setQueuedBytes(_ bytes: Double, at time: SimTime) {
     advance(to: time)
     standing = (bytes * Double(1 << Quanta.shift), now, 0)
     (areSharesStale, isStale) = (true, true)
@@ -246,7 +246,7 @@ public struct EdgeLink: ~Copyable {
   }
 
   /// Bytes that the link could have carried by `time`: its capacity, as it was from moment to moment, over time.
-  public func possibleBytes(at time: SimTime) -> Double {
+  package func possibleBytes(at time: SimTime) -> Double {
     let elapsed = time.nanoseconds - possibleBefore.time
     // An unlimited link has no bytes in no time.
     return elapsed == 0 ? possibleBefore.bytes : possibleBefore.bytes + capacity.bitsPerSecond / 8e9 * Double(elapsed)

@@ -18,7 +18,7 @@ public struct FlowID: Hashable, Sendable, BitwiseCopyable {
 
   /// An id that no flow ever has; for state that has to hold "no flow" in place.
   @inlinable
-  public static var none: FlowID { FlowID(slot: .max, generation: .max) }
+  package static var none: FlowID { FlowID(slot: .max, generation: .max) }
 }
 
 /// A flow whose last byte has been delivered.
@@ -28,13 +28,6 @@ public struct CompletedFlow: Hashable, Sendable, BitwiseCopyable {
   public let id: FlowID
   /// What `startFlow` was given as owner.
   public let owner: UInt32
-
-  /// A completion.
-  @inlinable
-  public init(id: FlowID, owner: UInt32) {
-    self.id = id
-    self.owner = owner
-  }
 }
 
 /// What the network remembers of a flow.

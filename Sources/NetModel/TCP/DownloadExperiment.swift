@@ -1,33 +1,33 @@
 // Clients behind one bottleneck, each fetching objects one after the other on a connection of its own: the experiment
 // of `simrun network download`, and of the packet-level reference runs.
 
-public import SimEngine
-public import TextFormats
+package import SimEngine
+package import TextFormats
 
 /// Downloads over one shared link with the fluid TCP model.
-public struct DownloadExperiment: Sendable {
+package struct DownloadExperiment: Sendable {
   /// The shared link.
-  public var capacity: BitRate
+  package var capacity: BitRate
   /// Round trip time of every client.
-  public var roundTrip: SimDuration
+  package var roundTrip: SimDuration
   /// When each client connects.
-  public var starts: [SimTime]
+  var starts: [SimTime]
   /// Payload of each object, in bytes.
-  public var objectBytes: Int64
+  var objectBytes: Int64
   /// Objects that each client fetches.
-  public var objects = 1
+  package var objects = 1
   /// From the last byte of an object to the request for the next.
-  public var gap: SimDuration = .zero
+  package var gap: SimDuration = .zero
   /// The TCP stack.
-  public var profile = TCPProfile()
+  package var profile = TCPProfile()
   /// The queue in front of the link, which a burst may overflow while no other client keeps the link busy; `nil`: one
   /// that loses nothing, as fair queueing or a long buffer.
-  public var bottleneckQueue: DropTailQueue?
+  package var bottleneckQueue: DropTailQueue?
   /// Cap of each client's access link.
-  public var accessCap: BitRate = .unlimited
+  var accessCap: BitRate = .unlimited
 
   /// One object of `objectBytes` for each start.
-  public init(capacity: BitRate, roundTrip: SimDuration, starts: [SimTime], objectBytes: Int64) {
+  package init(capacity: BitRate, roundTrip: SimDuration, starts: [SimTime], objectBytes: Int64) {
     self.capacity = capacity
     self.roundTrip = roundTrip
     self.starts = starts
@@ -35,7 +35,7 @@ public struct DownloadExperiment: Sendable {
   }
 
   /// Refuses what cannot be simulated; the places name the options of `simrun network download`.
-  public func check() throws(InputError) {
+  package func check() throws(InputError) {
     var findings: [InputDiagnostic] = []
     func require(_ holds: Bool, _ option: String, _ message: String) {
       if !holds { findings.append(InputDiagnostic(place: InputPlace(source: option), message: message)) }
@@ -51,15 +51,15 @@ public struct DownloadExperiment: Sendable {
   }
 
   /// One object of one client.
-  public struct Row: Hashable, Sendable {
+  package struct Row: Hashable, Sendable {
     /// Index of the client.
-    public var flow: Int
+    package var flow: Int
     /// Index of the object on its connection.
-    public var object: Int
+    package var object: Int
     /// When the client connects (first object) or sends its request.
-    public var start: SimTime
+    package var start: SimTime
     /// When the client has the last byte; `nil`: never.
-    public var completion: SimTime?
+    package var completion: SimTime?
   }
 
   private enum Event: BitwiseCopyable {
@@ -70,7 +70,7 @@ public struct DownloadExperiment: Sendable {
   }
 
   /// Runs until the last byte; rows by client, then object.
-  public func run() -> [Row] {
+  package func run() -> [Row] {
     var queue = EventQueue<Event>()
     var link = EdgeLink(capacity: capacity, classCaps: [accessCap])
     var connections = [TCPConnection](repeating: TCPConnection(), count: starts.count)

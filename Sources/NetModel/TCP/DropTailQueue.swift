@@ -10,46 +10,46 @@
 // and the window falls. If the burst was the whole object, nothing follows the gap: the sender hears nothing more and
 // waits for its retransmission timer, then starts again from one segment.
 
-public import SimEngine
+package import SimEngine
 
 /// A queue of so many segments, empty when a burst arrives.
-public struct DropTailQueue: Hashable, Sendable {
+package struct DropTailQueue: Hashable, Sendable {
   /// Segments that it holds beside the one that is being sent.
-  public var segments: Int64
+  var segments: Int64
 
   /// A queue of so many segments.
-  public init(segments: Int64) { self.segments = segments }
+  package init(segments: Int64) { self.segments = segments }
 
   /// A queue as long as the path, a bandwidth-delay product in packets of 1500 bytes; at least `atLeast` segments.
-  public init(bandwidthDelayProduct rate: BitRate, roundTrip: SimDuration, atLeast: Int64 = 20) {
+  package init(bandwidthDelayProduct rate: BitRate, roundTrip: SimDuration, atLeast: Int64 = 20) {
     let product = rate.bitsPerSecond / 8 * roundTrip.seconds / 1500
     segments = max(atLeast, Int64(min(product, 1e12)))
   }
 
   /// What becomes of an object that is sent into the queue.
-  public struct Fate: Hashable, Sendable {
+  struct Fate: Hashable, Sendable {
     /// Payload at the end of the burst that is lost without an echo; 0 if nothing is, or the loss is repaired at once.
-    public var lostPayload: Int64 = 0
+    var lostPayload: Int64 = 0
     /// From the start of the burst until the lost payload is sent again.
-    public var silence = SimDuration.zero
+    var silence = SimDuration.zero
     /// The window with which the object is sent, or sent again after the silence, in bytes on the wire.
-    public var window: Int64
+    var window: Int64
     /// The slow-start threshold that goes with it.
-    public var threshold: Int64
+    var threshold: Int64
     /// The same after the object; `nil`: the window to which the transfer grew, and the threshold above.
-    public var after: Windows?
+    var after: Windows?
 
     /// A window and a slow-start threshold, in bytes on the wire.
-    public struct Windows: Hashable, Sendable {
+    struct Windows: Hashable, Sendable {
       /// The congestion window.
-      public var window: Int64
+      var window: Int64
       /// The window at which slow start ends.
-      public var threshold: Int64
+      var threshold: Int64
     }
   }
 
   /// What becomes of an object on a connection that has the link of this rate for itself.
-  public func fate(
+  func fate(
     payload: Int64, on connection: TCPConnection, rate: BitRate, roundTrip: SimDuration, profile: TCPProfile
   ) -> Fate {
     let control = profile.congestionControl

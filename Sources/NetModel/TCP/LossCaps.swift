@@ -1,24 +1,24 @@
 // What a given loss rate leaves of a long TCP flow; used as the cap of a route or an access class.
 
-public import SimEngine
+import SimEngine
 
 /// A path that loses segments at random.
-public struct LossyPath: Hashable, Sendable {
+struct LossyPath: Hashable, Sendable {
   /// Probability that a segment is lost, 0..<1.
-  public var lossRate: Double
+  var lossRate: Double
   /// Round trip time.
-  public var roundTrip: SimDuration
+  var roundTrip: SimDuration
   /// Segment on the wire, in bytes.
-  public var segmentBytes: Int64
+  var segmentBytes: Int64
   /// Segments that one acknowledgement covers (delayed acknowledgements: 2).
-  public var segmentsPerAcknowledgement: Double
+  var segmentsPerAcknowledgement: Double
   /// First retransmission timeout.
-  public var retransmissionTimeout: SimDuration
+  var retransmissionTimeout: SimDuration
   /// Largest window in segments.
-  public var largestWindow: Double
+  var largestWindow: Double
 
   /// A path; the defaults are those of a stack with delayed acknowledgements and a minimal timeout of 200 ms.
-  public init(
+  init(
     lossRate: Double, roundTrip: SimDuration, segmentBytes: Int64 = 1502, segmentsPerAcknowledgement: Double = 2,
     retransmissionTimeout: SimDuration = .milliseconds(200), largestWindow: Double = .infinity
   ) {
@@ -35,7 +35,7 @@ public struct LossyPath: Hashable, Sendable {
   /// 1 / (RTT sqrt(2bp/3) + T0 min(1, 3 sqrt(3bp/8)) p (1 + 32 p^2)) segments a second.
   ///
   /// Padhye, Firoiu, Towsley, Kurose: Modeling TCP throughput, 1998, equation 32.
-  public var pftkCap: BitRate {
+  var pftkCap: BitRate {
     let (p, b) = (lossRate, segmentsPerAcknowledgement)
     let avoidance = roundTrip.seconds * (2 * b * p / 3).squareRoot()
     let timeouts =

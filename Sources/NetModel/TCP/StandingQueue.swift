@@ -14,12 +14,12 @@ public import SimEngine
 /// What `DropTailQueue` says of a burst on an idle link, this says of a link that others keep busy.
 public struct StandingQueue: Hashable, Sendable {
   /// How long the buffer takes to drain when it is full; zero: there is none.
-  public var length: SimDuration
+  var length: SimDuration
   /// How the senders behave who fill it.
-  public var control: CongestionControl
+  var control: CongestionControl
 
   /// A buffer by the longest wait in it.
-  public init(length: SimDuration, control: CongestionControl = .cubic) {
+  @usableFromInline package init(length: SimDuration, control: CongestionControl = .cubic) {
     self.length = length
     self.control = control
   }
@@ -33,7 +33,7 @@ public struct StandingQueue: Hashable, Sendable {
   ///   - backlog: the time that the link needs for what the others have yet to receive.
   ///   - others: downloads on the link.
   ///   - isNew: whether what is sent belongs to none that was on the link a moment ago.
-  public func wait(backlog: SimDuration, others: Int, isNew: Bool, roundTrip: SimDuration) -> SimDuration {
+  func wait(backlog: SimDuration, others: Int, isNew: Bool, roundTrip: SimDuration) -> SimDuration {
     guard length > .zero, others > 0 else { return .zero }
     let share = isNew ? 1 : Double(others) / Double(others + 1)
     let held = (roundTrip + length).seconds * control.meanWindow * share

@@ -1,39 +1,39 @@
 // What the fluid TCP model needs to know of a TCP stack.
 
-public import SimEngine
+package import SimEngine
 
 /// Parameters of the fluid TCP model; the defaults are those of the packet-level reference runs.
-public struct TCPProfile: Hashable, Sendable {
+@usableFromInline package struct TCPProfile: Hashable, Sendable {
   /// How the window grows and falls.
-  public var congestionControl = CongestionControl.cubic
+  package var congestionControl = CongestionControl.cubic
   /// Payload of a full segment, in bytes.
-  public var segmentBytes: Int64 = 1448
+  @usableFromInline package var segmentBytes: Int64 = 1448
   /// A full segment on the wire, in bytes: PPP 2 + IP 20 + TCP 32 beside the payload.
-  public var wireSegmentBytes: Int64 = 1502
+  @usableFromInline package var wireSegmentBytes: Int64 = 1502
   /// Segments that a new connection may send before the first acknowledgement (RFC 6928).
-  public var initialWindowSegments: Int64 = 10
+  @usableFromInline package var initialWindowSegments: Int64 = 10
   /// SYN and SYN-ACK on the wire, in bytes each.
-  public var handshakeSegmentBytes: Int64 = 58
+  var handshakeSegmentBytes: Int64 = 58
   /// Payload of a request, in bytes.
-  public var requestBytes: Int64 = 300
+  var requestBytes: Int64 = 300
   /// After so long without sending, the window falls back to the initial one (RFC 5681 section 4.1); `nil`: never, as
   /// in ns-3.
   ///
   /// Linux does so after one retransmission timeout.
-  public var restartAfterIdle: SimDuration?
+  package var restartAfterIdle: SimDuration?
   /// The least that the retransmission timer waits (Linux and the reference runs; RFC 6298 asks for a second).
-  public var smallestTimeout = SimDuration.milliseconds(200)
+  var smallestTimeout = SimDuration.milliseconds(200)
   /// How long a receiver holds back the acknowledgement of a single segment.
-  public var acknowledgementDelay = SimDuration.milliseconds(40)
+  var acknowledgementDelay = SimDuration.milliseconds(40)
   /// The most that a warm window may hold, in pipes (rate x RTT): 1 for the path and 1 for a drop-tail queue as long.
-  public var largestWindowPipes: Double = 2
+  package var largestWindowPipes: Double = 2
 
   /// The defaults.
-  public init() {}
+  package init() {}
 
   /// Bytes on the wire for so much payload, rounded up.
   @inlinable
-  public func wireBytes(payload: Int64) -> Int64 {
+  package func wireBytes(payload: Int64) -> Int64 {
     // Exact: both numbers are below 2^53, and a remainder is far above the rounding. Half the time of a whole division.
     // The totals of a large audience are beyond that, and would overflow.
     guard payload < 1 << 46 else { return Int64(Double(payload) * Double(wireSegmentBytes) / Double(segmentBytes)) }
@@ -42,15 +42,14 @@ public struct TCPProfile: Hashable, Sendable {
 
   /// The same for many payloads, without a division each.
   @inlinable
-  public var wireSizes: WireSizes { WireSizes(self) }
+  package var wireSizes: WireSizes { WireSizes(self) }
 
   /// Headers of a segment on the wire, in bytes; also the size of a bare acknowledgement.
-  @inlinable
-  public var headerBytes: Int64 { wireSegmentBytes - segmentBytes }
+  var headerBytes: Int64 { wireSegmentBytes - segmentBytes }
 
   /// Time to put a request on a link of this rate, and the acknowledgement of it that precedes the answer; on a new
   /// connection also the handshake.
-  public func requestSerialisation(isNew: Bool, over rate: BitRate) -> SimDuration {
+  func requestSerialisation(isNew: Bool, over rate: BitRate) -> SimDuration {
     if rate == .unlimited { return .zero }
     let handshake = 2 * handshakeSegmentBytes + headerBytes
     let bytes = requestBytes + 2 * headerBytes + (isNew ? handshake : 0)
@@ -60,7 +59,7 @@ public struct TCPProfile: Hashable, Sendable {
 
   /// The initial window in bytes on the wire.
   @inlinable
-  public var initialWindow: Int64 { initialWindowSegments * wireSegmentBytes }
+  package var initialWindow: Int64 { initialWindowSegments * wireSegmentBytes }
 }
 
 /// Bytes on the wire by payload, as `TCPProfile.wireBytes` has them.
@@ -69,7 +68,7 @@ public struct TCPProfile: Hashable, Sendable {
 /// the dividend times the payload stays below 2^64 (Granlund, Montgomery, Division by invariant integers using
 /// multiplication, PLDI 1994).
 @frozen
-public struct WireSizes: BitwiseCopyable, Sendable {
+@usableFromInline package struct WireSizes: BitwiseCopyable, Sendable {
   @usableFromInline let wireSegmentBytes: Int64
   @usableFromInline let roundingUp: Int64
   @usableFromInline let reciprocal: UInt64
@@ -83,7 +82,7 @@ public struct WireSizes: BitwiseCopyable, Sendable {
 
   /// Bytes on the wire for so much payload: exact up to 64 GiB in segments of 2 bytes to 16 KiB.
   @inlinable @inline(__always)
-  public func wireBytes(payload: Int64) -> Int64 {
+  package func wireBytes(payload: Int64) -> Int64 {
     let dividend = UInt64(truncatingIfNeeded: payload &* wireSegmentBytes &+ roundingUp)
     return Int64(truncatingIfNeeded: dividend.multipliedFullWidth(by: reciprocal).high)
   }

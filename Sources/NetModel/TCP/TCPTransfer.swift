@@ -13,13 +13,13 @@ public import SimEngine
 /// network that completes while `isReleased` is false has run out of credit and waits for the next release; else the
 /// last byte has been sent, and reaches the client half a round trip later.
 @frozen
-public struct TCPTransfer: Sendable, BitwiseCopyable {
+@usableFromInline package struct TCPTransfer: Sendable, BitwiseCopyable {
   /// The present flow in the network, stale while waiting for credit.
-  public private(set) var flow = FlowID.none
+  @usableFromInline package private(set) var flow = FlowID.none
   /// Bytes on the wire of the whole object.
-  public let wireBytes: Int64
+  package let wireBytes: Int64
   /// Bytes on the wire that no window has released yet.
-  public private(set) var heldBytes: Int64
+  package private(set) var heldBytes: Int64
   /// The window of the next release, in bytes on the wire.
   private var window: Int64
   /// The connection's window when the object was asked for.
@@ -36,7 +36,7 @@ public struct TCPTransfer: Sendable, BitwiseCopyable {
   private let control: CongestionControl
 
   /// An object about to be sent; `route` and `owner` are given to the network.
-  public init(
+  package init(
     payload: Int64, on connection: TCPConnection, roundTrip: SimDuration, profile: TCPProfile, route: Int,
     owner: UInt32
   ) {
@@ -56,11 +56,11 @@ public struct TCPTransfer: Sendable, BitwiseCopyable {
   }
 
   /// Whether every byte has been given to the network.
-  public var isReleased: Bool { heldBytes == 0 }
+  package var isReleased: Bool { heldBytes == 0 }
 
   /// Gives the network the next window; when to call again, or `nil` if everything is released.
   @inlinable
-  public mutating func release<Network: FlowCarrier & ~Copyable>(
+  package mutating func release<Network: FlowCarrier & ~Copyable>(
     on network: inout Network, at time: SimTime
   ) -> SimTime? {
     let credit = nextCredit
@@ -74,23 +74,23 @@ public struct TCPTransfer: Sendable, BitwiseCopyable {
   }
 
   /// Goes on over another network, which gets what the present flow has yet to deliver.
-  public mutating func move<Network: FlowCarrier & ~Copyable>(
+  package mutating func move<Network: FlowCarrier & ~Copyable>(
     to network: inout Network, undelivered bytes: Int64, at time: SimTime
   ) {
     flow = network.startFlow(bytes: bytes, route: routeIndex, owner: ownerTag, at: time)
   }
 
   /// Goes on over another network between two windows: there the id of its last flow would name somebody else's.
-  public mutating func forgetFlow() { flow = .none }
+  package mutating func forgetFlow() { flow = .none }
 
   /// The round trip time that paces the releases.
-  public var roundTrip: SimDuration { SimDuration(nanoseconds: roundTripNanoseconds) }
+  @usableFromInline var roundTrip: SimDuration { SimDuration(nanoseconds: roundTripNanoseconds) }
 
   /// The connection's window after the transfer.
   ///
   /// Slow start widens it with what was acknowledged; a window far beyond the pipe would have met a full queue. Past the
   /// threshold it is what the round trips in which it was too small have made of it.
-  public var finalWindow: Int64 {
+  var finalWindow: Int64 {
     guard firstWindow < threshold else { return window }
     return min(firstWindow + control.slowStartGain(acknowledged: wireBytes), windowLimit, threshold)
   }

@@ -12,8 +12,7 @@ struct CopyOnWrite<Value: Equatable & Sendable>: Equatable, @unchecked Sendable 
 
   init(_ value: Value) { storage = Storage(value) }
 
-  @inlinable
-  var value: Value {
+  @inlinable var value: Value {
     _read { yield storage.value }
     _modify {
       makeUnique()

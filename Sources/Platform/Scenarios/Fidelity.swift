@@ -1,7 +1,7 @@
 package import SimEngine
 
 /// How viewers share the clock of a run.
-public enum Fidelity: String, CaseIterable, Sendable {
+package enum Fidelity: String, CaseIterable, Sendable {
   /// Every viewer takes turns with all others, event by event.
   case exact
   /// Viewers run ahead of the clock, a minute at a time, for as long as nothing that they share is full; minutes in which
@@ -20,7 +20,7 @@ package enum SimulationMode: String, CaseIterable, Sendable {
 
 extension Scenario {
   /// How viewers share the clock; `.fast` also for `"fidelity": "caches"`, in which nobody is played.
-  public var fidelity: Fidelity {
+  package var fidelity: Fidelity {
     get { mode == .exact ? .exact : .fast }
     set { mode = newValue == .exact ? .exact : .fast }
   }

@@ -1,6 +1,6 @@
 import ClusterModel
 public import IngestModel
-public import SimEngine
+package import SimEngine
 public import TextFormats
 
 /// What is simulated: the decoded scenario file, every value checked, every default filled in; a property a key.
@@ -9,67 +9,67 @@ public import TextFormats
 /// documentation. docs/reference/scenario-sources.md gives the source of each number in the shipped scenarios.
 public struct Scenario: SettingsGroup, Equatable {
   /// Short name; it names the default results folder.
-  public var name = ""
+  package var name = ""
   /// What the scenario is about, one sentence.
-  public var description = ""
+  var description = ""
   /// What is simulated.
-  public var kind = Kind.platform
+  package var kind = Kind.platform
   /// Root of every random stream.
-  public var seed = 1
+  package var seed = 1
   /// Local time of day at which simulated time starts, since midnight.
-  public var start = SimDuration.zero
+  package var start = SimDuration.zero
   package var weekday = Weekday.monday
   /// Simulated time from start to end.
-  public var duration = SimDuration.zero
+  package var duration = SimDuration.zero
   /// Simulated time before statistics start; the state goes on, only the observers start anew.
-  public var warmup = SimDuration.zero
+  package var warmup = SimDuration.zero
   /// How much of the platform is simulated.
-  public var scale = ScaleSettings()
+  package var scale = ScaleSettings()
   /// The key `fidelity`.
   package var mode = SimulationMode.exact
   /// Titles and their media.
-  @inlinable public var catalog: CatalogSettings {
+  @inlinable package var catalog: CatalogSettings {
     _read { yield storedCatalog.value }
     _modify { yield &storedCatalog.value }
   }
   /// Who watches, when and for how long.
-  @inlinable public var viewers: ViewerSettings {
+  @inlinable package var viewers: ViewerSettings {
     _read { yield storedViewers.value }
     _modify { yield &storedViewers.value }
   }
   /// Live channels and events.
-  public var live: [LiveChannelSettings] = []
+  package var live: [LiveChannelSettings] = []
   /// Regions whose viewers live by their own clocks; empty where all are alike.
-  public var regions: [RegionSettings] = []
+  package var regions: [RegionSettings] = []
   /// The adaptive player.
-  @inlinable public var player: PlayerSettings {
+  @inlinable package var player: PlayerSettings {
     _read { yield storedPlayer.value }
     _modify { yield &storedPlayer.value }
   }
   /// Links and latencies.
-  @inlinable public var network: NetworkSettings {
+  @inlinable package var network: NetworkSettings {
     _read { yield storedNetwork.value }
     _modify { yield &storedNetwork.value }
   }
   /// Edge sites and the origin.
-  @inlinable public var cdn: CDNSettings {
+  @inlinable package var cdn: CDNSettings {
     _read { yield storedCDN.value }
     _modify { yield &storedCDN.value }
   }
   /// The services behind a play button; `nil` where they answer at once.
-  @inlinable public var services: ServicesSettings? {
+  @inlinable package var services: ServicesSettings? {
     _read { yield storedServices.value }
     _modify { yield &storedServices.value }
   }
   /// How titles come into the platform; `nil` where the catalog is simply there.
-  @inlinable public var ingest: IngestSettings? {
+  @inlinable package var ingest: IngestSettings? {
     _read { yield storedIngest.value }
     _modify { yield &storedIngest.value }
   }
   /// What fails, and when.
-  public var failures: [FailureSettings] = []
+  package var failures: [FailureSettings] = []
   /// The cluster that keeps sessions and resume offsets; without one viewers start at once.
-  @inlinable public var cluster: ClusterTable? {
+  @inlinable package var cluster: ClusterTable? {
     _read { yield storedCluster.value }
     _modify { yield &storedCluster.value }
   }
@@ -78,11 +78,11 @@ public struct Scenario: SettingsGroup, Equatable {
     set { storedToday.value = newValue }
   }
   /// What the run writes.
-  public var output = OutputSettings()
+  package var output = OutputSettings()
   /// Values that a run varies: it compares every combination.
-  public var vary: [VariationSettings] = []
+  package var vary: [VariationSettings] = []
   /// Replications that a run makes unless it is told otherwise.
-  public var replications = 1
+  package var replications = 1
   /// Version of the file format.
   package var formatVersion = FormatVersion.scenario.current
 
@@ -98,7 +98,7 @@ public struct Scenario: SettingsGroup, Equatable {
   private var storedToday = CopyOnWrite<TodaySettings?>(nil)
 
   /// How much of the platform a scenario is about.
-  public enum Kind: String, CaseIterable, Sendable {
+  package enum Kind: String, CaseIterable, Sendable {
     /// The whole platform.
     case platform
     /// The session cluster alone, under the load of `cluster.load`.
@@ -306,17 +306,17 @@ public struct Scenario: SettingsGroup, Equatable {
 }
 
 /// A value of the scenario that a run varies.
-public struct VariationSettings: SettingsGroup, Equatable {
+package struct VariationSettings: SettingsGroup, Equatable {
   /// Where it is, for example `cluster.node_timeout`.
-  public var path = ""
+  package var path = ""
   /// Its values, as one would write them after `--set`.
-  public var values: [String] = []
+  package var values: [String] = []
 
   /// Nothing.
-  public init() {}
+  package init() {}
 
   /// The table of one of `vary`.
-  public static var settings: SettingsTable<VariationSettings> {
+  package static var settings: SettingsTable<VariationSettings> {
     SettingsTable<VariationSettings>("A key to vary.")
       .text("path", \.path, "Key path, for example cluster.node_timeout.")
       .texts("values", \.values, 2...100, "Its values.")
@@ -325,17 +325,17 @@ public struct VariationSettings: SettingsGroup, Equatable {
 }
 
 /// How much of the platform is simulated.
-public struct ScaleSettings: SettingsGroup, Equatable {
+package struct ScaleSettings: SettingsGroup, Equatable {
   /// Share of the edge sites that is simulated, whole sites with all their viewers, above 0 and at most 1.
-  public var fraction = 1.0
+  package var fraction = 1.0
   /// Share of the viewers of each of these sites who are simulated, on the same share of its link.
-  public var viewers = 1.0
+  package var viewers = 1.0
 
   /// The whole platform.
-  public init() {}
+  package init() {}
 
   /// The table of `scale`.
-  public static var settings: SettingsTable<ScaleSettings> {
+  package static var settings: SettingsTable<ScaleSettings> {
     SettingsTable<ScaleSettings>("A slice of the platform: fewer sites at full detail, shared tiers scaled alike.")
       .fraction(
         "fraction", \.fraction, 0.000_001...1,
@@ -350,11 +350,11 @@ public struct ScaleSettings: SettingsGroup, Equatable {
 }
 
 /// What the run writes beside the summary.
-public struct OutputSettings: SettingsGroup, Equatable {
+package struct OutputSettings: SettingsGroup, Equatable {
   /// Width of the windows of timeseries.csv.
-  public var interval = SimDuration.milliseconds(60_000)
+  package var interval = SimDuration.milliseconds(60_000)
   /// Share of the sessions that sessions.csv lists, chosen by a hash of the session.
-  public var sessionSample = 1.0
+  package var sessionSample = 1.0
   /// Significant digits of the values of timeseries.csv; 0 chooses them by its length.
   package var digits = 0
 
@@ -362,10 +362,10 @@ public struct OutputSettings: SettingsGroup, Equatable {
   package func digits(forRows count: Int) -> Int? { digits > 0 ? digits : count > 100_000 ? 6 : nil }
 
   /// One-minute windows, every session.
-  public init() {}
+  package init() {}
 
   /// The table of `output`.
-  public static var settings: SettingsTable<OutputSettings> {
+  package static var settings: SettingsTable<OutputSettings> {
     SettingsTable<OutputSettings>("Output options.")
       .duration(
         "interval", \.interval.nanoseconds, 1_000_000_000...86_400_000_000_000,

@@ -1,37 +1,37 @@
 // `simrun play --against LOG`: a preset beside the real player, decision by decision and as a whole session.
 
 internal import SimEngine
-public import TextFormats
+package import TextFormats
 
 /// How well a preset foretells a real player.
-public struct AgainstReport: Sendable {
+package struct AgainstReport: Sendable {
   /// Names of the columns of `row` that there are for every session.
-  public static let columns = [
+  static let columns = [
     "abr", "decisions", "decisions_right", "segments", "same_rung", "startup_s", "real_startup_s", "mean_kbps",
     "real_mean_kbps", "switches", "real_switches", "stalls", "real_stalls", "received_bytes", "real_received_bytes",
   ]
   /// Names of the columns of `requests`.
-  public static let requestColumns = [
+  package static let requestColumns = [
     "segment", "rung", "request_s", "buffer_s", "outcome", "foretold_rung", "estimate_kbps", "session_rung",
   ]
 
   /// Names of the columns that a live session has on top.
-  public static let liveColumns =
+  static let liveColumns =
     LivePlaces.columns + ["real_latency_start_s", "real_latency_median_s", "real_latency_end_s"]
 
   /// Names of the columns of `row`.
-  public let columns: [String]
+  package let columns: [String]
   /// The comparison.
-  public let row: [String]
+  package let row: [String]
   /// A row a request of the real player: what the rules ask for in its place, and the quality that the segment has in the
   /// simulated session; empty where there was nothing to decide, or no network is given.
-  public let requests: [[String]]
+  package let requests: [[String]]
 
   /// Compares a preset with a log.
   ///
   /// - Parameter network: the network that the real player had; without it only the decisions are judged.
   /// - Throws: `InputError` where title, log and options do not fit together.
-  public init(
+  package init(
     _ log: PlayerLog, title: PlayTitle, network: RecordedNetwork?, options: PlayOptions
   ) throws(InputError) {
     try options.check(title: title)

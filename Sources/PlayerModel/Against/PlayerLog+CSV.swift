@@ -15,13 +15,13 @@ extension PlayerLog {
   /// and `made_before_request_s`, for how long all of it had been ready, less than zero for a segment under production.
   /// Numbers count from the first segment of the stream, 0. What was not found is left out.
   /// - Throws: `FileError`, or `InputError` with the place.
-  public init(path: String, title: PlayTitle) throws {
+  package init(path: String, title: PlayTitle) throws {
     try self.init(try TextInput(path: path), title: title)
   }
 
   /// Reads one run from the bytes of a table; see `init(path:title:)`.
   /// - Throws: `InputError` with the place.
-  public init(csv bytes: [UInt8], source: String, title: PlayTitle) throws {
+  init(csv bytes: [UInt8], source: String, title: PlayTitle) throws {
     try self.init(TextInput(bytes: bytes, source: source), title: title)
   }
 

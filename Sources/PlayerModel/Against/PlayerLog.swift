@@ -3,9 +3,9 @@
 import TextFormats
 
 /// A session of a real player: its requests for media segments in the order in which they were sent.
-public struct PlayerLog: Sendable, Equatable {
+package struct PlayerLog: Sendable, Equatable {
   /// What became of a request.
-  public enum Outcome: String, CaseIterable, Sendable {
+  enum Outcome: String, CaseIterable, Sendable {
     /// The segment was kept.
     case played
     /// The segment was fetched, and later once more.
@@ -15,28 +15,28 @@ public struct PlayerLog: Sendable, Equatable {
   }
 
   /// A request for a media segment; times in seconds since play was asked for.
-  public struct Request: Sendable, Equatable {
+  struct Request: Sendable, Equatable {
     /// Index of the segment, from 0.
-    public var segment: Int
+    var segment: Int
     /// Index of the part, from 0, if only that was asked for, as players of live HLS do.
-    public var part: Int?
+    var part: Int?
     /// Index of the quality, the lowest is 0.
-    public var quality: Int
+    var quality: Int
     /// Bytes of the body that arrived.
-    public var bytes: Int64
+    var bytes: Int64
     /// When it was sent.
-    public var sentSeconds: Double
+    var sentSeconds: Double
     /// When its first byte came; `nil` if none did.
-    public var firstByteSeconds: Double?
+    var firstByteSeconds: Double?
     /// When its last byte came, or it was given up.
-    public var endSeconds: Double
+    var endSeconds: Double
     /// Media in the buffer when it was sent, in seconds.
-    public var levelSeconds: Double
+    var levelSeconds: Double
     /// What became of it.
-    public var outcome: Outcome
+    var outcome: Outcome
 
     /// A request; units as in the properties.
-    public init(
+    init(
       segment: Int, quality: Int, bytes: Int64, sentSeconds: Double, firstByteSeconds: Double?, endSeconds: Double,
       levelSeconds: Double, outcome: Outcome
     ) {
@@ -55,27 +55,27 @@ public struct PlayerLog: Sendable, Equatable {
   }
 
   /// What a log tells of a live stream.
-  public struct Stream: Sendable, Equatable {
+  struct Stream: Sendable, Equatable {
     /// Playing time of a segment, in seconds.
-    public var segmentSeconds: Double
+    var segmentSeconds: Double
     /// Playing time of a part, in seconds; of a segment where there are no parts.
-    public var partSeconds: Double
+    var partSeconds: Double
     /// Whether segments were asked for before they were complete.
-    public var isLowLatency: Bool
+    var isLowLatency: Bool
     /// Media that had been made when play was asked for, in seconds.
-    public var onAirSeconds: Double
+    var onAirSeconds: Double
   }
 
   /// Where it came from, for messages.
-  public var source: String
+  var source: String
   /// The requests, at least one.
-  public var requests: [Request]
+  var requests: [Request]
   /// The stream, if it was a live one.
-  public var stream: Stream?
+  var stream: Stream?
 
   /// A log of requests in the order in which they were sent.
   /// - Precondition: there is a request.
-  public init(source: String, requests: [Request]) {
+  init(source: String, requests: [Request]) {
     precondition(!requests.isEmpty, "a session has a request")
     self.source = source
     self.requests = requests
@@ -84,13 +84,13 @@ public struct PlayerLog: Sendable, Equatable {
 
 extension PlayerLog {
   /// What a session comes to, counted the same way for real and simulated ones.
-  public struct Summary: Sendable, Equatable {
+  struct Summary: Sendable, Equatable {
     /// The quality in which each segment stayed in the buffer at last, in the order of the title.
-    public var qualities: [Int]
+    var qualities: [Int]
     /// Changes between neighbours among them.
-    public var switches: Int
+    var switches: Int
     /// Bytes that were received, kept or not.
-    public var receivedBytes: Int64
+    var receivedBytes: Int64
   }
 
   /// The quality in which each segment stayed in the buffer at last, by index.
@@ -101,7 +101,7 @@ extension PlayerLog {
   }
 
   /// The summary of the session.
-  public var summary: Summary {
+  var summary: Summary {
     let last = lastQualities
     let qualities = last.keys.sortedOutOfLine().compactMap { last[$0] }
     return Summary(
@@ -118,7 +118,7 @@ extension PlayerLog {
   /// low-latency stream: there a player may stall with every chunk, for less time than requests tell, and jumps besides.
   /// `startupSeconds` is `nil` if no request follows the first picture.
   /// - Parameter segmentSeconds: playing time of a segment.
-  public func playback(segmentSeconds: Double) -> (startupSeconds: Double?, stalls: Int?) {
+  func playback(segmentSeconds: Double) -> (startupSeconds: Double?, stalls: Int?) {
     var bufferedSeconds = 0.0
     var startup: Double?
     var last: (time: Double, playhead: Double)?

@@ -5,7 +5,7 @@
 /// Two averages over the rate between first and last byte, of given-up requests too. The player looks a transfer's times up
 /// by its address and takes the first match, so that **a segment fetched again at the same quality counts with the times
 /// of its first transfer**; if that was given up, with 0 kbit/s. 52 bytes.
-public struct DashJsThroughput: BitwiseCopyable, Sendable {
+package struct DashJsThroughput: BitwiseCopyable, Sendable {
   /// The latest first transfers, the newest first.
   ///
   /// Only what is in the buffer is fetched again, so that a few are enough.
@@ -13,9 +13,6 @@ public struct DashJsThroughput: BitwiseCopyable, Sendable {
   private var fast = CorrectedAverage<Float>()
   private var slow = CorrectedAverage<Float>()
   private var lastWaitMs: Float = 0
-
-  /// A model without samples.
-  public init() {}
 
   /// Takes in a transfer that ended.
   mutating func record(_ sample: TransferSample) {

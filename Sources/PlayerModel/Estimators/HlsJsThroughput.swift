@@ -7,7 +7,7 @@ internal import SimEngine
 /// A transfer counts from its request to the end of parsing, less the wait for the first byte, of which no more than the
 /// average wait is taken off. After a request was given up, an estimate that is still too high for the next quality is
 /// forgotten, and that quality's bitrate is believed until the next sample. 37 bytes.
-public struct HlsJsThroughput: BitwiseCopyable, Sendable {
+package struct HlsJsThroughput: BitwiseCopyable, Sendable {
   private let raiseShare: Double
   private var fast = CorrectedAverage<Float>()
   private var slow = CorrectedAverage<Float>()
@@ -17,7 +17,7 @@ public struct HlsJsThroughput: BitwiseCopyable, Sendable {
   private var hasParsed = false
 
   /// An estimator without samples.
-  public init() { self.init(raiseShare: HlsJs.raiseShare) }
+  init() { self.init(raiseShare: HlsJs.raiseShare) }
 
   init(raiseShare: Double) { self.raiseShare = raiseShare }
 

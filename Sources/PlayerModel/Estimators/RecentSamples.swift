@@ -3,9 +3,9 @@
 /// The last transfers, at most five, and an estimate over them.
 ///
 /// State: 46 bytes.
-public struct RecentSamples: BitwiseCopyable, Sendable {
+package struct RecentSamples: BitwiseCopyable, Sendable {
   /// How the samples become an estimate.
-  public enum Summary: UInt8, BitwiseCopyable, Sendable {
+  enum Summary: UInt8, BitwiseCopyable, Sendable {
     /// Arithmetic mean of the last samples.
     case mean
     /// Harmonic mean of the last samples (Yin et al., SIGCOMM 2015).
@@ -23,13 +23,13 @@ public struct RecentSamples: BitwiseCopyable, Sendable {
   private let summary: Summary
 
   /// Most samples that can be kept.
-  public static let largestWindow = 5
+  static let largestWindow = 5
   /// Total weight over which the percentile slides.
   static let percentileWeight: Float = 2000
 
   /// An estimate over the last `window` samples.
   /// - Precondition: `window` is 1 to 5.
-  public init(_ summary: Summary, window: Int = 5) {
+  init(_ summary: Summary, window: Int = 5) {
     precondition((1...Self.largestWindow).contains(window), "a window has 1 to 5 samples")
     kbps = InlineArray(repeating: 0)
     weight = InlineArray(repeating: 0)

@@ -1,24 +1,24 @@
 // A finished transfer as the browser or the system reports it to a player.
 
 /// What a player can know of a transfer that ended.
-public struct TransferSample: BitwiseCopyable, Sendable {
+struct TransferSample: BitwiseCopyable, Sendable {
   /// Index of the segment.
-  public var segment: Int
+  var segment: Int
   /// Quality of the segment.
-  public var quality: Int
+  var quality: Int
   /// Bytes of the body that arrived.
-  public var bytes: Int64
+  var bytes: Int64
   /// From the request to the first byte, in milliseconds.
-  public var waitMs: Double
+  var waitMs: Double
   /// From the first byte to the last one, in milliseconds.
-  public var transferMs: Double
+  var transferMs: Double
   /// From the last byte until the segment was parsed, in milliseconds; `nil` for what the player usually takes.
-  public var parsingMs: Double?
+  var parsingMs: Double?
   /// Bitrate in kbit/s of what is requested instead, where the request was given up.
-  public var insteadKbps: Double?
+  var insteadKbps: Double?
 
   /// A transfer; units as in the properties.
-  public init(
+  init(
     segment: Int, quality: Int, bytes: Int64, waitMs: Double, transferMs: Double, parsingMs: Double? = nil,
     insteadKbps: Double? = nil
   ) {

@@ -7,13 +7,13 @@ internal import TextFormats
 
 extension PlayTitle {
   /// Playing time of a chunk where a table of sizes does not tell it, in milliseconds: Pensieve's 4 s.
-  public static let assumedSegmentMs = 4000.0
+  package static let assumedSegmentMs = 4000.0
 
   /// Reads a title from a file: Sabre's movie JSON, a DASH, HLS or Smooth manifest, or a table of chunk sizes.
   ///
   /// - Parameter segmentMs: playing time of a chunk for tables of sizes, in milliseconds.
   /// - Throws: `FileError` and `InputError`.
-  public init(path: String, segmentMs: Double = assumedSegmentMs) throws {
+  init(path: String, segmentMs: Double = assumedSegmentMs) throws {
     try self.init(path: path, segmentMs: segmentMs, audio: AudioPreference())
   }
 

@@ -1,26 +1,26 @@
 // A title with the real size of every segment, as a file described it.
 
 internal import MediaFormats
-public import SimEngine
+package import SimEngine
 
 /// A title on demand: a ladder and a table of segment sizes.
-public struct PlayTitle: Sendable {
+package struct PlayTitle: Sendable {
   /// Where it came from, for messages.
-  public var source: String
+  package var source: String
   /// Playing time of a full segment in milliseconds.
-  public var segmentMs: Double
+  package var segmentMs: Double
   /// Bitrates in kbit/s, ascending.
-  public var bitratesKbps: [Double]
+  package var bitratesKbps: [Double]
   /// Sizes in bits, segment by segment, `bitratesKbps.count` each.
-  public var sizesBits: [Double]
+  package var sizesBits: [Double]
   /// Where every segment starts, and where the last one ends; empty where all last `segmentMs`.
-  public var starts: [SimDuration]
+  package var starts: [SimDuration]
   /// Bitrate of the sound that is fetched beside the picture, in kbit/s; 0 without any.
-  public var audioKbps = 0.0
+  var audioKbps = 0.0
   /// The audio of each quality in kbit/s, where HLS variants have different audio groups; else empty.
   var variantAudioKbps: [Double] = []
   /// Pixels of a picture of each quality; empty where nothing is known of them.
-  public var pixels: [Double] = []
+  var pixels: [Double] = []
   /// What an HLS master playlist declares for each quality beside its peak; empty for other formats.
   var variants: [Variant] = []
   /// The renditions that end more than a segment before the title does.
@@ -37,7 +37,7 @@ public struct PlayTitle: Sendable {
 
   /// A title; units as in the properties.
   /// - Precondition: the bitrates form a ladder, and the table has full rows, at least one.
-  public init(
+  package init(
     source: String, segmentMs: Double, bitratesKbps: [Double], sizesBits: [Double], starts: [SimDuration] = []
   ) {
     precondition(QualityLadder.isLadder(bitratesKbps) && segmentMs > 0, "a title has a ladder and a segment duration")
@@ -52,7 +52,7 @@ public struct PlayTitle: Sendable {
   }
 
   /// Number of rows of the size table.
-  public var segmentCount: Int { sizesBits.count / bitratesKbps.count }
+  package var segmentCount: Int { sizesBits.count / bitratesKbps.count }
 
   /// Playing time in seconds.
   var lengthSeconds: Double { starts.last?.seconds ?? Double(segmentCount) * segmentMs / 1000 }
@@ -100,7 +100,7 @@ public struct PlayTitle: Sendable {
   }
 
   /// The ladder of the title.
-  public func ladder(_ logarithm: QualityLadder.Logarithm = .deterministic) -> QualityLadder {
+  func ladder(_ logarithm: QualityLadder.Logarithm = .deterministic) -> QualityLadder {
     QualityLadder(
       bitratesKbps: bitratesKbps, averagesKbps: averagesKbps, audioKbps: 0, segmentDuration: .seconds(segmentMs / 1000),
       logarithm: logarithm)
@@ -122,7 +122,7 @@ public struct PlayTitle: Sendable {
   /// - Parameters:
   ///   - segments: how many segments it has; the table repeats for more than it holds.
   ///   - audioKbps: bitrate of the sound that comes with every segment; what the title tells unless said otherwise.
-  public func withView<Result>(
+  func withView<Result>(
     segments: Int? = nil, audioKbps: Double? = nil, _ body: (TitleView) -> Result
   ) -> Result {
     let count = segments ?? segmentCount
@@ -156,7 +156,7 @@ public struct PlayTitle: Sendable {
   }
 
   /// Lends the size table to `body`.
-  public func withSizes<Result, Failure: Error>(
+  func withSizes<Result, Failure: Error>(
     _ body: (SegmentSizes) throws(Failure) -> Result
   ) throws(Failure) -> Result {
     try sizesBits.withUnsafeBufferPointer { buffer throws(Failure) in

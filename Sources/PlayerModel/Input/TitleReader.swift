@@ -1,6 +1,6 @@
 // Titles from files: Sabre's movie JSON and chunk-size CSV. Manifests are read in TitleReader+Manifest.swift.
 
-public import TextFormats
+package import TextFormats
 
 extension PlayTitle {
   /// Most qualities a title may have.
@@ -11,7 +11,7 @@ extension PlayTitle {
   /// Reads a title from Sabre's movie JSON:
   /// `{segment_duration_ms, bitrates_kbps: [...], segment_sizes_bits: [[...], ...]}`.
   /// - Throws: `InputError` with every finding.
-  public init(sabreMovie bytes: [UInt8], source: String) throws(InputError) {
+  package init(sabreMovie bytes: [UInt8], source: String) throws(InputError) {
     // Each segment is an array. Counting brackets spares a title far beyond the limit the memory of its parse tree.
     guard bytes.count(where: { $0 == UInt8(ascii: "[") }) <= 2 * Self.mostSegments else {
       throw InputError(InputPlace(source: source), "the segments are more than \(Self.mostSegments)")
@@ -51,7 +51,7 @@ extension PlayTitle {
   /// without one is the segment's index. Where all are named `rung0_bytes` and so on, the mean rates are the bitrates.
   /// - Parameter segmentMs: playing time of a segment in milliseconds, which the table does not tell.
   /// - Throws: `InputError` with the place of the first finding.
-  public init(chunkBytes bytes: [UInt8], source: String, segmentMs: Double) throws {
+  package init(chunkBytes bytes: [UInt8], source: String, segmentMs: Double) throws {
     let reader = try TableReader(
       TextInput(bytes: bytes, source: source),
       TableLayout.Hints { Self.bitrate(named: $0) != nil || $0.hasSuffix("bytes") })

@@ -1,26 +1,26 @@
 // Network traces as the player takes them; `ThroughputTrace` reads the files.
 
-public import TextFormats
+package import TextFormats
 
 /// A network as a file recorded it.
-public enum RecordedNetwork: Sendable, Equatable {
+package enum RecordedNetwork: Sendable, Equatable {
   /// Periods of bandwidth and latency.
   case periods(NetworkTrace)
   /// Samples of bandwidth (Pensieve, Oboe).
   case samples(BandwidthSamples)
 
   /// Latency that traces without one get when they are played as periods: Pensieve's 80 ms for its round trip.
-  public static let assumedLatencyMs = 80.0
+  static let assumedLatencyMs = 80.0
 
   /// Reads a trace in any format of docs/reference/media.md, telling the format by its content.
   /// - Throws: `InputError` with the place.
-  public init(bytes: [UInt8], source: String) throws(InputError) {
+  package init(bytes: [UInt8], source: String) throws(InputError) {
     try self.init(ThroughputTrace(bytes: bytes, source: source))
   }
 
   /// Reads a trace from a file; see `init(bytes:source:)`.
   /// - Throws: `FileError` and `InputError`.
-  public init(path: String) throws { try self.init(ThroughputTrace(path: path)) }
+  init(path: String) throws { try self.init(ThroughputTrace(path: path)) }
 
   /// The network of a trace that has been read.
   /// - Throws: `InputError` for one that carries next to nothing, over which no session would end.
@@ -49,7 +49,7 @@ public enum RecordedNetwork: Sendable, Equatable {
   }
 
   /// The network as periods.
-  public var trace: NetworkTrace {
+  package var trace: NetworkTrace {
     switch self {
     case .periods(let trace): trace
     case .samples(let samples): samples.trace
@@ -57,7 +57,7 @@ public enum RecordedNetwork: Sendable, Equatable {
   }
 
   /// The network as samples.
-  public var samples: BandwidthSamples {
+  package var samples: BandwidthSamples {
     switch self {
     case .periods(let trace): BandwidthSamples(trace)
     case .samples(let samples): samples
@@ -66,13 +66,13 @@ public enum RecordedNetwork: Sendable, Equatable {
 }
 
 /// Pensieve's trace: between `seconds[i - 1]` and `seconds[i]` the bandwidth is `megabits[i]`.
-public struct BandwidthSamples: Sendable, Equatable {
+package struct BandwidthSamples: Sendable, Equatable {
   /// Where it came from, for messages.
-  public var source: String
+  var source: String
   /// Times in seconds, ascending, at least two.
-  public var seconds: [Double]
+  var seconds: [Double]
   /// Bandwidths in Mbit/s.
-  public var megabits: [Double]
+  var megabits: [Double]
 
   /// The periods between the samples, with the assumed latency.
   var trace: NetworkTrace {

@@ -21,11 +21,11 @@ public final class QualityLadder: Sendable {
   }
 
   /// Number of qualities, at least 1.
-  public let count: Int
+  @usableFromInline package let count: Int
   /// Playing time of a full segment.
-  public let segmentDuration: SimDuration
+  package let segmentDuration: SimDuration
   /// Playing time of a full segment in milliseconds.
-  public let segmentMs: Double
+  @usableFromInline let segmentMs: Double
   /// `count` bitrates in kbit/s, then their `count` logarithms, then `count` opinion scores, then the audio rate.
   ///
   /// A second block of the same layout follows, with the declared averages as its bitrates. Written once, in `init`.
@@ -78,7 +78,7 @@ public final class QualityLadder: Sendable {
   deinit { storage.deallocate() }
 
   /// Whether the bitrates can form a ladder: at least one, positive, finite, strictly ascending.
-  public static func isLadder(_ bitratesKbps: [Double]) -> Bool {
+  static func isLadder(_ bitratesKbps: [Double]) -> Bool {
     var previous = 0.0
     for kbps in bitratesKbps {
       guard kbps > previous, kbps.isFinite else { return false }
@@ -88,7 +88,7 @@ public final class QualityLadder: Sendable {
   }
 
   /// The bitrates in kbit/s.
-  public var bitratesKbps: [Double] { (0..<count).map { storage[$0] } }
+  package var bitratesKbps: [Double] { (0..<count).map { storage[$0] } }
 
   /// The ladder as a title sees it, with every bitrate multiplied by `bitrateScale`.
   ///
@@ -116,9 +116,9 @@ public final class QualityLadder: Sendable {
   /// Number of qualities.
   public let count: Int
   /// Playing time of a full segment in milliseconds.
-  public let segmentMs: Double
+  @usableFromInline package let segmentMs: Double
   /// Factor on every bitrate of the ladder.
-  public let bitrateScale: Double
+  @usableFromInline let bitrateScale: Double
 
   @inlinable
   init(
@@ -170,20 +170,20 @@ public final class QualityLadder: Sendable {
   }
 
   /// Opinion score of a quality, from 1 to 5; 0 where the ladder has none.
-  @inlinable public func score(_ quality: Int) -> Double {
+  @inlinable package func score(_ quality: Int) -> Double {
     precondition(quality >= 0 && quality < count)
     // Scores lie as far behind the logarithms as these behind the bitrates.
     return logarithms[logarithms - bitrates + quality]
   }
 
   /// BOLA's utility `ln b[q] - ln b[0]`, at least 0.
-  @inlinable public func utility(_ quality: Int) -> Double {
+  func utility(_ quality: Int) -> Double {
     precondition(quality >= 0 && quality < count)
     return logarithms[quality] - logarithms[0]
   }
 
   /// BOLA-E's utility `ln b[q] + (1 - ln b[0])`, about 1 for the lowest quality.
-  @inlinable public func utilityFromOne(_ quality: Int) -> Double {
+  func utilityFromOne(_ quality: Int) -> Double {
     precondition(quality >= 0 && quality < count)
     return logarithms[quality] + (1 - logarithms[0])
   }
@@ -192,7 +192,7 @@ public final class QualityLadder: Sendable {
   ///
   /// The scan stops at the first quality that does not fit: `latency + segment * b / throughput <= segment`.
   /// - Complexity: O(number of qualities).
-  @inlinable public func sustainableQuality(throughputKbps: Double, latencyMs: Double) -> Int {
+  @inlinable package func sustainableQuality(throughputKbps: Double, latencyMs: Double) -> Int {
     var quality = 0
     while quality + 1 < count,
       latencyMs + segmentMs * bitrateKbps(quality + 1) / throughputKbps <= segmentMs
@@ -201,7 +201,7 @@ public final class QualityLadder: Sendable {
   }
 
   /// The highest quality whose bitrate is at most `kbps`, the lowest if none is.
-  @inlinable public func highestQuality(atMostKbps kbps: Double) -> Int {
+  @inlinable package func highestQuality(atMostKbps kbps: Double) -> Int {
     var quality = top
     while quality > 0 {
       if bitrateKbps(quality) <= kbps { break }

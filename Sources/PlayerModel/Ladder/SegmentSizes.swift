@@ -14,12 +14,12 @@
   @usableFromInline let stride: Int32
   @usableFromInline let firstRow: Int32
   /// Number of rows; later segments repeat the table from its start.
-  public let rows: Int
+  @usableFromInline let rows: Int
   /// Number of qualities.
-  public let columns: Int
+  @usableFromInline let columns: Int
 
   /// A table over `rows * columns` sizes in bits that the caller keeps alive.
-  @inlinable public init(bits: UnsafePointer<Double>, rows: Int, columns: Int) {
+  @inlinable package init(bits: UnsafePointer<Double>, rows: Int, columns: Int) {
     self.init(bits: bits, rows: rows, columns: columns, stride: columns, firstRow: 0, scale: 1, common: nil)
   }
 
@@ -32,7 +32,7 @@
   ///   - scale: factor on every size of the table.
   ///   - common: bits of each row that come on top, whatever the quality.
   ///   - stretch: playing time of the title's segments relative to those of the table, a factor on both.
-  @inlinable public init(
+  @inlinable package init(
     bits: UnsafePointer<Double>, rows: Int, columns: Int, stride: Int, firstRow: Int, scale: Double,
     common: UnsafePointer<Double>?, stretch: Double = 1
   ) {
@@ -50,7 +50,7 @@
 
   /// Size of a segment in bits.
   @inlinable @inline(__always)
-  public func bits(segment: Int, quality: Int) -> Double {
+  func bits(segment: Int, quality: Int) -> Double {
     precondition(segment >= 0 && quality >= 0 && quality < columns)
     let position = Int(firstRow) + segment
     let row = position < rows ? position : Int(UInt32(position) % UInt32(truncatingIfNeeded: rows))

@@ -15,13 +15,13 @@ public struct TitleView: BitwiseCopyable {
   /// Playing time of the title.
   public var duration: SimDuration
   /// Real segment sizes, if known.
-  public var sizes: SegmentSizes?
+  @usableFromInline package var sizes: SegmentSizes?
   /// Where every segment starts, `segmentCount` of them, if segments differ.
   private var starts: UnsafePointer<SimDuration>?
 
   /// A title of `duration` cut into segments of the ladder's duration, the last one shorter.
   /// - Precondition: the duration is positive.
-  public init(
+  package init(
     ladder: LadderView, segmentDuration: SimDuration, duration: SimDuration, sizes: SegmentSizes? = nil
   ) {
     precondition(duration > .zero && segmentDuration > .zero, "a title lasts longer than zero")
@@ -46,7 +46,7 @@ public struct TitleView: BitwiseCopyable {
 
   /// A title whose segments start at `starts`, ascending from zero, which the caller keeps alive.
   /// - Precondition: there is a segment, and it ends after it starts.
-  public init(
+  init(
     ladder: LadderView, starts: UnsafeBufferPointer<SimDuration>, duration: SimDuration, sizes: SegmentSizes? = nil
   ) {
     precondition(!starts.isEmpty && duration > starts[starts.count - 1], "a title has a segment")
@@ -62,13 +62,13 @@ public struct TitleView: BitwiseCopyable {
 
   /// Media time at which a segment starts.
   @inline(__always)
-  public func start(ofSegment segment: Int) -> SimDuration {
+  package func start(ofSegment segment: Int) -> SimDuration {
     starts.map { $0[segment] } ?? segmentDuration * Int64(segment)
   }
 
   /// Playing time of a segment.
   @inline(__always)
-  public func duration(ofSegment segment: Int) -> SimDuration {
+  @usableFromInline func duration(ofSegment segment: Int) -> SimDuration {
     if let starts {
       return (segment == segmentCount - 1 ? duration : starts[segment + 1]) - starts[segment]
     }
@@ -85,7 +85,7 @@ public struct TitleView: BitwiseCopyable {
   }
 
   /// The segment that holds a media time.
-  public func segment(at mediaTime: SimDuration) -> Int {
+  func segment(at mediaTime: SimDuration) -> Int {
     guard let starts else {
       return min(segmentCount - 1, max(0, Int(mediaTime.nanoseconds / segmentDuration.nanoseconds)))
     }

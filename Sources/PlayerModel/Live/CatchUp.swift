@@ -3,7 +3,7 @@
 internal import SimEngine
 
 /// How playback changes its speed when it is not where it wants to be.
-public enum CatchUp: Sendable, Equatable {
+enum CatchUp: Sendable, Equatable {
   /// Not at all.
   case none
   /// dash.js: along a logistic curve of the distance to the target, at most `range` faster or slower (`CatchupController`).
@@ -14,20 +14,20 @@ public enum CatchUp: Sendable, Equatable {
   case steps(fastest: Double)
 
   /// What a player knows when it chooses its speed; times in seconds.
-  public struct Situation: Sendable {
+  struct Situation: Sendable {
     /// Latency less the target.
-    public var behind: Double
+    var behind: Double
     /// The target.
-    public var target: Double
+    var target: Double
     /// Media in the buffer.
-    public var level: Double
+    var level: Double
     /// Playing time of a segment.
-    public var segment: Double
+    var segment: Double
     /// Whether the buffer counts as empty, which suspends catch-up.
-    public var recovers: Bool
+    var recovers: Bool
 
     /// Units as in the properties.
-    public init(behind: Double, target: Double, level: Double, segment: Double, recovers: Bool = false) {
+    init(behind: Double, target: Double, level: Double, segment: Double, recovers: Bool = false) {
       self.behind = behind
       self.target = target
       self.level = level
@@ -40,7 +40,7 @@ public enum CatchUp: Sendable, Equatable {
   ///
   /// The real dash.js keeps a rate until it would change by 0.02, and so swings by some 15 ms around its target for ever. Here
   /// what is nearer to 1 than that is 1.
-  public func rate(_ situation: Situation, current: Double) -> Double {
+  func rate(_ situation: Situation, current: Double) -> Double {
     switch self {
     case .none: return 1
     case .curve(let range):

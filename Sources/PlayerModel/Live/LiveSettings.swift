@@ -1,9 +1,9 @@
 // What players of one kind have in common about live streams. The presets are in Products/LiveProducts.swift.
 
-public import SimEngine
+package import SimEngine
 
 /// How the newest media of a live stream gets to a player.
-public enum LiveDelivery: UInt8, BitwiseCopyable, Sendable {
+package enum LiveDelivery: UInt8, BitwiseCopyable, Sendable {
   /// Whole segments only.
   case segments
   /// The segment under production as well, which one answer sends chunk by chunk (DASH, chunked transfer).
@@ -13,7 +13,7 @@ public enum LiveDelivery: UInt8, BitwiseCopyable, Sendable {
 }
 
 /// How a player learns that there is a new segment.
-public enum SegmentDiscovery: Sendable, Equatable {
+package enum SegmentDiscovery: Sendable, Equatable {
   /// The manifest tells when it will be there; the player looks at the clock so often, or just then if that is zero.
   case clock(every: SimDuration)
   /// It stands in a playlist that is loaded again and again.
@@ -23,33 +23,33 @@ public enum SegmentDiscovery: Sendable, Equatable {
 }
 
 /// How a player keeps its place in a live stream.
-public struct LiveSettings: Sendable, Equatable {
+package struct LiveSettings: Sendable, Equatable {
   /// How the newest media comes.
-  public var delivery: LiveDelivery
+  package var delivery: LiveDelivery
   /// Distance to the live edge at which the player joins, and that it keeps to.
-  public var target: SimDuration
+  package var target: SimDuration
   /// How new segments are found.
-  public var discovery: SegmentDiscovery
+  package var discovery: SegmentDiscovery
   /// The protocol that the stream states; `nil` where it is left to the player.
   package var format: CMCD.Format?
   /// From the moment at which the place of the first picture is chosen to the first request.
-  public var joinLead = SimDuration.zero
+  var joinLead = SimDuration.zero
   /// How old a playlist may be that the player gets; caches keep it for so long, and then ask for the next one.
-  public var playlistLife = SimDuration.zero
+  var playlistLife = SimDuration.zero
   /// How the cache gets a new manifest or playlist.
   package var manifests = ManifestFetch()
   /// How often a player that goes by the clock loads the manifest again, which the manifest says (`minimumUpdatePeriod`).
-  public var manifestInterval = SimDuration.seconds(60)
+  package var manifestInterval = SimDuration.seconds(60)
   /// Whether the player asks for a segment when it should be there, whatever has become of the encoder: nothing but the clock
   /// tells it of segments, and the server answers at once that there is none.
-  public var asksInVain = false
+  var asksInVain = false
   /// How playback changes its speed to get back to the target.
-  public var catchUp = CatchUp.none
+  var catchUp = CatchUp.none
   /// A playhead that is further than that behind its target jumps to it; `nil` for never.
-  public var jumpsBeyond: SimDuration?
+  var jumpsBeyond: SimDuration?
 
   /// A player that joins at the target and plays at normal speed from there.
-  public init(delivery: LiveDelivery, target: SimDuration, discovery: SegmentDiscovery) {
+  init(delivery: LiveDelivery, target: SimDuration, discovery: SegmentDiscovery) {
     self.delivery = delivery
     self.target = target
     self.discovery = discovery

@@ -20,16 +20,16 @@ public struct LiveStream: BitwiseCopyable, Sendable, Equatable {
   /// Playing time of what the encoder hands out at once: a chunk, or a segment if the stream has whole ones only.
   public var chunkDuration: SimDuration
   /// From the last picture of a chunk to its being ready at the origin: encoder and packager.
-  public var delay: SimDuration
+  var delay: SimDuration
   /// For how long segments can still be had: the time-shift window.
-  public var window: SimDuration
+  package var window: SimDuration
   /// Number of segments; `endless` for a channel.
-  public var segmentCount: Int
+  package var segmentCount: Int
   /// What was never made.
   private var gaps = TimelineGaps()
 
   /// Segments of a channel without end: a year of 2 s.
-  public static let endless = 1 << 24
+  @usableFromInline static let endless = 1 << 24
 
   /// A stream; units and meaning as in the properties.
   ///
@@ -51,13 +51,13 @@ public struct LiveStream: BitwiseCopyable, Sendable, Equatable {
   }
 
   /// Whether chunks can be had before their segment is complete.
-  public var isLowLatency: Bool { chunkDuration < segmentDuration }
+  var isLowLatency: Bool { chunkDuration < segmentDuration }
 
   /// Chunks of a segment.
   public var chunksPerSegment: Int { Int(segmentDuration.nanoseconds / chunkDuration.nanoseconds) }
 
   /// The same stream, its chunks in place of segments.
-  public var inChunks: LiveStream {
+  package var inChunks: LiveStream {
     var stream = self
     stream.segmentDuration = chunkDuration
     stream.segmentCount *= chunksPerSegment
@@ -82,22 +82,22 @@ public struct LiveStream: BitwiseCopyable, Sendable, Equatable {
   }
 
   /// Number of segments that are whole at a time, those included that have left the window.
-  public func wholeSegments(at time: SimTime) -> Int {
+  func wholeSegments(at time: SimTime) -> Int {
     let made = media(at: time - delay)
     return made > .zero ? min(segmentCount, Int(made.nanoseconds / segmentDuration.nanoseconds)) : 0
   }
 
   /// Media time up to which chunks are ready.
-  public func readyMedia(at time: SimTime) -> SimDuration {
+  package func readyMedia(at time: SimTime) -> SimDuration {
     let made = min(media(at: time - delay), start(ofSegment: segmentCount))
     return made > .zero ? chunkDuration * (made.nanoseconds / chunkDuration.nanoseconds) : .zero
   }
 
   /// The earliest segment that can still be had at a time.
-  public func firstInWindow(at time: SimTime) -> Int { max(0, wholeSegments(at: time - window)) }
+  package func firstInWindow(at time: SimTime) -> Int { max(0, wholeSegments(at: time - window)) }
 
   /// How long ago the picture was taken that is on a screen: the latency of its viewer.
-  public func latency(ofPlayhead playhead: SimDuration, at time: SimTime) -> SimDuration {
+  func latency(ofPlayhead playhead: SimDuration, at time: SimTime) -> SimDuration {
     time - begins - playhead - missing(before: playhead)
   }
 
@@ -109,7 +109,7 @@ public struct LiveStream: BitwiseCopyable, Sendable, Equatable {
   /// segment by the clock.
   ///
   /// - Precondition: that has not happened more than `TimelineGaps.most` times.
-  public mutating func fail(from start: SimTime, to end: SimTime) {
+  package mutating func fail(from start: SimTime, to end: SimTime) {
     let segment = segmentDuration.nanoseconds
     let first = max(0, Int((start - begins - delay).nanoseconds / segment))
     let next = Int(((end - begins).nanoseconds + segment - 1) / segment)
@@ -122,7 +122,7 @@ public struct LiveStream: BitwiseCopyable, Sendable, Equatable {
 
   /// Media time of the picture that is taken at a time; where nothing is made, a moment into the next one, so that whoever waits
   /// for that time sees the encoder return.
-  public func media(at time: SimTime) -> SimDuration {
+  package func media(at time: SimTime) -> SimDuration {
     let media = time - begins
     guard !gaps.isEmpty, media > .zero else { return media }
     let segment = Int(media.nanoseconds / segmentDuration.nanoseconds)
@@ -132,13 +132,13 @@ public struct LiveStream: BitwiseCopyable, Sendable, Equatable {
   }
 
   /// Time in which nothing was made before the picture at a media time.
-  public func missing(before media: SimDuration) -> SimDuration {
+  package func missing(before media: SimDuration) -> SimDuration {
     guard !gaps.isEmpty, media >= .zero else { return .zero }
     return segmentDuration * Int64(gaps.missing(before: Int(media.nanoseconds / segmentDuration.nanoseconds)))
   }
 
   /// How much later than its turn a segment comes, because nothing was made between it and the one before.
-  public func pause(before segment: Int) -> SimDuration {
+  package func pause(before segment: Int) -> SimDuration {
     guard !gaps.isEmpty else { return .zero }
     let before = segment > 0 ? gaps.missing(before: segment - 1) : 0
     return segmentDuration * Int64(gaps.missing(before: segment) - before)

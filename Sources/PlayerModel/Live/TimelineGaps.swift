@@ -6,13 +6,13 @@
 /// Segments of a live stream that were never made.
 ///
 /// A value without storage of its own, because every request asks the stream for the time.
-public struct TimelineGaps: BitwiseCopyable, Sendable, Equatable {
+package struct TimelineGaps: BitwiseCopyable, Sendable, Equatable {
   /// The first missing segment of each gap by the clock, in their order; `.max` behind the last gap.
   private var firsts = SIMD8<Int32>(repeating: .max)
   private var lengths = SIMD8<Int32>.zero
 
   /// The most gaps that a stream can have.
-  public static let most = 8
+  package static let most = 8
 
   init() {}
 

@@ -3,59 +3,59 @@
 internal import SimEngine
 
 /// One chunk of a Pensieve session.
-public struct PensieveChunk: Sendable, Equatable {
+package struct PensieveChunk: Sendable, Equatable {
   /// Index of the chunk.
-  public var chunk: Int
+  var chunk: Int
   /// Clock after the chunk in seconds.
-  public var clockSeconds: Double
+  var clockSeconds: Double
   /// Quality.
-  public var quality: Int
+  var quality: Int
   /// Buffer after the chunk in seconds.
-  public var bufferSeconds: Double
+  var bufferSeconds: Double
   /// Time stalled for it in seconds.
-  public var rebufferSeconds: Double
+  var rebufferSeconds: Double
   /// Size in bytes.
-  public var bytes: Double
+  var bytes: Double
   /// Delay in milliseconds.
-  public var delayMs: Double
+  var delayMs: Double
   /// `R - 4.3 rebuffering - |dR|`, R in Mbit/s.
-  public var reward: Double
+  var reward: Double
   /// What was left of the sleep on a full buffer in milliseconds.
-  public var returnedSleepMs: Double
+  var returnedSleepMs: Double
 }
 
 /// What a Pensieve session came to.
-public struct PensieveResult: Sendable, Equatable {
+package struct PensieveResult: Sendable, Equatable {
   /// Sum of the rewards without the first chunk's.
-  public var linearQoESkippingFirst = 0.0
+  var linearQoESkippingFirst = 0.0
   /// Sum of all rewards.
-  public var linearQoE = 0.0
+  var linearQoE = 0.0
   /// Time stalled in seconds, without the first chunk's.
-  public var rebufferSecondsSkippingFirst = 0.0
+  var rebufferSecondsSkippingFirst = 0.0
   /// The first chunk's stall in seconds.
-  public var startupSeconds = 0.0
+  var startupSeconds = 0.0
   /// Chunks after the first that stalled.
-  public var rebufferEvents = 0
+  var rebufferEvents = 0
   /// Mean bitrate of the chunks in kbit/s.
-  public var meanBitrateKbps = 0.0
+  var meanBitrateKbps = 0.0
   /// Quality changes between chunks in a row.
-  public var switches = 0
+  var switches = 0
   /// Clock at the end in seconds.
-  public var endClockSeconds = 0.0
+  var endClockSeconds = 0.0
   /// Chunks after which the player slept on a full buffer.
-  public var sleepChunks = 0
+  var sleepChunks = 0
   /// Buffer at the end in seconds.
-  public var finalBufferSeconds = 0.0
+  var finalBufferSeconds = 0.0
   /// Qualities of the chunks.
-  public var qualities: [UInt8] = []
+  package var qualities: [UInt8] = []
 }
 
 /// Plays titles on traces exactly as Pensieve's environment does (hongzimao/pensieve).
-public enum PensieveProfile {
+package enum PensieveProfile {
   /// Chunks of a session.
-  public static let chunkCount = 48
+  static let chunkCount = 48
   /// Quality of the first chunk.
-  public static let firstQuality = 1
+  static let firstQuality = 1
   static let capacityMs = 60_000.0
   static let sleepStepMs = 500.0
   static let rebufferPenalty = 4.3
@@ -63,7 +63,7 @@ public enum PensieveProfile {
   /// The rules that Pensieve's environment is played with, with Pensieve's own constants for the two it ships.
   ///
   /// BOLA and its relatives may be played too; their buffer is Pensieve's 60 s.
-  public static func play(
+  package static func play(
     title: PlayTitle, samples: BandwidthSamples, rule name: AbrName, ruleOptions: RuleOptions = RuleOptions()
   ) -> (result: PensieveResult, log: [PensieveChunk]) {
     let ladder = title.ladder()

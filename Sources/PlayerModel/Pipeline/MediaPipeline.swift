@@ -7,12 +7,12 @@
 internal import SimEngine
 
 /// Plays files through the stages of a media player.
-public enum MediaPipeline {
+package enum MediaPipeline {
   /// Plays one file, or a media segment with its initialisation segment, to its end.
   ///
   /// A file that cannot be played ends in the stage `Failed` with the reason; it never throws.
   /// - Complexity: O(units log units) time.
-  public static func play(
+  package static func play(
     path: String, initialization: String? = nil, settings: PipelineSettings = PipelineSettings()
   ) -> PipelineReport {
     var run = PipelineRun(settings: settings)
@@ -22,7 +22,7 @@ public enum MediaPipeline {
   /// Plays the segments of a streaming session again, frame by frame, until its viewer leaves.
   ///
   /// - Complexity: O(units log units) time.
-  public static func play(_ media: StreamedMedia, settings: PipelineSettings = PipelineSettings()) -> PipelineReport {
+  package static func play(_ media: StreamedMedia, settings: PipelineSettings = PipelineSettings()) -> PipelineReport {
     var run = PipelineRun(settings: settings)
     return run.play(media)
   }

@@ -1,34 +1,34 @@
 // A streaming session as the pipeline plays it again: segments with the moments at which they came.
 
 internal import MediaFormats
-public import SimEngine
-public import TextFormats
+package import SimEngine
+package import TextFormats
 
 /// The pictures of one segment in decoding order, taken from a real one.
-public struct FramePattern: Sendable, Equatable {
+package struct FramePattern: Sendable, Equatable {
   /// One picture.
-  public struct Picture: Sendable, Equatable {
+  struct Picture: Sendable, Equatable {
     /// Presentation time from the start of the segment.
-    public var offset: SimDuration
+    var offset: SimDuration
     /// How long it is shown.
-    public var duration: SimDuration
+    var duration: SimDuration
     /// Whether another picture may refer to it.
-    public var isReference: Bool
+    var isReference: Bool
     /// Whether decoding can begin with it.
-    public var isSync: Bool
+    var isSync: Bool
   }
 
   /// The pictures in decoding order; the first is a sync picture.
-  public let pictures: [Picture]
+  let pictures: [Picture]
   /// Pictures that a decoder must hold before the next one in presentation order is certain.
-  public let reorderDepth: Int
+  let reorderDepth: Int
   /// Length of an audio unit; `nil` where the media has no audio.
-  public let audioUnit: SimDuration?
+  let audioUnit: SimDuration?
 
   /// The pictures of the first `segmentDuration` of a presentation's video.
   ///
   /// - Throws: `InputError` where the presentation cannot be played, or its video holds nothing in that time.
-  public init(manifest path: String, segmentDuration: SimDuration) throws(InputError) {
+  package init(manifest path: String, segmentDuration: SimDuration) throws(InputError) {
     let source: PipelineSource
     do {
       source = try PipelineSource(path: path, initialization: nil)
@@ -51,16 +51,16 @@ public struct FramePattern: Sendable, Equatable {
 }
 
 /// One segment that came to a player.
-public struct StreamedSegment: Sendable, Equatable {
+package struct StreamedSegment: Sendable, Equatable {
   /// When its last byte came, from the press on play.
-  public var arrivedAfter: SimDuration
+  var arrivedAfter: SimDuration
   /// Bytes, audio included.
-  public var bytes: Int64
+  var bytes: Int64
   /// Millions of pixels of each picture.
-  public var megapixels: Double
+  var megapixels: Double
 
   /// A segment.
-  public init(arrivedAfter: SimDuration, bytes: Int64, megapixels: Double) {
+  package init(arrivedAfter: SimDuration, bytes: Int64, megapixels: Double) {
     self.arrivedAfter = arrivedAfter
     self.bytes = bytes
     self.megapixels = megapixels
@@ -68,26 +68,26 @@ public struct StreamedSegment: Sendable, Equatable {
 }
 
 /// What came to the player of one session, segment after segment, and for how long its viewer watched.
-public struct StreamedMedia: Sendable {
+package struct StreamedMedia: Sendable {
   /// Codec of the video: `h264`, `h265`, `vp9`, `av1`, or an RFC 6381 name.
-  public var codec: String
+  var codec: String
   /// The pictures of every segment.
-  public var pattern: FramePattern
+  var pattern: FramePattern
   /// Media time of one segment.
-  public var segmentDuration: SimDuration
+  var segmentDuration: SimDuration
   /// Segments in media order, without gaps.
-  public var segments: [StreamedSegment]
+  var segments: [StreamedSegment]
   /// Media that starts playback, and media that ends a stall.
-  public var startThreshold: SimDuration
+  var startThreshold: SimDuration
   /// See `startThreshold`.
-  public var resumeThreshold: SimDuration
+  var resumeThreshold: SimDuration
   /// Whether the last segment ends the title.
-  public var holdsEnd: Bool
+  var holdsEnd: Bool
   /// When the viewer left, from the press on play.
-  public var watched: SimDuration
+  var watched: SimDuration
 
   /// A session.
-  public init(
+  package init(
     codec: String, pattern: FramePattern, segmentDuration: SimDuration, segments: [StreamedSegment],
     startThreshold: SimDuration, resumeThreshold: SimDuration, holdsEnd: Bool, watched: SimDuration
   ) {

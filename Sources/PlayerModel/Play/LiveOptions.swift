@@ -5,31 +5,31 @@ internal import SimEngine
 internal import TextFormats
 
 /// Options of a live session; what is `nil` follows from the manifest, the target and the player.
-public struct LiveOptions: Sendable, Equatable {
+package struct LiveOptions: Sendable, Equatable {
   /// `--target`: distance to the live edge, in seconds.
-  public var targetSeconds: Double?
+  package var targetSeconds: Double?
   /// `--segment`: playing time of a segment, in seconds.
-  public var segmentSeconds: Double?
+  package var segmentSeconds: Double?
   /// `--chunk`: playing time of a chunk, in seconds.
-  public var chunkSeconds: Double?
+  package var chunkSeconds: Double?
   /// `--delivery`: whether the segment under production can be had as well, chunk by chunk.
-  public var isLowLatency: Bool?
+  package var isLowLatency: Bool?
   /// `--duration`: when the viewer leaves, in seconds after asking to play.
-  public var durationSeconds: Double?
+  package var durationSeconds: Double?
   /// `--on-air`: for how long the stream has been on when the viewer comes, in seconds.
-  public var onAirSeconds: Double?
+  package var onAirSeconds: Double?
   /// `--join`: how far behind the live edge the viewer begins, in seconds; `infinity` for the beginning.
-  public var joinsBehindSeconds: Double?
+  package var joinsBehindSeconds: Double?
 
   /// The defaults.
-  public init() {}
+  package init() {}
 
   /// How long a session lasts unless told otherwise, in seconds.
-  public static let standardDuration = 95.0
+  static let standardDuration = 95.0
   /// For how long a stream has been on unless told otherwise, in seconds: the newest segment is a second old.
   static let standardOnAir = 61.0
   /// Playing time of a chunk unless told otherwise, in seconds.
-  public static let standardChunk = 0.5
+  package static let standardChunk = 0.5
 
   /// Segments that the time-shift window has beyond the delay.
   private static let spareSegments = 3.0

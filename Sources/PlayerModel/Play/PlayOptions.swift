@@ -1,34 +1,34 @@
 // The options of the verb `play`.
 
 internal import SimEngine
-public import TextFormats
+package import TextFormats
 
 /// A bitrate rule as it is named on a command line: `bola`, `fixed:q=3`, `shaka:buffer=30s`, `neural:model=abr.onnx,precision=w8a8`.
-public struct AbrSpecification: Sendable, Equatable {
+package struct AbrSpecification: Sendable, Equatable {
   /// The rule.
-  public var name: AbrName
+  package var name: AbrName
   /// The quality of `fixed`.
-  public var fixedQuality = 0
+  package var fixedQuality = 0
   /// The network of `neural`.
-  public var learned: SharedBitrateModel?
+  package var learned: SharedBitrateModel?
   /// The precision that it runs at; empty for other rules.
-  public var precision = ""
+  package var precision = ""
   /// Those of a preset.
   package var parameters = PlayerParameters()
 
   /// A rule by name.
-  public init(_ name: AbrName) { self.name = name }
+  package init(_ name: AbrName) { self.name = name }
 
   /// Reads `NAME`, `PRESET:NAME=VALUE,...`, `fixed:q=K` or `neural:model=FILE[,precision=w8a8]`; the network of the last is loaded.
   /// - Throws: `InputError` with the nearest name; what loading a network throws.
-  public init(parsing text: String, source: String = "--abr") throws {
+  package init(parsing text: String, source: String = "--abr") throws {
     try self.init(parsing: text, at: InputPlace(source: source))
   }
 
   /// Reads a rule that stands at a place of a scenario.
   /// - Throws: `InputError` with the nearest name; what loading a network throws.
   @_optimize(none)
-  public init(parsing text: String, at place: InputPlace) throws {
+  package init(parsing text: String, at place: InputPlace) throws {
     let parts = text.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
     guard let name = AbrName(named: parts[0]) else {
       let names = (AbrName.allCases + [.neural]).map(\.rawValue)
@@ -64,7 +64,7 @@ public struct AbrSpecification: Sendable, Equatable {
   package var label: String { parameters.label(of: name) }
 
   /// What is wrong with the rule for a ladder of so many qualities, if anything is.
-  public func objection(toQualities count: Int) -> String? {
+  package func objection(toQualities count: Int) -> String? {
     if name != .fixed || fixedQuality < count { return nil }
     return "'fixed' asks for quality \(fixedQuality), but the ladder has 0 to \(count - 1)"
   }
@@ -99,9 +99,9 @@ extension AbrSpecification {
 }
 
 /// Options of `simrun play`; what is `nil` takes the default of the profile or the rule.
-public struct PlayOptions: Sendable, Equatable {
+package struct PlayOptions: Sendable, Equatable {
   /// Whose semantics a session follows.
-  public enum Profile: String, CaseIterable, Sendable {
+  package enum Profile: String, CaseIterable, Sendable {
     /// The simulator's own.
     case platform
     /// Sabre's, quirks included.
@@ -111,7 +111,7 @@ public struct PlayOptions: Sendable, Equatable {
   }
 
   /// What the rates of a trace count.
-  public enum NetworkRate: String, CaseIterable, Sendable {
+  package enum NetworkRate: String, CaseIterable, Sendable {
     /// Whole frames, as links and shapers count them.
     case wire
     /// What arrives of a file, as a download measures it.
@@ -122,40 +122,40 @@ public struct PlayOptions: Sendable, Equatable {
   }
 
   /// The semantics.
-  public var profile = Profile.platform
+  package var profile = Profile.platform
   /// The bitrate rule.
-  public var abr: AbrSpecification
+  package var abr: AbrSpecification
   /// `--buffer`: buffer capacity in seconds.
-  public var bufferSeconds: Double?
+  package var bufferSeconds: Double?
   /// `--abr-basic`: BOLA without changing control parameter and abandonment.
-  public var basic = false
+  package var basic = false
   /// `--abr-oscillation`: BOLA-O's strict cap.
-  public var strictOscillationCap = false
+  package var strictOscillationCap = false
   /// `--gamma-p`: BOLA's weight of a stall against utility.
-  public var gammaP = 5.0
+  package var gammaP = 5.0
   /// Not `--no-insufficient-buffer-rule`.
-  public var insufficientBufferRule = true
+  package var insufficientBufferRule = true
   /// Not `--no-abandon`.
-  public var abandons = true
+  package var abandons = true
   /// `--replace`.
-  public var replacement = SabreOptions.Replacement.none
+  package var replacement = SabreOptions.Replacement.none
   /// `--estimator`, `--half-life`, `--window`.
-  public var estimator: SabreOptions.Estimator?
+  package var estimator: SabreOptions.Estimator?
   /// `--network-multiplier`.
-  public var networkMultiplier = 1.0
+  package var networkMultiplier = 1.0
   /// `--network-rate`: what the rates of the trace count.
-  public var networkRate = NetworkRate.wire
+  package var networkRate = NetworkRate.wire
   /// `--audio`: bitrate of the sound that comes with every segment, in kbit/s; `nil` for what the title tells.
-  public var audioKbps: Double?
+  package var audioKbps: Double?
   /// `--movie-length` in seconds.
-  public var movieSeconds: Double?
+  package var movieSeconds: Double?
   /// `--seek`.
-  public var seek: SabreOptions.Seek?
+  package var seek: SabreOptions.Seek?
   /// `--live`: the title as a live stream; `nil` for a title on demand.
-  public var live: LiveOptions?
+  package var live: LiveOptions?
 
   /// The documented defaults for a rule.
-  public init(abr: AbrSpecification) { self.abr = abr }
+  package init(abr: AbrSpecification) { self.abr = abr }
 
   /// The rule's options.
   var ruleOptions: RuleOptions {

@@ -1,25 +1,25 @@
 // The verb `play`: one session in the semantics of a profile, as a row and a log.
 
 internal import SimEngine
-public import TextFormats
+package import TextFormats
 
 /// A played session as a table: one row, and a log with a row a request.
-public struct PlayReport: Sendable {
+package struct PlayReport: Sendable {
   /// Names of the columns of `row`.
-  public let columns: [String]
+  package let columns: [String]
   /// The session.
-  public let row: [String]
+  package let row: [String]
   /// Names of the columns of `segments`.
-  public let segmentColumns: [String]
+  package let segmentColumns: [String]
   /// A row a request, or a chunk in the Pensieve profile.
   ///
   /// - Complexity: O(requests) on every access: the rows are formatted only when they are asked for.
-  public var segments: [[String]] { formatSegments() }
+  package var segments: [[String]] { formatSegments() }
   private let formatSegments: @Sendable () -> [[String]]
   /// Options and inputs that the profile did not follow, one line each.
   package private(set) var notes: [String] = []
   /// What the viewer saw; `nil` in the profiles of other simulators.
-  public let quality: SessionQoE?
+  package let quality: SessionQoE?
   /// The measured over the declared rate of the renditions that were played; `nil` in the profiles of other simulators.
   package private(set) var measuredShare: Double?
   /// `nil` in the profiles of other simulators.
@@ -29,7 +29,7 @@ public struct PlayReport: Sendable {
   /// Plays a title over a network.
   ///
   /// - Throws: `InputError` naming every option that the profile cannot follow.
-  public init(title: PlayTitle, network: RecordedNetwork, options: PlayOptions) throws(InputError) {
+  package init(title: PlayTitle, network: RecordedNetwork, options: PlayOptions) throws(InputError) {
     try options.check(title: title)
     let title = options.allowedPart(of: title.ordered(for: options.abr.name))
     switch options.profile {

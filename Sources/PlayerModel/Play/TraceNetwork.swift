@@ -5,9 +5,9 @@
 /// Latency that spans several periods is consumed at each period's rate; a period without bandwidth carries nothing until
 /// it is over. The operations and their order are those of Sabre's network model (Spiteri et al., MMSys 2018), so that
 /// clocks agree in the last bit.
-public struct TraceNetwork: NetworkSource {
+package struct TraceNetwork: NetworkSource {
   /// Time since the start in milliseconds.
-  public private(set) var clockMs = 0.0
+  private(set) var clockMs = 0.0
   private let periods: [NetworkTrace.Period]
   private var index = 0
   private var leftMs: Double
@@ -24,7 +24,7 @@ public struct TraceNetwork: NetworkSource {
   }
 
   /// A client at the start of a trace.
-  public init(_ trace: NetworkTrace) { self.init(trace, recordsEntries: false) }
+  package init(_ trace: NetworkTrace) { self.init(trace, recordsEntries: false) }
 
   init(_ trace: NetworkTrace, recordsEntries: Bool) {
     periods = trace.periods
@@ -47,7 +47,7 @@ public struct TraceNetwork: NetworkSource {
   }
 
   /// One request's way to the server and back.
-  public mutating func firstByte() -> Double {
+  package mutating func firstByte() -> Double {
     var units = 1.0
     var total = 0.0
     while units > 0 {
@@ -67,7 +67,7 @@ public struct TraceNetwork: NetworkSource {
   }
 
   /// Receives all of `bits`.
-  public mutating func transfer(bits: Double) -> Double {
+  package mutating func transfer(bits: Double) -> Double {
     var rest = bits
     var total = 0.0
     while rest > 0 {
@@ -87,7 +87,7 @@ public struct TraceNetwork: NetworkSource {
   }
 
   /// Lets time pass.
-  public mutating func wait(ms: Double) {
+  package mutating func wait(ms: Double) {
     var rest = ms
     while rest > leftMs {
       rest -= leftMs
@@ -97,7 +97,7 @@ public struct TraceNetwork: NetworkSource {
   }
 
   /// Receives a slice of a transfer.
-  public mutating func receive(bits: Double, leastBits: Double, leastMs: Double) -> (bits: Double, ms: Double) {
+  mutating func receive(bits: Double, leastBits: Double, leastMs: Double) -> (bits: Double, ms: Double) {
     var rest = bits
     var leastBits = leastBits
     var leastMs = leastMs

@@ -21,15 +21,15 @@ public import SimEngine
 }
 
 /// A request that a session is going to send, and what it believes of its network as it chooses.
-public struct PlannedRequest: BitwiseCopyable, Sendable {
+package struct PlannedRequest: BitwiseCopyable, Sendable {
   /// Quality of the segment.
-  public let quality: Int
+  package let quality: Int
   /// When it is sent.
-  public let sendAt: SimTime
+  package let sendAt: SimTime
   /// Throughput in kbit/s, `nil` before the first transfer.
-  public let throughputKbps: Double?
+  package let throughputKbps: Double?
   /// Time to the first byte in milliseconds.
-  public let latencyMs: Double
+  package let latencyMs: Double
 }
 
 /// A playing session in at most 288 bytes.
@@ -37,9 +37,9 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   /// The buffer and its stalls.
   public internal(set) var buffer: PlaybackBuffer
   /// What was watched.
-  public internal(set) var statistics: PlaybackStatistics
+  @usableFromInline package internal(set) var statistics: PlaybackStatistics
   /// What the session believes about its network.
-  public internal(set) var estimator: ThroughputEstimator {
+  package internal(set) var estimator: ThroughputEstimator {
     get { estimate.estimator }
     set { estimate = EstimatorState(newValue) }
   }
@@ -90,7 +90,7 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   }
 
   /// The quality that the player begins with because an earlier session found it out; `nil` where the rule chooses.
-  public var remembered: Int? { firstQuality < 0 ? nil : Int(firstQuality) }
+  package var remembered: Int? { firstQuality < 0 ? nil : Int(firstQuality) }
 
   /// What to do at `now`.
   public mutating func nextRequest(
@@ -106,7 +106,7 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   ///
   /// `nil` when every segment has been requested. It holds until the viewer does something; a paused player must be asked
   /// with `nextRequest`.
-  public mutating func plannedRequest(
+  package mutating func plannedRequest(
     at now: SimTime, settings: PlayerSettings, title: TitleView
   ) -> PlannedRequest? {
     planRequest(at: now, settings: settings, title: title)
@@ -120,7 +120,7 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   }
 
   /// Puts the playhead of a session that has requested nothing at a media time, which may lie inside a segment.
-  public mutating func begin(at offset: SimDuration, now: SimTime, title: TitleView) {
+  mutating func begin(at offset: SimDuration, now: SimTime, title: TitleView) {
     buffer.seek(to: offset, at: now)
     statistics.sought(to: offset)
     nextSegment = Int32(title.segment(at: offset))
@@ -205,7 +205,7 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
 
   /// What a rule is told when it chooses the next segment's quality at `now`.
   @inline(__always)  // Else the whole session is copied for it.
-  public func decisionContext(at now: SimTime, settings: PlayerSettings, title: TitleView) -> DecisionContext {
+  package func decisionContext(at now: SimTime, settings: PlayerSettings, title: TitleView) -> DecisionContext {
     decisionContext(
       at: now, believing: estimate.throughputKbps, latencyMs: estimate.latencyMs, settings: settings, title: title)
   }
@@ -242,7 +242,7 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
 
   /// When a running download is looked at next, `nil` if never: every `progressInterval` from `now` on, but not as long as
   /// `considerAbandon` is sure to let it run.
-  public func nextLook(at transfer: SegmentTransfer, after now: SimTime, title: TitleView) -> SimTime? {
+  package func nextLook(at transfer: SegmentTransfer, after now: SimTime, title: TitleView) -> SimTime? {
     if statistics.receivedBytes == 0, rule.choosesDuringFirstRequest, transfer.receivedBytes < Shaka.trustedAfterBytes {
       return now + Shaka.progressInterval
     }
@@ -260,7 +260,7 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
 
   /// A part of a segment arrived at `now`, so that all of it up to media time `end` is there; more will come.
   @discardableResult
-  public mutating func partArrived(
+  mutating func partArrived(
     of transfer: SegmentTransfer, through end: SimDuration, at now: SimTime, title: TitleView
   ) -> PlaybackBuffer.Transition {
     settle(at: now, title)
@@ -344,7 +344,7 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   }
 
   /// A request was broken off by something else than the rule: bytes of it that had arrived are of no use.
-  public mutating func discarded(bytes: Int64) { statistics.received(bytes: bytes) }
+  package mutating func discarded(bytes: Int64) { statistics.received(bytes: bytes) }
 
   /// The viewer jumps to a media time: exactly within the buffer, else to the beginning of the segment that holds it, whose
   /// first picture is a keyframe.
@@ -381,7 +381,7 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
 
   /// Books a stall and what was watched up to `now`; the figures of `buffer` and `statistics` are exact afterwards.
   @inline(__always)
-  public mutating func settle(at now: SimTime, _ title: TitleView) {
+  mutating func settle(at now: SimTime, _ title: TitleView) {
     buffer.advance(to: now)
     statistics.played(
       to: buffer.playhead(at: now), at: buffer.speed, segmentDuration: title.segmentDuration, ladder: title.ladder)
@@ -401,7 +401,7 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
 
   /// When the picture changes its quality next, if nothing interrupts it; `nil` while that is not known.
   @inlinable @inline(__always)
-  public func nextChange(_ title: TitleView) -> SimTime? {
+  package func nextChange(_ title: TitleView) -> SimTime? {
     guard let media = statistics.nextChange(segmentDuration: title.segmentDuration), media > buffer.playheadAtAnchor
     else {
       return nil
@@ -410,7 +410,7 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   }
 
   /// How often a watched download is looked at.
-  @inlinable public static var progressInterval: SimDuration { .nanoseconds(500_000_000) }
+  @inlinable package static var progressInterval: SimDuration { .nanoseconds(500_000_000) }
 
   @inline(always)
   private mutating func learn(
@@ -496,10 +496,10 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   /// Bitrate of what was played, integrated over its time, in kbit.
   public var playedKbit: Double
   /// Opinion score of what was played, integrated over its time, in seconds.
-  public var playedScore: Double
+  package var playedScore: Double
 
   /// Units as in the properties; nothing seen yet unless told otherwise.
-  public init(
+  package init(
     at: SimTime, played: SimDuration = .zero, stalled: SimDuration = .zero, stalls: Int32 = 0, switches: Int32 = 0,
     playedKbit: Double = 0, playedScore: Double = 0
   ) {

@@ -8,9 +8,9 @@ internal import SimEngine
 ///
 /// The coefficients are those that the Recommendations publish. The engine's own `exp` and `log` are used, so that scores
 /// are the same on every machine.
-public enum P1203Curves {
+package enum P1203Curves {
   /// Opinion score of a transmission rating from 0 to 100 (P.1203.1 Annex, after G.107).
-  public static func score(rating: Double) -> Double {
+  static func score(rating: Double) -> Double {
     if rating <= 0 { return 1.05 }
     if rating >= 100 { return 4.9 }
     return 1.05 + 3.85 * rating / 100 + rating * (rating - 60) * (100 - rating) * 7e-6
@@ -21,7 +21,7 @@ public enum P1203Curves {
     [(0, score(rating: 0))] + (13...400).map { (Double($0) / 4, score(rating: Double($0) / 4)) }
 
   /// Transmission rating of an opinion score: linear interpolation in a table of the curve.
-  public static func rating(score: Double) -> Double {
+  static func rating(score: Double) -> Double {
     let score = min(max(score, 1.05), 4.9)
     // First entry whose score is not below; there is one, because the last entry has the largest score.
     var low = 0
@@ -37,7 +37,7 @@ public enum P1203Curves {
   }
 
   /// An audio codec that P.1203.2 rates.
-  public enum AudioCodec: String, CaseIterable, Sendable {
+  package enum AudioCodec: String, CaseIterable, Sendable {
     /// MPEG-1 Layer II.
     case mp2
     /// Dolby Digital.
@@ -58,7 +58,7 @@ public enum P1203Curves {
   }
 
   /// Score of a second of audio (O.21) at a bitrate in kbit/s.
-  public static func audio(_ codec: AudioCodec, kbps: Double) -> Double {
+  package static func audio(_ codec: AudioCodec, kbps: Double) -> Double {
     let (decay, floor) = codec.coefficients
     return score(rating: 100 - (100 * DeterministicMath.exp(decay * kbps) + floor))
   }
@@ -70,7 +70,7 @@ public enum P1203Curves {
   ///   - pixels: pixels of a coded frame, positive.
   ///   - displayPixels: pixels of the display.
   ///   - framesPerSecond: positive; above 120 counts as 120.
-  public static func video(kbps: Double, pixels: Double, displayPixels: Double, framesPerSecond: Double) -> Double {
+  static func video(kbps: Double, pixels: Double, displayPixels: Double, framesPerSecond: Double) -> Double {
     let fps = min(framesPerSecond, 120)
     let log = DeterministicMath.log
     let bitsPerPixel = kbps * kbps / (pixels * fps)

@@ -7,24 +7,24 @@ internal import TextFormats
 ///
 /// P.1203.3 mixes a quarter of a random forest into its final score O.46. The forest is not part of this implementation, so
 /// the score it gives on its own is named `scoreWithoutForest`; O.46 can be completed with a forest's score from elsewhere.
-public struct P1203Result: Sendable, Equatable {
+struct P1203Result: Sendable, Equatable {
   /// Audio, a score a second (O.21).
-  public var audio: [Double]
+  var audio: [Double]
   /// Video, a score a second (O.22).
-  public var video: [Double]
+  var video: [Double]
   /// Stalling (O.23).
-  public var stalling: Double
+  var stalling: Double
   /// Audiovisual, a score a second (O.34).
-  public var audiovisual: [Double]
+  var audiovisual: [Double]
   /// Audiovisual for the session (O.35); not clamped to the scale.
-  public var session: Double
+  var session: Double
   /// `1 + (O.35 - 1) * SI`: the whole of P.1203.3 except its random forest.
-  public var scoreWithoutForest: Double
+  var scoreWithoutForest: Double
   /// Sum of the stall lengths weighted by how long ago they were, in seconds.
-  public var weightedStallSeconds: Double
+  var weightedStallSeconds: Double
 
   /// The final score O.46, with a forest's score from elsewhere.
-  public func finalScore(forest: Double, amendment: P1203Amendment = .none) -> Double {
+  func finalScore(forest: Double, amendment: P1203Amendment = .none) -> Double {
     let mixed =
       0.02833052 + 0.98117059 * (0.75 * P1203Curves.clamp(scoreWithoutForest, 1, 5) + 0.25 * forest)
     guard amendment == .audiovisualAndStalling else { return mixed }
@@ -33,7 +33,7 @@ public struct P1203Result: Sendable, Equatable {
 }
 
 /// Which text of P.1203.3 is meant.
-public enum P1203Amendment: String, CaseIterable, Sendable {
+enum P1203Amendment: String, CaseIterable, Sendable {
   /// The Recommendation of 2017.
   case none
   /// Amendment 1: bad audio and long stalls weigh more.
@@ -50,7 +50,7 @@ extension P1203Session {
   ///   - amendment: which text is meant.
   /// - Returns: `nil` if less than a second was seen.
   /// - Complexity: O(frames + seconds).
-  public func scored(fast: Bool = false, amendment: P1203Amendment = .none) -> P1203Result? {
+  func scored(fast: Bool = false, amendment: P1203Amendment = .none) -> P1203Result? {
     var videoScores = videoScores(fast: fast)
     var audioScores = audioScores(fast: fast)
     if audioScores.isEmpty { audioScores = [Double](repeating: 5, count: videoScores.count) }

@@ -1,7 +1,7 @@
 // P.1203 input reports from JSON: I11, I13, I23 and IGen, as the public software reads them.
 
 package import MediaFormats
-public import TextFormats
+import TextFormats
 
 extension P1203Session {
   /// Reads an input report.
@@ -9,7 +9,7 @@ extension P1203Session {
   /// - Parameter node: an object with `I13.segments` (bitrate in kbit/s, duration in s, fps, resolution `WxH`), optionally
   ///   `I11.segments` (bitrate, duration, codec), `I23.stalling` (`[position, length]` in s) and `IGen` (displaySize, device).
   /// - Throws: `InputError` with every finding.
-  public init(report node: JSONNode) throws(InputError) {
+  init(report node: JSONNode) throws(InputError) {
     var findings: [InputDiagnostic] = []
     var video: [VideoSegment] = []
     if let part = node["I13"] {

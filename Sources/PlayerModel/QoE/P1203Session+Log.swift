@@ -4,7 +4,7 @@ import SimEngine
 
 extension P1203Session {
   /// The session as its viewer saw it: stalls at media time 0 are the startup.
-  public var log: [SessionRecord] {
+  var log: [SessionRecord] {
     var log = [SessionRecord(.playRequested, at: .zero)]
     var clock = SimTime.zero
     var media = 0.0

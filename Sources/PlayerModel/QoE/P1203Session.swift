@@ -1,39 +1,32 @@
 // A session as ITU-T P.1203 describes it: what was heard, what was seen, and where it stalled.
 
 /// The input of P.1203: audio (I.11), video (I.13), stalls (I.23) and the viewing device (I.GEN).
-public struct P1203Session: Sendable, Equatable {
+package struct P1203Session: Sendable, Equatable {
   /// A stretch of audio.
-  public struct AudioSegment: Sendable, Equatable {
+  struct AudioSegment: Sendable, Equatable {
     /// Playing time in seconds.
-    public var durationSeconds: Double
+    var durationSeconds: Double
     /// Codec.
-    public var codec: P1203Curves.AudioCodec
+    var codec: P1203Curves.AudioCodec
     /// Bitrate in kbit/s.
-    public var kbps: Double
-
-    /// A stretch; units as in the properties.
-    public init(durationSeconds: Double, codec: P1203Curves.AudioCodec, kbps: Double) {
-      self.durationSeconds = durationSeconds
-      self.codec = codec
-      self.kbps = kbps
-    }
+    var kbps: Double
   }
 
   /// A stretch of video.
-  public struct VideoSegment: Sendable, Equatable {
+  struct VideoSegment: Sendable, Equatable {
     /// Playing time in seconds.
-    public var durationSeconds: Double
+    var durationSeconds: Double
     /// Bitrate in kbit/s.
-    public var kbps: Double
+    var kbps: Double
     /// Pixels of a coded frame.
-    public var pixels: Double
+    var pixels: Double
     /// Frames a second.
-    public var framesPerSecond: Double
+    var framesPerSecond: Double
     /// Identifier of the representation; segments that tell it average their bitrate over 20 s.
-    public var representation: String?
+    var representation: String?
 
     /// A stretch; units as in the properties.
-    public init(
+    init(
       durationSeconds: Double, kbps: Double, pixels: Double, framesPerSecond: Double, representation: String? = nil
     ) {
       self.durationSeconds = durationSeconds
@@ -45,52 +38,35 @@ public struct P1203Session: Sendable, Equatable {
   }
 
   /// A stall.
-  public struct Stall: Sendable, Equatable {
+  struct Stall: Sendable, Equatable {
     /// Media time at which it happened, in seconds; 0 is the initial loading.
-    public var positionSeconds: Double
+    var positionSeconds: Double
     /// Length in seconds.
-    public var lengthSeconds: Double
-
-    /// A stall; units as in the properties.
-    public init(positionSeconds: Double, lengthSeconds: Double) {
-      self.positionSeconds = positionSeconds
-      self.lengthSeconds = lengthSeconds
-    }
+    var lengthSeconds: Double
   }
 
   /// What was heard; may be empty.
-  public var audio: [AudioSegment]
+  var audio: [AudioSegment]
   /// What was seen.
-  public var video: [VideoSegment]
+  var video: [VideoSegment]
   /// Where it stalled, in order.
-  public var stalls: [Stall]
+  var stalls: [Stall]
   /// Pixels of the display.
-  public var displayPixels: Double
+  var displayPixels: Double
   /// Whether the display is held in the hand.
-  public var isHandheld: Bool
-
-  /// A session; units as in the properties.
-  public init(
-    audio: [AudioSegment], video: [VideoSegment], stalls: [Stall], displayPixels: Double, isHandheld: Bool
-  ) {
-    self.audio = audio
-    self.video = video
-    self.stalls = stalls
-    self.displayPixels = displayPixels
-    self.isHandheld = isHandheld
-  }
+  var isHandheld: Bool
 }
 
 extension P1203Session {
   /// Scores of every second of audio (O.21).
-  public func audioScores(fast: Bool = false) -> [Double] {
+  func audioScores(fast: Bool = false) -> [Double] {
     perSecond(audio.map { (duration: $0.durationSeconds, rate: 100.0) }, fast: fast) { index, _ in
       P1203Curves.audio(audio[index].codec, kbps: audio[index].kbps)
     }
   }
 
   /// Scores of every second of video (O.22).
-  public func videoScores(fast: Bool = false) -> [Double] {
+  func videoScores(fast: Bool = false) -> [Double] {
     let frames = video.map { (duration: $0.durationSeconds, rate: $0.framesPerSecond) }
     // The seconds of a segment mostly have one score.
     var last = (index: -1, kbps: 0.0, score: 0.0)

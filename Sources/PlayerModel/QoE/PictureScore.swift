@@ -1,5 +1,5 @@
 /// How good a rendition looks: an opinion score from 1 to 5, or the same on the scale of VMAF.
-public enum PictureScore {
+package enum PictureScore {
   /// The display on which pictures are judged, in pixels, and pictures a second.
   static let displayPixels = 1_920.0 * 1_080
   static let framesPerSecond = 25.0
@@ -8,15 +8,15 @@ public enum PictureScore {
   ///
   /// VMAF is trained on ratings that lie on its scale from 20 (bad) to 100 (excellent), as its authors say (J. Ozer,
   /// "Finding the Just Noticeable Difference with Netflix VMAF", 2017).
-  public static func opinion(quality: Double) -> Double { min(max(1 + (quality - 20) / 20, 1), 5) }
+  package static func opinion(quality: Double) -> Double { min(max(1 + (quality - 20) / 20, 1), 5) }
 
   /// An opinion score on the scale from 20 to 100.
-  public static func quality(opinion: Double) -> Double { 20 + (opinion - 1) * 20 }
+  package static func quality(opinion: Double) -> Double { 20 + (opinion - 1) * 20 }
 
   /// The estimated VMAF of H.264 at a bit rate, as an opinion score.
   ///
   /// - Parameter pixels: pixels of a picture; `nil` for what is usual at the bit rate.
-  public static func expected(kbps: Double, pixels: Double? = nil) -> Double {
+  static func expected(kbps: Double, pixels: Double? = nil) -> Double {
     opinion(quality: quality(kbps: kbps, pixels: pixels))
   }
 

@@ -1,43 +1,43 @@
 // The verb `qoe`: session descriptions in, rows of scores out.
 
 internal import SimEngine
-public import TextFormats
+package import TextFormats
 
 /// Options of `simrun qoe`.
-public struct QoEOptions: Sendable, Equatable {
+package struct QoEOptions: Sendable, Equatable {
   /// Which model scores the session.
-  public enum Model: String, CaseIterable, Sendable {
+  package enum Model: String, CaseIterable, Sendable {
     /// ITU-T P.1203 mode 0.
     case p1203
     /// Yin et al.: linear, logarithmic, HD.
     case yin
   }
   /// The model; P.1203 by default.
-  public var model = Model.p1203
+  package var model = Model.p1203
   /// P.1203: one score a segment instead of one a frame.
-  public var fast = false
+  package var fast = false
   /// P.1203: which text.
-  public var amendment = P1203Amendment.none
+  var amendment = P1203Amendment.none
 
   /// The documented defaults.
-  public init() {}
+  package init() {}
 }
 
 /// Scores of the session descriptions in one file.
-public struct QoEReport: Sendable {
+package struct QoEReport: Sendable {
   /// Names of the columns.
-  public let columns: [String]
+  package let columns: [String]
   /// One row a session.
-  public let rows: [[String]]
+  package let rows: [[String]]
   /// The same with all scores of every second, for JSON.
-  public let json: JSONValue
+  package let json: JSONValue
 
   /// Scores a file.
   ///
   /// The file is one description (see `P1203Session.init(report:)`), or an object whose members are descriptions or objects
   /// with a description under `input`; a member `rf_score` completes O.46 with a forest's score from elsewhere.
   /// - Throws: `InputError` with every finding.
-  public init(scoring text: JSONText, options: QoEOptions = QoEOptions()) throws(InputError) {
+  package init(scoring text: JSONText, options: QoEOptions = QoEOptions()) throws(InputError) {
     var cases: [(name: String, report: JSONNode, forest: Double?)] = []
     func add(_ name: String, _ node: JSONNode) {
       let standard = node["standard"] ?? node

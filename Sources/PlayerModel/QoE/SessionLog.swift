@@ -1,9 +1,9 @@
 // What happened in a session, as its viewer saw it: the one record that every quality figure is folded from.
 
-public import SimEngine
+package import SimEngine
 
 /// Something that the viewer of a session saw or did.
-public enum SessionEvent: Sendable, Equatable, BitwiseCopyable {
+package enum SessionEvent: Sendable, Equatable, BitwiseCopyable {
   /// The viewer asked to play.
   case playRequested
   /// The first frame was shown.
@@ -31,21 +31,21 @@ public enum SessionEvent: Sendable, Equatable, BitwiseCopyable {
 }
 
 /// An event and when it happened.
-public struct SessionRecord: Sendable, Equatable, BitwiseCopyable {
+package struct SessionRecord: Sendable, Equatable, BitwiseCopyable {
   /// When.
-  public var time: SimTime
+  package var time: SimTime
   /// What.
-  public var event: SessionEvent
+  package var event: SessionEvent
 
   /// An event at a time.
-  public init(_ event: SessionEvent, at time: SimTime) {
+  init(_ event: SessionEvent, at time: SimTime) {
     self.time = time
     self.event = event
   }
 }
 
 /// How a session ended, in the terms of CTA-2066 (streaming quality of experience events).
-public enum SessionOutcome: String, Sendable, CaseIterable, BitwiseCopyable {
+enum SessionOutcome: String, Sendable, CaseIterable, BitwiseCopyable {
   /// Still running at the end of the log.
   case running
   /// Played to the end.
@@ -63,35 +63,35 @@ public enum SessionOutcome: String, Sendable, CaseIterable, BitwiseCopyable {
 /// Quality figures of a session, folded from its events.
 ///
 /// Waiting after a jump and pauses count as neither play nor stall ("connection-induced" rebuffering only).
-public struct SessionQoE: Sendable, Equatable {
+package struct SessionQoE: Sendable, Equatable {
   /// From the request to play to the first frame; `nil` if there was none.
-  public private(set) var startup: SimDuration?
+  package private(set) var startup: SimDuration?
   /// Time played.
-  public private(set) var playTime = SimDuration.zero
+  private(set) var playTime = SimDuration.zero
   /// Time stalled.
-  public private(set) var stallTime = SimDuration.zero
+  package private(set) var stallTime = SimDuration.zero
   /// Stalls.
-  public private(set) var stallCount = 0
+  private(set) var stallCount = 0
   /// Time waited after jumps.
-  public private(set) var seekTime = SimDuration.zero
+  private(set) var seekTime = SimDuration.zero
   /// Segments that began to play.
-  public private(set) var segments = 0
+  package private(set) var segments = 0
   /// Changes of bitrate between segments in a row.
-  public private(set) var switches = 0
+  package private(set) var switches = 0
   /// How it ended.
-  public private(set) var outcome = SessionOutcome.running
+  private(set) var outcome = SessionOutcome.running
   /// Sums over the segments that the Yin models need.
-  public private(set) var linearGain = 0.0
+  private(set) var linearGain = 0.0
   /// Sum of |bitrate change| in Mbit/s.
-  public private(set) var linearChange = 0.0
+  private(set) var linearChange = 0.0
   /// Sum of `ln(R / lowest)`.
-  public private(set) var logGain = 0.0
+  private(set) var logGain = 0.0
   /// Sum of |change of ln R|.
-  public private(set) var logChange = 0.0
+  private(set) var logChange = 0.0
   /// Sum of the HD scores.
-  public private(set) var hdGain = 0.0
+  private(set) var hdGain = 0.0
   /// Sum of |change of HD score|.
-  public private(set) var hdChange = 0.0
+  private(set) var hdChange = 0.0
 
   private enum State { case idle, starting, playing, stalled, seeking, paused, over }
   private let lowestKbps: Double
@@ -106,23 +106,23 @@ public struct SessionQoE: Sendable, Equatable {
   ///   - log: events in order of time.
   ///   - lowestKbps: lowest bitrate of the ladder, the reference of the logarithmic model, positive.
   /// - Complexity: O(events).
-  public init(folding log: some Sequence<SessionRecord>, lowestKbps: Double = 300) {
+  init(folding log: some Sequence<SessionRecord>, lowestKbps: Double = 300) {
     precondition(lowestKbps > 0, "the lowest bitrate is positive")
     self.lowestKbps = lowestKbps
     for record in log { take(record) }
   }
 
   /// Stalled share of the time that should have been played, 0 if there was none.
-  public var rebufferRatio: Double {
+  var rebufferRatio: Double {
     let total = playTime + stallTime
     return total > .zero ? stallTime / total : 0
   }
 
   /// Bitrate weighted by the time it was on screen, in kbit/s; 0 if nothing was played.
-  public var meanBitrateKbps: Double { playTime > .zero ? kbit / playTime.seconds : 0 }
+  package var meanBitrateKbps: Double { playTime > .zero ? kbit / playTime.seconds : 0 }
 
   /// A Yin model over the session.
-  public func score(_ model: YinModel) -> Double {
+  package func score(_ model: YinModel) -> Double {
     let sums =
       switch model.gain {
       case .linear: (linearGain, linearChange)
@@ -187,9 +187,9 @@ public struct SessionQoE: Sendable, Equatable {
 /// The linear family of quality models (Yin, Jindal, Sekar, Sinopoli, SIGCOMM 2015, section 3).
 ///
 /// `sum q - smoothness * sum |dq| - rebuffer * stalled seconds - startup * startup seconds`.
-public struct YinModel: Sendable, Equatable {
+package struct YinModel: Sendable, Equatable {
   /// What a segment is worth.
-  public enum Gain: String, Sendable, CaseIterable {
+  enum Gain: String, Sendable, CaseIterable {
     /// Its bitrate in Mbit/s.
     case linear
     /// `ln(R / lowest)`.
@@ -198,16 +198,16 @@ public struct YinModel: Sendable, Equatable {
     case hd
   }
   /// What a segment is worth.
-  public var gain: Gain
+  var gain: Gain
   /// Weight of a change.
-  public var smoothness: Double
+  var smoothness: Double
   /// Weight of a second stalled.
-  public var rebufferPenalty: Double
+  var rebufferPenalty: Double
   /// Weight of a second of startup.
-  public var startupPenalty: Double
+  var startupPenalty: Double
 
   /// A model.
-  public init(gain: Gain, smoothness: Double = 1, rebufferPenalty: Double, startupPenalty: Double = 0) {
+  init(gain: Gain, smoothness: Double = 1, rebufferPenalty: Double, startupPenalty: Double = 0) {
     self.gain = gain
     self.smoothness = smoothness
     self.rebufferPenalty = rebufferPenalty
@@ -215,14 +215,14 @@ public struct YinModel: Sendable, Equatable {
   }
 
   /// Pensieve's linear model: 4.3 a second stalled.
-  public static let linear = YinModel(gain: .linear, rebufferPenalty: 4.3)
+  package static let linear = YinModel(gain: .linear, rebufferPenalty: 4.3)
   /// Pensieve's logarithmic model: 2.66 a second stalled.
-  public static let logarithmic = YinModel(gain: .logarithmic, rebufferPenalty: 2.66)
+  static let logarithmic = YinModel(gain: .logarithmic, rebufferPenalty: 2.66)
   /// Pensieve's HD model: 8 a second stalled.
-  public static let hd = YinModel(gain: .hd, rebufferPenalty: 8)
+  static let hd = YinModel(gain: .hd, rebufferPenalty: 8)
 
   /// Pensieve's HD table over its ladder; a bitrate between two rungs scores like the lower one.
-  public static func hdScore(kbps: Double) -> Double {
+  static func hdScore(kbps: Double) -> Double {
     let table: [(kbps: Double, score: Double)] = [
       (4300, 20), (2850, 15), (1850, 12), (1200, 3), (750, 2),
     ]

@@ -9,7 +9,7 @@ internal import SimEngine
 /// scores is therefore kept as means of up to 16 equally long stretches; when these are full, two become one. What a
 /// session of constant quality comes to is exact, and so are stalls; switches are seen as finely as the stretches are long.
 /// Left out are the penalties for quick oscillation, which need more than ten reversals and no constant half minute.
-public struct SessionRating: BitwiseCopyable, Sendable {
+package struct SessionRating: BitwiseCopyable, Sendable {
   private static let mostStretches = 16
   private static let firstStretch: Float = 4
   /// A length counts as reached from this share on.
@@ -36,13 +36,13 @@ public struct SessionRating: BitwiseCopyable, Sendable {
   private var lastStall: Float = 0
 
   /// Nothing was seen yet.
-  public init() {}
+  package init() {}
 
   /// Seconds of media seen.
-  public var seconds: Double { Double(fullStretches) * Double(stretch) + Double(restSeconds) }
+  var seconds: Double { Double(fullStretches) * Double(stretch) + Double(restSeconds) }
 
   /// So many seconds were played, whose video scores (O.22) add up to `score`.
-  public mutating func played(seconds: Double, score: Double) {
+  package mutating func played(seconds: Double, score: Double) {
     guard seconds > 0 else { return }
     // What is booked a little early belongs to other seconds: no second is better than 5.
     let mean = Float(min(max(score / seconds, 1), 5))
@@ -69,7 +69,7 @@ public struct SessionRating: BitwiseCopyable, Sendable {
   }
 
   /// Playback stood still for so many seconds, after what was played; `begun` stalls began in them.
-  public mutating func stalled(seconds: Double, begun: Int) {
+  package mutating func stalled(seconds: Double, begun: Int) {
     guard seconds > 0 || begun > 0 else { return }
     let position = Float(self.seconds)
     if stalls == 0 { firstStall = position }
@@ -87,7 +87,7 @@ public struct SessionRating: BitwiseCopyable, Sendable {
   ///   - startup: the wait for the first picture, in seconds.
   ///   - audio: score of every second of audio (O.21).
   /// - Returns: `nil` if less than a second was seen.
-  public func score(startup: Double, audio: Double) -> Double? {
+  package func score(startup: Double, audio: Double) -> Double? {
     let duration = seconds
     guard duration >= 1 else { return nil }
     let session = min(max(integrated(duration, audio: audio), 1), 5)

@@ -10,7 +10,7 @@
 ///
 /// The reservoir is the fixed one of BBA-0; the paper also derives one from the sizes of the coming segments.
 /// State: 12 bytes.
-public struct Bba2Rule: AdaptationRule {
+package struct Bba2Rule: AdaptationRule {
   private var lastQuality: Int16 = -1
   private var isStarting = true
   /// How much the last segment made the buffer grow, as a share of a segment.
@@ -19,11 +19,8 @@ public struct Bba2Rule: AdaptationRule {
   static let reservoirMs = 90_000.0
   static let cushionMs = 126_000.0
 
-  /// A rule at its start.
-  public init() {}
-
   /// The next quality by the equations above.
-  public mutating func choose(_ context: DecisionContext) -> Decision {
+  mutating func choose(_ context: DecisionContext) -> Decision {
     let ladder = context.ladder
     guard lastQuality >= 0 else {
       lastQuality = 0
@@ -57,11 +54,11 @@ public struct Bba2Rule: AdaptationRule {
   }
 
   /// Takes in how a request ended.
-  public mutating func downloaded(_ outcome: DownloadOutcome) {
+  mutating func downloaded(_ outcome: DownloadOutcome) {
     guard outcome.ending == .completed else { return }
     growth = Float(1 - outcome.totalMs / outcome.ladder.segmentMs)
   }
 
   /// Takes in a jump of the viewer.
-  public mutating func sought(segment: Int) { isStarting = true }
+  mutating func sought(segment: Int) { isStarting = true }
 }

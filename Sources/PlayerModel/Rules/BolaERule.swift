@@ -6,7 +6,7 @@
 /// A virtual placeholder buffer is added to the real one, so that the objective reacts at start-up, after a jump and when
 /// the application rather than the network holds the buffer down. The insufficient buffer rule guards a short real buffer.
 /// State: 39 bytes.
-public struct BolaERule: AdaptationRule {
+package struct BolaERule: AdaptationRule {
   private let objective: BolaObjective
   private var placeholderMs: Double
   private var bufferGuard: InsufficientBufferGuard
@@ -25,7 +25,7 @@ public struct BolaERule: AdaptationRule {
   ///   - insufficientBufferFactor: fixed factor of that rule; `nil` for the decaying one.
   ///   - cap: what to do about oscillation.
   ///   - ladder: the title's ladder.
-  public init(
+  init(
     bufferMs: Double, gammaP: Double = 5, insufficientBufferRule: Bool = true, insufficientBufferFactor: Double? = nil,
     cap: BolaRule.OscillationCap = .oneAbove, ladder: LadderView
   ) {
@@ -45,7 +45,7 @@ public struct BolaERule: AdaptationRule {
   }
 
   /// The next quality by the equations above.
-  public mutating func choose(_ context: DecisionContext) -> Decision {
+  mutating func choose(_ context: DecisionContext) -> Decision {
     let ladder = context.ladder
     let sustainable = ladder.sustainableQuality(throughputKbps: context.throughputKbps, latencyMs: context.latencyMs)
     if choosesByThroughput {
@@ -82,7 +82,7 @@ public struct BolaERule: AdaptationRule {
   }
 
   /// The abandonment test described above.
-  public func considerAbandon(_ progress: DownloadProgress) -> Int? {
+  func considerAbandon(_ progress: DownloadProgress) -> Int? {
     var remaining = progress.sizeBits - progress.receivedBits
     guard progress.receivedBits > 0, remaining > 0 else { return nil }
     let levelMs = max(0, progress.levelMs + placeholderMs - progress.firstByteMs)
@@ -94,7 +94,7 @@ public struct BolaERule: AdaptationRule {
   }
 
   /// Takes in how a request ended.
-  public mutating func downloaded(_ outcome: DownloadOutcome) {
+  mutating func downloaded(_ outcome: DownloadOutcome) {
     lastQuality = Int16(outcome.quality)
     let ladder = outcome.ladder
     switch outcome.ending {
@@ -117,8 +117,8 @@ public struct BolaERule: AdaptationRule {
   }
 
   /// Takes in time idled on a full buffer.
-  public mutating func waited(milliseconds: Double) { placeholderMs += milliseconds }
+  mutating func waited(milliseconds: Double) { placeholderMs += milliseconds }
 
   /// Takes in a jump of the viewer.
-  public mutating func sought(segment: Int) { choosesByThroughput = true }
+  mutating func sought(segment: Int) { choosesByThroughput = true }
 }

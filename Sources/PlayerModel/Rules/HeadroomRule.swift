@@ -8,9 +8,9 @@
 /// * a rise needs `raiseBuffer` of media, a fall happens only below `fallBuffer`.
 ///
 /// `b` includes the audio. State: 16 bytes; the presets are shared.
-public struct HeadroomRule: AdaptationRule {
+package struct HeadroomRule: AdaptationRule {
   /// A player's numbers.
-  public enum Preset: UInt8, BitwiseCopyable, Sendable, CaseIterable {
+  enum Preset: UInt8, BitwiseCopyable, Sendable, CaseIterable {
     /// Media3: 0.7 for both; rises from 10 s on, or from less near a live edge; falls below 25 s.
     case media3
     /// Stagefright HLS: 0.7 for the choice, bandwidth 1.2 times the current to rise; marks at 7/4 and 9/4 of a segment.
@@ -35,7 +35,7 @@ public struct HeadroomRule: AdaptationRule {
   var liveEdgeMs = Float.infinity
 
   /// A rule with a player's numbers.
-  public init(_ preset: Preset) { self.init(preset, share: nil) }
+  init(_ preset: Preset) { self.init(preset, share: nil) }
 
   init(_ preset: Preset, share: Double?) {
     self.preset = preset
@@ -57,7 +57,7 @@ public struct HeadroomRule: AdaptationRule {
   }
 
   /// The next quality by the equations above.
-  public mutating func choose(_ context: DecisionContext) -> Decision {
+  mutating func choose(_ context: DecisionContext) -> Decision {
     let ladder = context.ladder
     let numbers = numbers(segmentMs: ladder.segmentMs)
     let throughput = context.throughputKbps
@@ -80,7 +80,7 @@ public struct HeadroomRule: AdaptationRule {
   }
 
   /// Takes in how a request ended.
-  public mutating func downloaded(_ outcome: DownloadOutcome) {
+  mutating func downloaded(_ outcome: DownloadOutcome) {
     lastQuality = Int16(clamping: outcome.quality)
   }
 }

@@ -10,7 +10,7 @@
 ///
 /// On a live stream it does not matter when the segment arrives. With parts the first rise fetches the segment on the screen
 /// again.
-public struct HlsJsRule: AdaptationRule {
+package struct HlsJsRule: AdaptationRule {
   /// The share of the estimate that keeps a quality.
   private let keepShare: Double
   /// Qualities whose playlist is there, a bit each.
@@ -24,7 +24,7 @@ public struct HlsJsRule: AdaptationRule {
   /// A rule before the first request.
   ///
   /// - Parameter live: how a live stream comes; `nil` for a title on demand.
-  public init(live: LiveDelivery? = nil) { self.init(live: live, keepShare: nil) }
+  init(live: LiveDelivery? = nil) { self.init(live: live, keepShare: nil) }
 
   init(live: LiveDelivery?, keepShare: Double?) {
     delivery = live
@@ -32,7 +32,7 @@ public struct HlsJsRule: AdaptationRule {
   }
 
   /// The next quality by the rule above.
-  public func choose(_ context: DecisionContext) -> Decision {
+  func choose(_ context: DecisionContext) -> Decision {
     let ladder = context.ladder
     guard last >= 0 else { return Decision(quality: ladder.highestQuality(atMostKbps: context.throughputKbps)) }
     let smoothRates = context.levelMs >= HlsJs.segmentsForAverage * ladder.segmentMs ? ladder.averages : ladder
@@ -58,7 +58,7 @@ public struct HlsJsRule: AdaptationRule {
 
   /// The emergency switch: once half a segment has passed, a request that outlasts the buffer is given up for the highest
   /// lower quality that does not, at this request's own rate, or for the lowest.
-  public func considerAbandon(_ progress: DownloadProgress) -> Int? {
+  func considerAbandon(_ progress: DownloadProgress) -> Int? {
     let ladder = progress.ladder
     let transferMs = progress.elapsedMs - progress.firstByteMs
     // Before the first segment there is nothing on the screen to keep going.
@@ -80,7 +80,7 @@ public struct HlsJsRule: AdaptationRule {
   }
 
   /// Takes in how a request ended.
-  public mutating func downloaded(_ outcome: DownloadOutcome) {
+  mutating func downloaded(_ outcome: DownloadOutcome) {
     switch outcome.ending {
     case .completed:
       loaded = min(loaded + 1, 2)

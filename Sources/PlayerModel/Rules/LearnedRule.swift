@@ -1,12 +1,12 @@
 // A bitrate rule that asks a trained network. The network itself lives above: here stand what it is told, and the rule.
 
-public import SimEngine
+import SimEngine
 
 /// What a learned rule asks: scores of the qualities for what the player sees.
 ///
 /// Implementations must answer the same on every machine, because sessions of a deterministic run hang on it: integer
 /// arithmetic, or floats added in a fixed order.
-public protocol BitrateModel: AnyObject, Sendable {
+package protocol BitrateModel: AnyObject, Sendable {
   /// The index of the largest score among the first `count`, the first of equals.
   /// - Parameter features: ``LearnedRule/featureCount`` numbers; see ``LearnedRule/features(_:_:)``.
   func choose(_ features: UnsafeBufferPointer<Float>, among count: Int) -> Int
@@ -15,7 +15,7 @@ public protocol BitrateModel: AnyObject, Sendable {
 /// A model that rules of many sessions share.
 ///
 /// It is never released: a process loads a handful, and sessions hold it as a plain pointer.
-public struct SharedBitrateModel: Sendable, Equatable, BitwiseCopyable {
+package struct SharedBitrateModel: Sendable, Equatable, BitwiseCopyable {
   private final class Box: Sendable {
     let model: any BitrateModel
     init(_ model: any BitrateModel) { self.model = model }
@@ -24,13 +24,13 @@ public struct SharedBitrateModel: Sendable, Equatable, BitwiseCopyable {
   private let box: Unmanaged<Box>
 
   /// Shares a model for the rest of the process's life.
-  public init(_ model: any BitrateModel) { box = Unmanaged.passRetained(Box(model)) }
+  init(_ model: any BitrateModel) { box = Unmanaged.passRetained(Box(model)) }
 
   /// The model.
-  public var model: any BitrateModel { box._withUnsafeGuaranteedRef { $0.model } }
+  var model: any BitrateModel { box._withUnsafeGuaranteedRef { $0.model } }
 
   /// Whether both are the same model in memory.
-  public static func == (left: SharedBitrateModel, right: SharedBitrateModel) -> Bool {
+  package static func == (left: SharedBitrateModel, right: SharedBitrateModel) -> Bool {
     left.box.toOpaque() == right.box.toOpaque()
   }
 }
@@ -40,24 +40,24 @@ public struct SharedBitrateModel: Sendable, Equatable, BitwiseCopyable {
 /// The network sees the last five transfers, sizes and bitrates of the next segment, the buffer, the last quality and what
 /// is left of the title, all without units, so that one network serves any ladder of at most ``qualityLimit`` qualities.
 /// Before the first transfer the sustainable quality is taken. State: 54 bytes.
-public struct LearnedRule: AdaptationRule {
+package struct LearnedRule: AdaptationRule {
   /// Numbers that the network is told.
-  public static let featureCount = 25
+  package static let featureCount = 25
   /// Most qualities that the network scores.
-  public static let qualityLimit = 6
+  package static let qualityLimit = 6
 
   private let shared: SharedBitrateModel
   private let decisionMs: Float
   private var state = LearnedRuleState()
 
   /// A rule at its start, whose network takes so long for a choice.
-  public init(_ model: SharedBitrateModel, decisionTime: SimDuration = .zero) {
+  init(_ model: SharedBitrateModel, decisionTime: SimDuration = .zero) {
     shared = model
     decisionMs = Float(decisionTime.milliseconds)
   }
 
   /// The quality of the largest score, as soon as the network has answered.
-  public func choose(_ context: DecisionContext) -> Decision {
+  func choose(_ context: DecisionContext) -> Decision {
     guard state.samples > 0 else {
       return Decision(
         quality: context.ladder.sustainableQuality(
@@ -72,24 +72,24 @@ public struct LearnedRule: AdaptationRule {
   }
 
   /// Takes in how a request ended.
-  public mutating func downloaded(_ outcome: DownloadOutcome) { state.downloaded(outcome) }
+  mutating func downloaded(_ outcome: DownloadOutcome) { state.downloaded(outcome) }
 }
 
 /// What a learned rule remembers of its session; also used to make the rows that a network is trained on.
-public struct LearnedRuleState: BitwiseCopyable, Sendable {
+package struct LearnedRuleState: BitwiseCopyable, Sendable {
   /// Throughputs of the last five transfers in kbit/s, the latest first.
   private var throughputs = InlineArray<5, Float>(repeating: 0)
   /// How long each took, in milliseconds.
   private var times = InlineArray<5, Float>(repeating: 0)
   private var lastQuality: Int8 = 0
   /// Transfers seen, at most five.
-  public private(set) var samples: UInt8 = 0
+  private(set) var samples: UInt8 = 0
 
   /// A state without history.
-  public init() {}
+  package init() {}
 
   /// Takes in a completed transfer.
-  public mutating func downloaded(_ outcome: DownloadOutcome) {
+  package mutating func downloaded(_ outcome: DownloadOutcome) {
     guard outcome.ending == .completed, !outcome.isReplacement, outcome.totalMs > 0 else { return }
     for index in (1..<5).reversed() {
       throughputs[index] = throughputs[index - 1]
@@ -109,7 +109,7 @@ public struct LearnedRuleState: BitwiseCopyable, Sendable {
   ///   8, quality by quality; 8 above the ladder;
   /// - 16 to 21: bitrate of each quality over the highest; 0 above the ladder;
   /// - 22: buffer in segments, over 8, up to 2; 23: last bitrate over the highest; 24: segments left, over 32, up to 1.
-  public func write(_ context: DecisionContext, to features: UnsafeMutableBufferPointer<Float>) {
+  package func write(_ context: DecisionContext, to features: UnsafeMutableBufferPointer<Float>) {
     let ladder = context.ladder
     let topKbps = ladder.bitrateKbps(ladder.top)
     var reciprocals = 0.0

@@ -5,7 +5,7 @@
 /// Bentaleb et al., "Catching the Moment with LoL+ in Twitch-Like Low-Latency Live Streaming Platforms" (2021), in the form
 /// of `rules/abr/lolp` of dash.js 5.1. Of the weights that its search tries, the same always win there. The map's learning
 /// (rate 0.01) is left out: on the history of the real player it changes none of 91 decisions. State: 1 byte.
-public struct LolPlusRule: AdaptationRule {
+package struct LolPlusRule: AdaptationRule {
   /// Share of the estimate that counts (`bandwidthSafetyFactor`).
   private static let safetyFactor = DashJs.safetyFactor
   /// Media that has to be left once a segment is there, in milliseconds (`DWS_BUFFER_MIN`).
@@ -18,11 +18,8 @@ public struct LolPlusRule: AdaptationRule {
   /// The quality requested last; -1 before the first request.
   private var current: Int8 = -1
 
-  /// A rule before the first request.
-  public init() {}
-
   /// The next quality by the rule above.
-  public mutating func choose(_ context: DecisionContext) -> Decision {
+  mutating func choose(_ context: DecisionContext) -> Decision {
     let quality = current < 0 ? context.ladder.highestQuality(atMostKbps: context.throughputKbps) : next(context)
     current = Int8(clamping: quality)
     return Decision(quality: quality)
@@ -53,7 +50,7 @@ public struct LolPlusRule: AdaptationRule {
   }
 
   /// Takes in how a request ended.
-  public mutating func downloaded(_ outcome: DownloadOutcome) { current = Int8(clamping: outcome.quality) }
+  mutating func downloaded(_ outcome: DownloadOutcome) { current = Int8(clamping: outcome.quality) }
 }
 
 /// L2A-LL: the highest quality that the last transfer's throughput carries at the present playback rate.
@@ -62,18 +59,15 @@ public struct LolPlusRule: AdaptationRule {
 /// dash.js 5.1. There the multiplier of the online gradient step counts bit/s against kbit/s, so that every step ends at one
 /// quality with all the probability: the one that this rule takes. Until 1.5 s are buffered it is what the safe estimate
 /// carries. State: 8 bytes.
-public struct L2ARule: AdaptationRule {
+package struct L2ARule: AdaptationRule {
   /// Level of the buffer from which on the rule learns, in milliseconds (`B_target`).
   private static let steadyLevelMs = 1500.0
 
   private var lastKbps: Float = 0
   private var isSteady = false
 
-  /// A rule before the first request.
-  public init() {}
-
   /// The next quality by the rule above.
-  public mutating func choose(_ context: DecisionContext) -> Decision {
+  mutating func choose(_ context: DecisionContext) -> Decision {
     let ladder = context.ladder
     guard lastKbps > 0 else { return Decision(quality: ladder.highestQuality(atMostKbps: context.throughputKbps)) }
     guard isSteady else {
@@ -84,8 +78,8 @@ public struct L2ARule: AdaptationRule {
   }
 
   /// Takes in how a request ended.
-  public mutating func downloaded(_ outcome: DownloadOutcome) { lastKbps = Float(max(1, outcome.throughputKbps)) }
+  mutating func downloaded(_ outcome: DownloadOutcome) { lastKbps = Float(max(1, outcome.throughputKbps)) }
 
   /// Takes in a jump of the viewer.
-  public mutating func sought(segment: Int) { isSteady = false }
+  mutating func sought(segment: Int) { isSteady = false }
 }

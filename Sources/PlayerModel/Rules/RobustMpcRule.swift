@@ -13,9 +13,9 @@
 ///
 /// `History` is the precision in which the window is kept: `Double` for agreement with Pensieve, `Float` where a session
 /// must stay small. State: 50 bytes with `Float`.
-public struct RobustMpcRule<History: BinaryFloatingPoint & BitwiseCopyable & Sendable>: AdaptationRule {
+package struct RobustMpcRule<History: BinaryFloatingPoint & BitwiseCopyable & Sendable>: AdaptationRule {
   /// Which of several plans with the same value wins.
-  public enum TieRule: UInt8, BitwiseCopyable, Sendable {
+  enum TieRule: UInt8, BitwiseCopyable, Sendable {
     /// The first in lexicographic order.
     case first
     /// The last in lexicographic order.
@@ -39,7 +39,7 @@ public struct RobustMpcRule<History: BinaryFloatingPoint & BitwiseCopyable & Sen
   /// - Parameters:
   ///   - ties: which of several best plans is taken.
   ///   - sizeOffset: index shift of the segment sizes that a plan looks at; 0, or 1 to agree with Pensieve.
-  public init(ties: TieRule = .first, sizeOffset: Int = 0) {
+  init(ties: TieRule = .first, sizeOffset: Int = 0) {
     throughputs = InlineArray(repeating: 0)
     errors = InlineArray(repeating: 0)
     harmonic = 0
@@ -50,7 +50,7 @@ public struct RobustMpcRule<History: BinaryFloatingPoint & BitwiseCopyable & Sen
   }
 
   /// Takes in how a request ended.
-  public mutating func downloaded(_ outcome: DownloadOutcome) {
+  mutating func downloaded(_ outcome: DownloadOutcome) {
     guard outcome.ending == .completed, !outcome.isReplacement else { return }
     lastQuality = Int8(clamping: outcome.quality)
     guard outcome.totalMs > 0 else { return }
@@ -73,7 +73,7 @@ public struct RobustMpcRule<History: BinaryFloatingPoint & BitwiseCopyable & Sen
   }
 
   /// The next quality by the equations above.
-  public mutating func choose(_ context: DecisionContext) -> Decision {
+  mutating func choose(_ context: DecisionContext) -> Decision {
     guard samples > 0 else {
       return Decision(
         quality: context.ladder.sustainableQuality(

@@ -3,7 +3,7 @@
 /// Plays titles on traces exactly as Sabre does (UMass-LIDS/sabre; Spiteri, Sitaraman, Sparacio, MMSys 2018).
 ///
 /// This profile alone uses the C library's `log` and `pow`, because agreement in the last bit needs them.
-public enum SabreProfile {
+package enum SabreProfile {
   /// Plays a title.
   ///
   /// - Parameters:
@@ -11,7 +11,7 @@ public enum SabreProfile {
   ///   - keepsLog: whether the requests are kept.
   /// - Returns: the figures of the session and its requests.
   /// - Complexity: O(segments + slices of 50 ms).
-  public static func play(
+  package static func play(
     title: PlayTitle, trace: NetworkTrace, rule name: AbrName, ruleOptions: RuleOptions = RuleOptions(),
     options: SabreOptions = SabreOptions(), keepsLog: Bool = false
   ) -> (result: SabreResult, log: [SabreRequest]) {

@@ -4,7 +4,7 @@ internal import TextFormats
 
 extension SabreResult {
   /// Names of the columns of `fields`.
-  public static let columns = [
+  static let columns = [
     "downloads", "abandoned", "replaced", "switches", "mean_bitrate_kbps", "startup_ms", "rebuffer_ms",
     "rebuffer_events", "total_play_ms", "network_total_ms", "played_utility", "played_bitrate",
     "total_bitrate_change", "total_log_bitrate_change", "final_throughput", "final_latency", "overestimate_count",
@@ -13,7 +13,7 @@ extension SabreResult {
   ]
 
   /// The figures as text, in the order of `columns`; empty where there is none.
-  public var fields: [String] {
+  var fields: [String] {
     [
       "\(downloads)", "\(abandoned)", "\(replaced)", "\(switches)", NumberText.shortest(meanBitrateKbps),
       NumberText.shortest(startupMs), NumberText.shortest(rebufferMs), "\(rebufferEvents)",
@@ -30,13 +30,13 @@ extension SabreResult {
 
 extension SabreRequest {
   /// Names of the columns of `fields`.
-  public static let columns = [
+  static let columns = [
     "segment", "quality", "network_time_ms", "buffer_ms", "size_bits", "downloaded_bits", "time_ms", "ttfb_ms",
     "abandon_to",
   ]
 
   /// The request as text, in the order of `columns`.
-  public var fields: [String] {
+  var fields: [String] {
     [
       "\(segment)", "\(quality)", NumberText.shortest(networkMs), NumberText.shortest(bufferMs),
       NumberText.shortest(sizeBits), NumberText.shortest(receivedBits), NumberText.shortest(totalMs),

@@ -7,79 +7,79 @@
 internal import SimEngine
 
 /// One request of a Sabre session.
-public struct SabreRequest: Sendable, Equatable {
+package struct SabreRequest: Sendable, Equatable {
   /// Index of the segment.
-  public var segment: Int
+  var segment: Int
   /// Quality of the request.
-  public var quality: Int
+  var quality: Int
   /// Network clock at the request in milliseconds.
-  public var networkMs: Double
+  var networkMs: Double
   /// Buffer level at the request in milliseconds.
-  public var bufferMs: Double
+  var bufferMs: Double
   /// Size of the segment in bits.
-  public var sizeBits: Double
+  var sizeBits: Double
   /// Bits received.
-  public var receivedBits: Double
+  var receivedBits: Double
   /// Length of the request in milliseconds.
-  public var totalMs: Double
+  var totalMs: Double
   /// Time to the first byte in milliseconds.
-  public var firstByteMs: Double
+  var firstByteMs: Double
   /// Quality in whose favour it was abandoned, -1 for a replacement that came too late; `nil` if it completed.
-  public var abandonTo: Int?
+  var abandonTo: Int?
 }
 
 /// What a Sabre session came to.
-public struct SabreResult: Sendable, Equatable {
+package struct SabreResult: Sendable, Equatable {
   /// Requests made.
-  public var downloads = 0
+  var downloads = 0
   /// Requests abandoned.
-  public var abandoned = 0
+  var abandoned = 0
   /// Segments overwritten in the buffer.
-  public var replaced = 0
+  var replaced = 0
   /// Quality changes between segments played in a row.
-  public var switches = 0
+  var switches = 0
   /// Mean bitrate of the played segments in kbit/s.
-  public var meanBitrateKbps = 0.0
+  var meanBitrateKbps = 0.0
   /// Length of the first request in milliseconds.
-  public var startupMs = 0.0
+  var startupMs = 0.0
   /// Time stalled in milliseconds.
-  public var rebufferMs = 0.0
+  var rebufferMs = 0.0
   /// Stalls that began while playing.
-  public var rebufferEvents = 0
+  var rebufferEvents = 0
   /// Length of the session in milliseconds.
-  public var totalPlayMs = 0.0
+  var totalPlayMs = 0.0
   /// Network clock at the end in milliseconds.
-  public var networkTotalMs = 0.0
+  var networkTotalMs = 0.0
   /// Sum of the utilities of the played segments.
-  public var playedUtility = 0.0
+  var playedUtility = 0.0
   /// Sum of the bitrates of the played segments in kbit/s.
-  public var playedBitrate = 0.0
+  var playedBitrate = 0.0
   /// Sum of the bitrate changes in kbit/s.
-  public var totalBitrateChange = 0.0
+  var totalBitrateChange = 0.0
   /// Sum of the changes of the logarithm of the bitrate.
-  public var totalLogBitrateChange = 0.0
+  var totalLogBitrateChange = 0.0
   /// Last estimate of the throughput in kbit/s.
-  public var finalThroughputKbps = 0.0
+  var finalThroughputKbps = 0.0
   /// Last estimate of the latency in milliseconds.
-  public var finalLatencyMs = 0.0
+  var finalLatencyMs = 0.0
   /// Requests whose throughput had been overestimated, and by how much on average, in kbit/s.
-  public var overestimateCount = 0
+  var overestimateCount = 0
   /// Mean overestimate in kbit/s.
-  public var overestimateAverage = 0.0
+  var overestimateAverage = 0.0
   /// Requests whose throughput had not been overestimated.
-  public var goodEstimateCount = 0
+  var goodEstimateCount = 0
   /// Mean underestimate in kbit/s.
-  public var goodEstimateAverage = 0.0
+  var goodEstimateAverage = 0.0
   /// Mean of estimate minus throughput over all requests, in kbit/s.
-  public var estimateAverage = 0.0
+  var estimateAverage = 0.0
   /// Time until the sustainable quality first played, in milliseconds; `nil` if it never did.
-  public var rampupMs: Double?
+  var rampupMs: Double?
   /// Time the player took to answer rises of the network, summed, in milliseconds.
-  public var reactionMs = 0.0
+  var reactionMs = 0.0
   /// `sum R - 4.3 rebuffering - sum |dR|` over the played segments, R in Mbit/s.
-  public var linearQoE = 0.0
+  var linearQoE = 0.0
   /// Qualities of the played segments.
-  public var qualities: [UInt8] = []
+  package var qualities: [UInt8] = []
 }
 
 /// A session of a rule on a trace in Sabre's semantics.

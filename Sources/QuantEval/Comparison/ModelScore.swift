@@ -5,13 +5,13 @@ public struct ModelScore: Sendable {
   /// Rows whose largest logit is the label.
   public let correct: Int
   /// Rows whose label is among the five largest logits.
-  public let correctInFive: Int
+  package let correctInFive: Int
   /// Rows with a label.
   public let total: Int
   /// Share of rows, or of unmasked tokens, pixels or labels, whose answer is that of the float model; NaN if there are no classes.
   public let agreement: Double
   /// Logits beside those of the float model.
-  public let logits: SignalComparison
+  package let logits: SignalComparison
   /// Present if the outputs are embeddings.
   package let embedding: EmbeddingScore?
   /// The worst channel or slice of the output, and those that were lost.
@@ -30,7 +30,7 @@ public struct ModelScore: Sendable {
   var others: [ModelScore] = []
 
   /// Scores logits.
-  public init(_ found: Tensor, float expected: Tensor, labels: [Int]) {
+  package init(_ found: Tensor, float expected: Tensor, labels: [Int]) {
     self.init(found, float: expected, labels: labels, kind: .classes)
   }
 

@@ -1,6 +1,6 @@
 // Rows of data for a network: inputs and labels from NumPy arrays or CSV, checked against the model.
 
-public import TextFormats
+package import TextFormats
 
 /// Inputs, and labels where there are some.
 public struct DataRows: Sendable {
@@ -24,7 +24,7 @@ public struct DataRows: Sendable {
   }
 
   /// Every fifth row apart from the others: rows to score a network on that is trained on the rest.
-  public var parted: (training: DataRows, test: DataRows) {
+  package var parted: (training: DataRows, test: DataRows) {
     let all = Array(0..<count)
     return (rows(all.filter { $0 % 5 != 4 }), rows(all.filter { $0 % 5 == 4 }))
   }
@@ -32,13 +32,13 @@ public struct DataRows: Sendable {
   /// How the columns of a CSV are read.
   public struct Columns: Sendable {
     /// First and last feature column by name; all between them are features too.
-    public var features: (first: String, last: String)
+    var features: (first: String, last: String)
     /// The column of the class.
-    public var label: String?
+    var label: String?
     /// What every feature is multiplied by.
-    public var scale: Double
+    var scale: Double
     /// Which rows: those with this value in the column `split`; all where `nil`.
-    public var split: String?
+    var split: String?
 
     /// A reading of columns.
     public init(features: (first: String, last: String), label: String?, scale: Double, split: String?) {
@@ -97,7 +97,7 @@ public struct DataRows: Sendable {
   /// Takes the rows of an array: of the model's shape, or flat.
   /// - Throws: `InputError` if the array is empty, its rows have another shape than the model's input, or a number is not
   ///   finite.
-  public init(
+  package init(
     _ array: NumpyArray, rowShape: [Int], layout: Layout = .model, source: String
   ) throws(InputError) {
     let place = InputPlace(source: source)
@@ -130,7 +130,7 @@ public struct DataRows: Sendable {
 
   /// Adds the classes from an array.
   /// - Throws: `InputError` if there is not one whole number a row.
-  public mutating func setLabels(_ array: NumpyArray, source: String) throws(InputError) {
+  package mutating func setLabels(_ array: NumpyArray, source: String) throws(InputError) {
     let place = InputPlace(source: source)
     let values = array.values
     guard values.count == count else { throw InputError(place, "\(values.count) labels for \(count) rows") }
@@ -142,7 +142,7 @@ public struct DataRows: Sendable {
   }
 
   /// - Throws: `InputError` if a label is no class of a model with so many outputs.
-  public func checkLabels(classes: Int, source: String) throws(InputError) {
+  package func checkLabels(classes: Int, source: String) throws(InputError) {
     guard let index = labels.firstIndex(where: { !(0..<classes).contains($0) }) else { return }
     throw InputError(
       InputPlace(source: source),

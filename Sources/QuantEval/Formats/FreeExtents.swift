@@ -1,17 +1,17 @@
 // Extents that a model's file leaves free, and which of them a network read for one size can still have free.
 
 /// Names of the free extents of a model's inputs and outputs.
-public struct FreeExtents: Sendable {
+package struct FreeExtents: Sendable {
   /// A free extent that the network was read for one value of.
-  public struct Bound: Sendable {
+  package struct Bound: Sendable {
     /// The input.
-    public let input: String
+    package let input: String
     /// Its axis.
-    public let axis: Int
+    package let axis: Int
     /// The name that the file gives it; empty where it gives none.
-    public let name: String
+    package let name: String
     /// The value.
-    public let value: Int
+    package let value: Int
   }
 
   /// The name of the batch.
@@ -19,7 +19,7 @@ public struct FreeExtents: Sendable {
   /// Names by tensor and axis, the batch aside; empty where the extent has none.
   var names: [String: [Int: String]] = [:]
   /// Extents that the steps of the network depend on: it holds for their values alone.
-  public var fixed: [Bound] = []
+  package var fixed: [Bound] = []
   /// What depends on a free extent and can be computed from it.
   var following: FollowingConstants?
 }

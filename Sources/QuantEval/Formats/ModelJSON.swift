@@ -7,7 +7,7 @@ internal import TextFormats
 /// `nodes` are in execution order, each with `name`, `op`, `inputs`, `output`, the names of its tensors (`weight`, `bias`,
 /// `scale`, `shift`, `mean`, `var`) and `attrs`; `tensors` give `name`, `shape` and `offset_floats` into weights.f32, raw
 /// little-endian 32-bit floats.
-public struct ModelJSON {
+package struct ModelJSON {
   private let source: String
   private let root: JSONNode
   private var parameters = ParameterTable()
@@ -15,7 +15,7 @@ public struct ModelJSON {
   /// The network of a model.json.
   /// - Parameter inputShape: Shape of one input row; the file does not say it.
   /// - Throws: `FileError`, or `InputError` with line and column for what is wrong.
-  public static func network(file path: String, inputShape: [Int]) throws -> Network {
+  package static func network(file path: String, inputShape: [Int]) throws -> Network {
     let text = try JSONText(readingFile: path)
     let folder = path.split(separator: "/", omittingEmptySubsequences: false).dropLast().joined(separator: "/")
     let weights = try InputFile.bytes((folder.isEmpty ? "" : folder + "/") + "weights.f32")

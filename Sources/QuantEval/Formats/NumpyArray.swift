@@ -1,9 +1,9 @@
 // Arrays as NumPy saves them: .npy (NumPy enhancement proposal 1) and members of .npz.
 
-public import TextFormats
+import TextFormats
 
 /// An array read from a `.npy` file or a member of a `.npz` archive, with numbers of any stored type.
-public struct NumpyArray: Sendable {
+package struct NumpyArray: Sendable {
   private enum Elements {
     /// Of types whose numbers all are 32-bit floats.
     case floats([Float])
@@ -11,12 +11,12 @@ public struct NumpyArray: Sendable {
   }
 
   /// Extent of each axis.
-  public let shape: [Int]
+  let shape: [Int]
   private let elements: Elements
 
   /// The elements in row-major order, as doubles.
   /// - Complexity: O(elements).
-  public var values: [Double] {
+  package var values: [Double] {
     switch elements {
     case .floats(let values): values.map { Double($0) }
     case .doubles(let values): values
@@ -24,7 +24,7 @@ public struct NumpyArray: Sendable {
   }
 
   /// The elements as 32-bit floats.
-  public var tensor: Tensor {
+  var tensor: Tensor {
     switch elements {
     case .floats(let values): Tensor(shape: shape, values: values)
     case .doubles(let values): Tensor(shape: shape, values: values.map { Float($0) })
@@ -65,7 +65,7 @@ public struct NumpyArray: Sendable {
 
   /// Decodes a `.npy` file.
   /// - Throws: `InputError` for a wrong magic, an unknown type, a bad header, or a wrong number of bytes.
-  public init(bytes: [UInt8], source: String) throws(InputError) {
+  init(bytes: [UInt8], source: String) throws(InputError) {
     let header = try Header(bytes, source: source)
     func error(_ message: String, at offset: Int = 0) -> InputError {
       InputError(InputPlace(source: source, byteOffset: UInt64(offset)), message)
@@ -106,7 +106,7 @@ public struct NumpyArray: Sendable {
 
   /// The shapes of the arrays in `FILE.npy`, `FILE.npz:NAME` or `FILE.npz`, by name; a single one has no name, too.
   /// - Throws: As for ``read(_:)``.
-  public static func shapes(_ path: String) throws -> [String: [Int]] {
+  package static func shapes(_ path: String) throws -> [String: [Int]] {
     guard path.hasSuffix(".npz") else {
       guard path.contains(".npz:") else { return ["": try Header(InputFile.bytes(path), source: path).shape] }
       return ["": try read(path).shape]
@@ -125,7 +125,7 @@ public struct NumpyArray: Sendable {
 
   /// Reads `FILE.npy` or `FILE.npz:NAME`; the name may be left out where the archive has one member.
   /// - Throws: `FileError` when the file cannot be read, `InputError` for what is wrong with it.
-  public static func read(_ path: String) throws -> NumpyArray {
+  package static func read(_ path: String) throws -> NumpyArray {
     guard let colon = path.range(of: ".npz") else {
       return try NumpyArray(bytes: InputFile.bytes(path), source: path)
     }

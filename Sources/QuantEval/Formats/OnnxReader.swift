@@ -40,7 +40,7 @@ public struct OnnxReader {
   /// - Parameter source: The file that they are from: weights in other files lie beside it.
   /// - Throws: `InputError` as for a file.
   @_optimize(none)
-  public static func network(
+  package static func network(
     bytes: [UInt8], source: String, settings: ModelSettings = ModelSettings()
   ) throws -> Network {
     let model = try OnnxModel(bytes, source: source)

@@ -4,7 +4,7 @@
 import TextFormats
 
 /// Writes a network as an ONNX model, in the oldest opset from 13 on that has all its operators.
-public struct OnnxWriter {
+package struct OnnxWriter {
   let network: Network
   /// Layers whose input is quantized for them alone.
   let plan: QuantizationPlan
@@ -29,7 +29,7 @@ public struct OnnxWriter {
   ///   QuantizeLinear and DequantizeLinear. Widths below 8 bits keep their ranges inside int8 by their integers for
   ///   weights; inputs whose range is narrower than int8 are clipped to it first.
   /// - Parameter packsInt4: Weights of at most 4 bits are stored as int4, two in a byte, which opset 21 brought.
-  public static func bytes(
+  package static func bytes(
     _ network: Network, plan: QuantizationPlan = [:], packsInt4: Bool = false
   ) -> [UInt8] {
     var weights = plan.compactMapValues(\.weight)
@@ -44,7 +44,7 @@ public struct OnnxWriter {
   }
 
   /// The bytes of a model that runtimes run in integers.
-  public static func bytes(_ deployed: DeployedNetwork, packsInt4: Bool = false) -> [UInt8] {
+  package static func bytes(_ deployed: DeployedNetwork, packsInt4: Bool = false) -> [UInt8] {
     var writer = OnnxWriter(
       deployed.network, plan: deployed.layerInputs, weights: deployed.weights, deployed: deployed, packsInt4: packsInt4)
     return writer.model()

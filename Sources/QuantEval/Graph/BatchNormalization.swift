@@ -26,7 +26,7 @@ extension Network {
   /// w' = w g / sqrt(var + eps), b' = shift + (b - mean) g / sqrt(var + eps), in double (Jacob et al., "Quantization and
   /// training of neural networks for efficient integer-arithmetic-only inference", CVPR 2018, section 3.2). A layer
   /// whose output is read by others too is left alone.
-  public func foldingBatchNormalization() -> Network {
+  package func foldingBatchNormalization() -> Network {
     var network = self
     var removed: Set<Int> = []
     let shapes = (try? NetworkCheck.shapes(of: self, batch: fixedBatch ?? 1, source: name)) ?? [:]

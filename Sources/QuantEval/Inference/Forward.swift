@@ -6,7 +6,7 @@
 /// up to the order in which the matrix library adds.
 public struct Forward: Sendable {
   /// The network.
-  public let network: Network
+  let network: Network
   /// Index of the last node that reads each computed tensor.
   private let lastUse: [String: Int]
   /// Rows computed together: up to 64, fewer where a row is large.
@@ -78,7 +78,7 @@ public struct Forward: Sendable {
 
   /// Cuts rows into batches of the size that the model takes; a last batch that the model wants larger is filled up
   /// with zeros, and `body` learns how many of its rows count.
-  public func forEachBatch(_ rows: Tensor, _ body: (_ batch: Tensor, _ count: Int) -> Void) {
+  func forEachBatch(_ rows: Tensor, _ body: (_ batch: Tensor, _ count: Int) -> Void) {
     let size = batch
     let total = rows.shape[0]
     for start in stride(from: 0, to: total, by: size) {
@@ -98,7 +98,7 @@ public struct Forward: Sendable {
   ///   - layer: As for ``outputs(_:layer:round:)``.
   ///   - round: Likewise.
   ///   - observe: Sees the input (node -1) and the output of every node.
-  public func run(
+  package func run(
     _ input: Tensor, layer: ((Int, Tensor) -> Tensor)? = nil, round: ((String, Tensor) -> Tensor)? = nil,
     observe: (Int, Tensor) -> Void = { _, _ in }
   ) -> Tensor {

@@ -7,26 +7,26 @@ internal import CIntegerKernels
 ///
 /// Jacob et al., CVPR 2018, section 2.2: with symmetric weights the accumulator of output channel c is
 /// sum (q_x - z_x) q_w + round(b / (s_x s_w[c])), and its real value is s_x s_w[c] times that.
-public struct IntegerLayer: Sendable {
+struct IntegerLayer: Sendable {
   /// What it computes.
-  public let operation: Operation
+  let operation: Operation
   /// Shape of the weights.
-  public let shape: [Int]
+  let shape: [Int]
   /// The bias as integers of the accumulator's scale; limited to 32 bits.
-  public let bias: [Int32]
+  let bias: [Int32]
   /// Real value of one unit of the accumulator, one a channel.
-  public let scales: [Float]
+  let scales: [Float]
   /// The product; tests choose its path.
   var product: IntegerProduct
 
   /// Weights [out, ...] between -127 and 127 (-7 and 7 for 4 bits).
-  public var weights: [Int8] { product.panels.weights }
+  var weights: [Int8] { product.panels.weights }
   /// The quantizer of the input.
-  public var input: AffineQuantizer { product.input }
+  var input: AffineQuantizer { product.input }
 
   /// Quantizes a layer.
   /// - Precondition: The weight's quantizers are symmetric.
-  public init(_ network: Network, node: Int, weight: [AffineQuantizer], input: AffineQuantizer) {
+  init(_ network: Network, node: Int, weight: [AffineQuantizer], input: AffineQuantizer) {
     precondition(weight.allSatisfy { $0.zeroPoint == 0 }, "integer layers have symmetric weights")
     let quantized = QuantizedWeight(network.weight(of: node), quantizers: weight)
     operation = network.nodes[node].operation
@@ -47,7 +47,7 @@ public struct IntegerLayer: Sendable {
   }
 
   /// The accumulators for an input.
-  public func accumulators(_ x: Tensor) -> (values: [Int32], shape: [Int]) {
+  func accumulators(_ x: Tensor) -> (values: [Int32], shape: [Int]) {
     let x = operation.convolved(x)
     let shape = outputShape(x)
     var values = [Int32](repeating: 0, count: shape.reduce(1, *))
@@ -65,7 +65,7 @@ public struct IntegerLayer: Sendable {
   }
 
   /// The real output for an input.
-  public func output(_ x: Tensor) -> Tensor {
+  func output(_ x: Tensor) -> Tensor {
     let x = operation.convolved(x)
     let shape = outputShape(x)
     let count = shape.reduce(1, *)
@@ -116,13 +116,13 @@ public struct IntegerLayer: Sendable {
 }
 
 /// A network whose convolutions and dense layers run in integers.
-public struct IntegerNetwork: Sendable {
+package struct IntegerNetwork: Sendable {
   /// The layers by node.
-  public let layers: [Int: IntegerLayer]
+  let layers: [Int: IntegerLayer]
   private let forward: Forward
 
   /// Quantizes the layers of a plan that quantizes weight and input symmetrically in the weight; others stay in float.
-  public init(_ network: Network, plan: QuantizationPlan) {
+  package init(_ network: Network, plan: QuantizationPlan) {
     var layers: [Int: IntegerLayer] = [:]
     for index in network.quantizableNodes {
       guard let weight = plan[index]?.weight, let input = plan[index]?.input else { continue }
@@ -138,5 +138,5 @@ public struct IntegerNetwork: Sendable {
   }
 
   /// The outputs of rows.
-  public func outputs(_ rows: Tensor) -> Tensor { forward.outputs(rows, layer: layer) }
+  package func outputs(_ rows: Tensor) -> Tensor { forward.outputs(rows, layer: layer) }
 }

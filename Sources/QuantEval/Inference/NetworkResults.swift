@@ -1,20 +1,20 @@
 // All that a model takes and gives, in its own layout: what other tools feed and score.
 
-public import TextFormats
+package import TextFormats
 
 extension Network {
   /// An input as the model declares it.
-  public struct Input: Sendable {
+  package struct Input: Sendable {
     /// Its name.
-    public let name: String
+    package let name: String
     /// Its shape, the batch aside.
-    public let rowShape: [Int]
+    package let rowShape: [Int]
     /// The axis of the batch; `nil` where it has none.
-    public let batchAxis: Int?
+    package let batchAxis: Int?
   }
 
   /// The inputs in the order of the file.
-  public var inputs: [Input] {
+  package var inputs: [Input] {
     let parts = nodes.compactMap { node in
       node.operation.as(InputPart.self).map {
         Input(name: node.output, rowShape: $0.rowShape, batchAxis: $0.batchAxis)
@@ -39,7 +39,7 @@ extension Forward {
   /// Every output for rows, in the model's own layout: batches are joined along the axis that the batch has there.
   ///
   /// Outputs without such an axis are stacked in front, one for each batch, if there is more than one.
-  public func results(
+  package func results(
     _ rows: Tensor, round: ((String, Tensor) -> Tensor)? = nil
   ) -> [(name: String, tensor: Tensor)] {
     let axes = network.outputNames.map { batchAxis(of: $0) }
@@ -78,7 +78,7 @@ extension Forward {
 
 extension DataRows {
   /// How images lie in an array.
-  public enum Layout: String, Sendable, CaseIterable {
+  package enum Layout: String, Sendable, CaseIterable {
     /// As the model takes them.
     case model
     /// [rows, height, width, channels] for a model that wants the channels first.
@@ -87,7 +87,7 @@ extension DataRows {
 
   /// Rows of a network with several inputs, an array in the layout of the model for each.
   /// - Throws: `InputError` for an array that is missing or does not fit.
-  public init(_ arrays: [(name: String, array: NumpyArray)], for network: Network, source: String) throws(InputError) {
+  package init(_ arrays: [(name: String, array: NumpyArray)], for network: Network, source: String) throws(InputError) {
     var count = 1
     var parts: [(tensor: Tensor, isShared: Bool)] = []
     for input in network.inputs {
@@ -135,7 +135,7 @@ extension DataRows {
 
 extension NumpyArray {
   /// A `.npy` file of 32-bit floats.
-  public static func file(_ tensor: Tensor) -> [UInt8] {
+  package static func file(_ tensor: Tensor) -> [UInt8] {
     let shape = tensor.shape.map { "\($0)," }.joined(separator: " ")
     var header = "{'descr': '<f4', 'fortran_order': False, 'shape': (\(shape)), }"
     header += String(repeating: " ", count: 63 - (10 + header.utf8.count) % 64) + "\n"
@@ -146,7 +146,7 @@ extension NumpyArray {
 
   /// All members of a `.npz` archive with their names.
   /// - Throws: As for ``read(_:)``.
-  public static func members(_ path: String) throws -> [(name: String, array: NumpyArray)] {
+  package static func members(_ path: String) throws -> [(name: String, array: NumpyArray)] {
     let archive = try ZipArchive(InputFile.bytes(path), source: path)
     return try archive.names.map { name in
       let short = name.hasSuffix(".npy") ? String(name.dropLast(4)) : name

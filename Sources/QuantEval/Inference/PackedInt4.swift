@@ -1,13 +1,13 @@
 /// Integers from -8 to 7, two in a byte, the low half first: how ONNX stores its type int4 (opset 21).
-public struct PackedInt4: Sendable, Equatable {
+struct PackedInt4: Sendable, Equatable {
   /// The bytes; of an odd count the last high half is zero.
-  public let bytes: [UInt8]
+  let bytes: [UInt8]
   /// Number of integers.
-  public let count: Int
+  let count: Int
 
   /// Packs integers.
   /// - Precondition: All lie between -8 and 7.
-  public init(_ values: [Int8]) {
+  init(_ values: [Int8]) {
     precondition(values.allSatisfy { (-8...7).contains($0) }, "four bits hold -8 to 7")
     count = values.count
     var bytes = [UInt8](repeating: 0, count: (values.count + 1) / 2)
@@ -19,13 +19,13 @@ public struct PackedInt4: Sendable, Equatable {
 
   /// The integer at an index.
   @inline(__always)
-  public subscript(index: Int) -> Int8 {
+  subscript(index: Int) -> Int8 {
     // Shifted to the top and back again, the sign follows.
     Int8(bitPattern: index.isMultiple(of: 2) ? bytes[index / 2] << 4 : bytes[index / 2] & 0xF0) >> 4
   }
 
   /// All integers.
-  public var values: [Int8] { (0..<count).map { self[$0] } }
+  var values: [Int8] { (0..<count).map { self[$0] } }
 
   /// Writes a range of the integers out as bytes.
   func unpack(_ range: Range<Int>, into target: UnsafeMutableBufferPointer<Int8>) {

@@ -1,15 +1,15 @@
 // Small dense networks asked one row at a time, inside a simulation: every sum is formed in a fixed order, so that the
 // answer is the same on every machine, whatever its vector units and matrix libraries.
 
-public import TextFormats
+package import TextFormats
 
 /// A chain of dense layers and rectifiers, in integers or in float.
 ///
 /// With a precision such as `w8a8` weights are quantized by output channel and inputs by the ranges that the model carries
 /// in itself; accumulators are 32-bit integers, exact. `fp32` adds floats one after the other.
-public struct ScoringNetwork: Sendable {
+package struct ScoringNetwork: Sendable {
   /// Name of the metadata entry that holds the ranges of the layers' inputs: `name=range name=range`.
-  public static let rangesKey = "simrun.input_ranges"
+  package static let rangesKey = "simrun.input_ranges"
 
   private enum Weights {
     /// Input by input, so that the sums of all outputs grow side by side, each in the order of the inputs.
@@ -27,12 +27,12 @@ public struct ScoringNetwork: Sendable {
 
   private let layers: [Layer]
   /// Length of an input row.
-  public let inputCount: Int
+  package let inputCount: Int
   /// Length of an output row.
-  public let outputCount: Int
+  package let outputCount: Int
 
   /// Reads a precision: `fp32`, or `w` and `a` with 2 to 8 bits each.
-  public static func bits(of precision: String) -> (weights: Int, inputs: Int)? {
+  static func bits(of precision: String) -> (weights: Int, inputs: Int)? {
     if precision == "fp32" { return (32, 32) }
     guard precision.hasPrefix("w"), let middle = precision.firstIndex(of: "a") else { return nil }
     let parts = [
@@ -47,7 +47,7 @@ public struct ScoringNetwork: Sendable {
   /// - Parameter source: Where it came from, for messages.
   /// - Throws: `InputError` for an unknown precision, an operation that is no dense layer or rectifier, or a model without
   ///   ranges where they are needed.
-  public init(_ network: Network, precision: String, source: String) throws(InputError) {
+  package init(_ network: Network, precision: String, source: String) throws(InputError) {
     guard let bits = Self.bits(of: precision) else {
       throw InputError(
         InputPlace(source: source), "'\(precision)' is not a precision",
@@ -72,7 +72,7 @@ public struct ScoringNetwork: Sendable {
 
   /// Prepares a network whose layers are quantized by a plan; layers without one stay in float.
   /// - Throws: `InputError` for an operation that is no dense layer or rectifier.
-  public init(_ network: Network, plan: QuantizationPlan, source: String) throws(InputError) {
+  package init(_ network: Network, plan: QuantizationPlan, source: String) throws(InputError) {
     var layers: [Layer] = []
     var tensor = network.inputName
     for (index, node) in network.nodes.enumerated() {
@@ -129,7 +129,7 @@ public struct ScoringNetwork: Sendable {
   }
 
   /// The ranges of the layers' inputs over rows, as ``rangesKey`` holds them.
-  public static func ranges(of network: Network, rows: Tensor) throws -> String {
+  package static func ranges(of network: Network, rows: Tensor) throws -> String {
     let calibration = try Calibration(network, rows: rows, binnings: [], keepsMagnitudes: false)
     return network.quantizableNodes.map { index in
       let range = calibration[network.nodes[index].inputs[0]]?.statistics.absoluteMaximum ?? 0
@@ -139,7 +139,7 @@ public struct ScoringNetwork: Sendable {
 
   /// The index of the largest of the first `count` outputs, the first of equals.
   /// - Precondition: There are ``inputCount`` features.
-  public func best(_ features: UnsafeBufferPointer<Float>, among count: Int) -> Int {
+  package func best(_ features: UnsafeBufferPointer<Float>, among count: Int) -> Int {
     scores(features) { scores in
       var best = 0
       for index in 1..<max(1, min(count, scores.count)) where scores[index] > scores[best] { best = index }
@@ -149,7 +149,7 @@ public struct ScoringNetwork: Sendable {
 
   /// Shows the outputs for a row.
   /// - Precondition: There are ``inputCount`` features.
-  public func scores<Result>(
+  package func scores<Result>(
     _ features: UnsafeBufferPointer<Float>, _ body: (UnsafeBufferPointer<Float>) -> Result
   ) -> Result {
     precondition(features.count == inputCount, "\(features.count) features for a network of \(inputCount)")

@@ -3,7 +3,7 @@
 internal import Glibc
 
 /// Sums over pairs of a reference value and what became of it.
-public struct SignalComparison: Sendable {
+package struct SignalComparison: Sendable {
   private var product = 0.0
   private var reference = 0.0
   private var other = 0.0
@@ -11,15 +11,15 @@ public struct SignalComparison: Sendable {
   private var count = 0
 
   /// Nothing compared yet.
-  public init() {}
+  init() {}
 
   /// Compares two tensors of the same size.
-  public init(_ reference: Tensor, _ other: Tensor) {
+  init(_ reference: Tensor, _ other: Tensor) {
     add(reference.values, other.values)
   }
 
   /// Takes in more values; sums are in double, in order.
-  public mutating func add(_ expected: [Float], _ found: [Float]) {
+  mutating func add(_ expected: [Float], _ found: [Float]) {
     precondition(expected.count == found.count, "\(found.count) values beside \(expected.count)")
     for (a, b) in zip(expected, found) { add(a, b) }
   }
@@ -38,22 +38,22 @@ public struct SignalComparison: Sendable {
   var referenceEnergy: Double { reference }
 
   /// The cosine of the angle between the two; 1 if both are zero, 0 if one is.
-  public var cosine: Double {
+  package var cosine: Double {
     if reference == 0 && other == 0 { return 1 }
     return reference == 0 || other == 0 ? 0 : product / (reference * other).squareRoot()
   }
 
   /// Sum of squared errors over the sum of squares; infinite where only the reference is zero.
-  public var noiseShare: Double { error == 0 ? 0 : error / reference }
+  package var noiseShare: Double { error == 0 ? 0 : error / reference }
 
   /// Whether all values were finite.
   package var isFinite: Bool { error.isFinite }
 
   /// The mean of squared errors.
-  public var meanSquaredError: Double { error / Double(max(1, count)) }
+  package var meanSquaredError: Double { error / Double(max(1, count)) }
 
   /// 10 log10 (sum of squares / sum of squared errors) in dB; infinite where there is no error.
-  public var signalToNoise_dB: Double {
+  package var signalToNoise_dB: Double {
     if error == 0 { return .infinity }
     return reference == 0 || !isFinite ? -.infinity : 10 * log10(reference / error)
   }

@@ -41,7 +41,7 @@ struct Convolution: Operator {
 
 extension Operation {
   /// A convolution.
-  public static func convolution(_ window: Window, group: Int) -> Operation {
+  package static func convolution(_ window: Window, group: Int) -> Operation {
     Operation(Convolution(window, group: group))
   }
 }

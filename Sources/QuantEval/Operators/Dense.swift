@@ -26,7 +26,7 @@ struct Dense: Operator {
 
 extension Operation {
   /// A dense layer.
-  public static func dense(isGemm: Bool) -> Operation { Operation(Dense(isGemm: isGemm)) }
+  package static func dense(isGemm: Bool) -> Operation { Operation(Dense(isGemm: isGemm)) }
 }
 
 extension Dense: OnnxOperator {
@@ -95,7 +95,7 @@ struct MatrixMultiplication: Operator {
 
 extension Operation {
   /// The product of two computed matrices.
-  public static var matrixProduct: Operation { Operation(MatrixMultiplication()) }
+  static var matrixProduct: Operation { Operation(MatrixMultiplication()) }
 }
 
 extension MatrixMultiplication: OnnxOperator {

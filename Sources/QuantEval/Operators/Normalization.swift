@@ -25,7 +25,7 @@ struct ChannelNormalization: Operator {
 
 extension Operation {
   /// Batch normalisation at inference time.
-  public static func batchNormalization(epsilon: Float) -> Operation {
+  static func batchNormalization(epsilon: Float) -> Operation {
     Operation(ChannelNormalization(epsilon: epsilon))
   }
 }
@@ -189,7 +189,7 @@ struct Softmax: Operator {
 
 extension Operation {
   /// e^x normalised over an axis, or over all axes from it on.
-  public static func softmax(axis: Int, isFlattened: Bool) -> Operation {
+  static func softmax(axis: Int, isFlattened: Bool) -> Operation {
     Operation(Softmax(axis: axis, isFlattened: isFlattened))
   }
 }

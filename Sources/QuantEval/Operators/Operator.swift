@@ -2,7 +2,7 @@
 // quantizer does with it, and how it stands in a file. OnnxRegistry lists those that files may have.
 
 /// Something that a node can compute.
-public protocol Operator: Sendable, Hashable {
+protocol Operator: Sendable, Hashable {
   /// The name that files and messages use.
   var name: String { get }
   /// What happens to it when the network shall run in integers.
@@ -16,7 +16,7 @@ public protocol Operator: Sendable, Hashable {
 }
 
 /// What quantization does to an operator.
-public enum QuantizationRule: Sendable {
+enum QuantizationRule: Sendable {
   /// A layer: its weight and input are quantized, and runtimes have an integer kernel for it.
   case layer
   /// Runtimes have an integer kernel whose output has a range of its own.
@@ -28,41 +28,41 @@ public enum QuantizationRule: Sendable {
 }
 
 /// What is wrong with the shapes at a node.
-public struct ShapeMismatch: Error {
+struct ShapeMismatch: Error {
   /// What is wrong, in words.
-  public let message: String
+  let message: String
   /// A finding.
-  public init(_ message: String) { self.message = message }
+  init(_ message: String) { self.message = message }
 }
 
 /// The operator of a node, whichever it is.
-public struct Operation: Sendable, Equatable {
+package struct Operation: Sendable, Equatable {
   /// The operator itself.
-  public let own: any Operator
+  let own: any Operator
 
   /// The operation of an operator.
-  public init(_ own: some Operator) { self.own = own }
+  init(_ own: some Operator) { self.own = own }
 
   /// The operator as one of a kind; `nil` if it is another.
-  public func `as`<Kind: Operator>(_ kind: Kind.Type) -> Kind? { own as? Kind }
+  func `as`<Kind: Operator>(_ kind: Kind.Type) -> Kind? { own as? Kind }
 
   /// The name that files and messages use.
-  public var name: String { own.name }
+  var name: String { own.name }
 
   /// Whether its weight and input are what gets quantized.
-  public var isQuantizable: Bool {
+  var isQuantizable: Bool {
     if case .layer = own.quantization { return true }
     return false
   }
 
   /// Whether it is a convolution.
-  public var isConvolution: Bool { own is Convolution }
+  package var isConvolution: Bool { own is Convolution }
 
   /// Whether it is a dense layer.
-  public var isDense: Bool { own is Dense }
+  package var isDense: Bool { own is Dense }
 
   /// Whether two operations are the same.
-  public static func == (one: Operation, other: Operation) -> Bool { one.own.isEqual(to: other.own) }
+  package static func == (one: Operation, other: Operation) -> Bool { one.own.isEqual(to: other.own) }
 }
 
 extension Operator {

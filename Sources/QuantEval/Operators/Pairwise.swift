@@ -74,13 +74,13 @@ enum Pairwise: String, Operator {
 
 extension Operation {
   /// The sum.
-  public static var add: Operation { Operation(Pairwise.add) }
+  package static var add: Operation { Operation(Pairwise.add) }
   /// The difference.
-  public static var subtract: Operation { Operation(Pairwise.subtract) }
+  static var subtract: Operation { Operation(Pairwise.subtract) }
   /// The product, element by element.
-  public static var multiply: Operation { Operation(Pairwise.multiply) }
+  static var multiply: Operation { Operation(Pairwise.multiply) }
   /// The quotient.
-  public static var divide: Operation { Operation(Pairwise.divide) }
+  static var divide: Operation { Operation(Pairwise.divide) }
 }
 
 extension Pairwise: OnnxOperator {

@@ -138,19 +138,19 @@ enum Pointwise: Operator {
 
 extension Operation {
   /// The input itself.
-  public static var identity: Operation { Operation(Pointwise.identity) }
+  static var identity: Operation { Operation(Pointwise.identity) }
   /// max(x, 0).
-  public static var relu: Operation { Operation(Pointwise.relu) }
+  package static var relu: Operation { Operation(Pointwise.relu) }
   /// x, or alpha x below zero.
-  public static func leakyRelu(alpha: Float) -> Operation { Operation(Pointwise.leakyRelu(alpha: alpha)) }
+  static func leakyRelu(alpha: Float) -> Operation { Operation(Pointwise.leakyRelu(alpha: alpha)) }
   /// x limited to a range.
-  public static func clip(minimum: Float, maximum: Float) -> Operation {
+  static func clip(minimum: Float, maximum: Float) -> Operation {
     Operation(Pointwise.clip(minimum: minimum, maximum: maximum))
   }
   /// 1 / (1 + e^-x).
-  public static var sigmoid: Operation { Operation(Pointwise.sigmoid) }
+  static var sigmoid: Operation { Operation(Pointwise.sigmoid) }
   /// The hyperbolic tangent.
-  public static var tanh: Operation { Operation(Pointwise.tanh) }
+  static var tanh: Operation { Operation(Pointwise.tanh) }
 }
 
 extension Pointwise: OnnxOperator {

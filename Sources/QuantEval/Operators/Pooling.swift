@@ -45,11 +45,11 @@ struct Pooling: Operator {
 
 extension Operation {
   /// The largest value of each window.
-  public static func maxPool(_ window: Window, ceil: Bool) -> Operation {
+  package static func maxPool(_ window: Window, ceil: Bool) -> Operation {
     Operation(Pooling(kind: .maximum, window: window, ceil: ceil))
   }
   /// The mean of each window.
-  public static func averagePool(_ window: Window, ceil: Bool, countsPadding: Bool) -> Operation {
+  static func averagePool(_ window: Window, ceil: Bool, countsPadding: Bool) -> Operation {
     Operation(Pooling(kind: .mean(countsPadding: countsPadding), window: window, ceil: ceil))
   }
 }
@@ -89,7 +89,7 @@ struct GlobalAveragePooling: Operator {
 
 extension Operation {
   /// The mean of each channel.
-  public static var globalAveragePool: Operation { Operation(GlobalAveragePooling()) }
+  package static var globalAveragePool: Operation { Operation(GlobalAveragePooling()) }
 }
 
 extension GlobalAveragePooling: OnnxOperator {

@@ -62,7 +62,7 @@ struct Reduction: Operator {
 
 extension Operation {
   /// The mean over axes; over all where none are named.
-  public static func reduceMean(_ axes: [Int], keepsAxes: Bool) -> Operation {
+  static func reduceMean(_ axes: [Int], keepsAxes: Bool) -> Operation {
     Operation(Reduction(kind: .mean, axes: axes, keepsAxes: keepsAxes))
   }
 }

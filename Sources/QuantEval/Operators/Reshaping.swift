@@ -57,11 +57,11 @@ struct Flattening: Operator {
 
 extension Operation {
   /// A new shape; 0 copies an extent, -1 takes what is left.
-  public static func reshape(_ target: [Int], allowsZero: Bool) -> Operation {
+  static func reshape(_ target: [Int], allowsZero: Bool) -> Operation {
     Operation(Reshaping(target: target, allowsZero: allowsZero))
   }
   /// All axes before one joined, and all from it on.
-  public static func flatten(axis: Int) -> Operation { Operation(Flattening(axis: axis)) }
+  package static func flatten(axis: Int) -> Operation { Operation(Flattening(axis: axis)) }
 }
 
 extension Reshaping: OnnxOperator {

@@ -19,26 +19,17 @@ struct Dequantizing: Operator {
 }
 
 /// Scales and zero points that a model carries in itself.
-public struct StoredQuantization: Sendable, Hashable {
+struct StoredQuantization: Sendable, Hashable {
   /// One scale, or one for each index of the axis.
-  public var scales: [Float]
+  var scales: [Float]
   /// As many zero points as scales.
-  public var zeroPoints: [Int32]
+  var zeroPoints: [Int32]
   /// The axis of the scales when there are several.
-  public var axis: Int
+  var axis: Int
   /// Smallest integer of the type.
-  public var minimum: Int32
+  var minimum: Int32
   /// Largest integer of the type.
-  public var maximum: Int32
-
-  /// Scales and zero points of an integer type.
-  public init(scales: [Float], zeroPoints: [Int32], axis: Int, minimum: Int32, maximum: Int32) {
-    self.scales = scales
-    self.zeroPoints = zeroPoints
-    self.axis = axis
-    self.minimum = minimum
-    self.maximum = maximum
-  }
+  var maximum: Int32
 
   fileprivate func check(_ x: [Int]) throws(ShapeMismatch) -> [Int] {
     let extent = scales.count == 1 ? 1 : try x[Shapes.axis(axis, of: x.count)]

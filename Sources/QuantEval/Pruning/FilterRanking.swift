@@ -3,7 +3,7 @@
 import TextFormats
 
 /// How filters are scored; the smallest score goes first.
-public enum FilterCriterion: String, Sendable, CaseIterable {
+package enum FilterCriterion: String, Sendable, CaseIterable {
   /// Sum of magnitudes: Li et al., "Pruning filters for efficient ConvNets", ICLR 2017.
   case l1
   /// Euclidean norm.
@@ -16,10 +16,10 @@ public enum FilterCriterion: String, Sendable, CaseIterable {
 }
 
 /// Scores and orders of filters.
-public enum FilterRanking {
+enum FilterRanking {
   /// The score of every filter of a weight [out, ...], in double.
   /// - Complexity: O(filters * weights) for distances.
-  public static func scores(_ weight: Tensor, _ criterion: FilterCriterion) -> [Double] {
+  static func scores(_ weight: Tensor, _ criterion: FilterCriterion) -> [Double] {
     let width = weight.rowCount
     func filter(_ index: Int) -> ArraySlice<Float> { weight.values[index * width..<(index + 1) * width] }
     let filters = 0..<weight.shape[0]
@@ -41,29 +41,29 @@ public enum FilterRanking {
   }
 
   /// Indices in ascending order of score; equal scores keep their order.
-  public static func ascending<Score: Comparable>(_ scores: [Score]) -> [Int] {
+  static func ascending<Score: Comparable>(_ scores: [Score]) -> [Int] {
     // The standard sort is stable, but does not promise it: the index settles equal scores.
     scores.indices.sortedOutOfLine { scores[$0] == scores[$1] ? $0 < $1 : scores[$0] < scores[$1] }
   }
 
   /// The filters to remove from a convolution: the int(n rate) with the smallest scores, in that order.
-  public static func removed(_ weight: Tensor, _ criterion: FilterCriterion, rate: Double) -> [Int] {
+  static func removed(_ weight: Tensor, _ criterion: FilterCriterion, rate: Double) -> [Int] {
     Array(ascending(scores(weight, criterion)).prefix(Int(Double(weight.shape[0]) * rate)))
   }
 }
 
 /// Filters set to zero, so that the effect of removing them can be seen without changing a shape.
-public enum FilterPruning {
+package enum FilterPruning {
   /// One layer's removed filters.
-  public struct Removal: Sendable {
+  package struct Removal: Sendable {
     /// Index of the convolution's node.
-    public let node: Int
+    package let node: Int
     /// Filters in the order in which they go.
-    public let filters: [Int]
+    package let filters: [Int]
   }
 
   /// What a rate removes from every convolution, or from one.
-  public static func removals(
+  package static func removals(
     _ network: Network, _ criterion: FilterCriterion, rate: Double, layer: String? = nil
   ) -> [Removal] {
     network.quantizableNodes.compactMap { index in
@@ -74,7 +74,7 @@ public enum FilterPruning {
   }
 
   /// The network with weights and biases of removed filters at zero.
-  public static func masked(_ network: Network, _ removals: [Removal]) -> Network {
+  package static func masked(_ network: Network, _ removals: [Removal]) -> Network {
     var masked = network
     for removal in removals {
       guard let name = network.nodes[removal.node].weight else { continue }

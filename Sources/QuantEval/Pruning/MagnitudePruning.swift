@@ -4,9 +4,9 @@
 ///
 /// Han, Pool, Tran, Dally, "Learning both weights and connections for efficient neural networks", NeurIPS 2015. Rounding is
 /// to even; of equal magnitudes the earlier weight goes first.
-public enum MagnitudePruning {
+package enum MagnitudePruning {
   /// Over what the smallest weights are sought.
-  public enum Scope: String, Sendable, CaseIterable {
+  package enum Scope: String, Sendable, CaseIterable {
     /// All layers together.
     case global
     /// Each layer on its own.
@@ -15,7 +15,7 @@ public enum MagnitudePruning {
 
   /// The network with the smallest weights of its convolutions and dense layers at zero.
   /// - Parameter rate: Share of weights to zero, from 0 to 1.
-  public static func pruned(_ network: Network, rate: Double, scope: Scope) -> Network {
+  package static func pruned(_ network: Network, rate: Double, scope: Scope) -> Network {
     let layers = network.quantizableNodes
     let parts = scope == .global ? [layers] : layers.map { [$0] }
     return parts.reduce(into: network) { network, part in zeroSmallest(&network, part, rate: rate) }
@@ -38,15 +38,15 @@ public enum MagnitudePruning {
   }
 
   /// What a search for a threshold found.
-  public struct Search: Sendable {
+  package struct Search: Sendable {
     /// The share of weights that goes.
-    public let rate: Double
+    package let rate: Double
     /// The largest magnitude that goes; 0 if none does.
-    public let threshold: Float
+    package let threshold: Float
     /// The pruned network, fine-tuned if that was asked for.
-    public let network: Network
+    package let network: Network
     /// Its rows that are right.
-    public let correct: Int
+    package let correct: Int
   }
 
   /// The same search, for any condition on the score.
@@ -74,7 +74,7 @@ public enum MagnitudePruning {
   }
 
   /// The largest magnitude among the weights that are zero in another network.
-  public static func threshold(_ network: Network, _ pruned: Network) -> Float {
+  static func threshold(_ network: Network, _ pruned: Network) -> Float {
     network.quantizableNodes.reduce(Float(0)) { largest, index in
       zip(network.weight(of: index).values, pruned.weight(of: index).values).reduce(largest) {
         $1.1 == 0 ? max($0, $1.0.magnitude) : $0
@@ -91,7 +91,7 @@ public enum MagnitudePruning {
   }
 
   /// Weights at zero in each layer.
-  public static func zeros(_ network: Network) -> [(layer: Int, zeros: Int, count: Int)] {
+  package static func zeros(_ network: Network) -> [(layer: Int, zeros: Int, count: Int)] {
     network.quantizableNodes.map { layer in
       let weight = network.weight(of: layer)
       return (layer, weight.values.count { $0 == 0 }, weight.count)

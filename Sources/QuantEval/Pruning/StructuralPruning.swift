@@ -3,34 +3,34 @@
 import TextFormats
 
 /// A plan of structural pruning: what goes, told before it is done.
-public struct PruningPlan: Sendable {
+package struct PruningPlan: Sendable {
   /// What happens to one layer.
-  public struct Row: Sendable {
+  package struct Row: Sendable {
     /// Name of the layer.
-    public let layer: String
+    package let layer: String
     /// Output channels before.
-    public let channels: Int
+    package let channels: Int
     /// The layer's filters that go.
-    public let removal: FilterPruning.Removal
+    package let removal: FilterPruning.Removal
     /// Output channels that stay.
-    public var kept: Int { channels - removal.filters.count }
+    package var kept: Int { channels - removal.filters.count }
     /// Scalars of weight and bias before.
-    public let parameters: Int
+    package let parameters: Int
     /// Scalars that stay.
-    public let keptParameters: Int
+    package let keptParameters: Int
   }
 
   /// The layers in execution order.
-  public let rows: [Row]
+  package let rows: [Row]
   /// The smaller network.
-  public let network: Network
+  package let network: Network
 
   /// Removes the share `rate` of the channels of every group of layers that must go together, those first whose filters
   /// have the smallest scores, each relative to the mean of its layer.
   ///
   /// At least one channel of a group stays. The input, the output, and channels that pass operations which mix them are
   /// left alone.
-  public init(_ network: Network, _ criterion: FilterCriterion, rate: Double) throws {
+  package init(_ network: Network, _ criterion: FilterCriterion, rate: Double) throws {
     let groups = ChannelGroups(network)
     var scores: [Int: Double] = [:]
     var order: [Int] = []
@@ -65,7 +65,7 @@ public struct PruningPlan: Sendable {
   /// Removes the channels that no layer reads any more because all weights that would multiply them are zero.
   ///
   /// Their own value does not matter then, so the function stays the same. At least one channel of a layer stays.
-  public init(removingUnreadFrom network: Network) throws {
+  package init(removingUnreadFrom network: Network) throws {
     let groups = ChannelGroups(network)
     var (seen, read) = (Set<Int>(), Set<Int>())
     for (index, node) in network.nodes.enumerated() {

@@ -4,20 +4,20 @@
 ///
 /// Jacob et al., "Quantization and training of neural networks for efficient integer-arithmetic-only inference", CVPR
 /// 2018, section 2.1. Rounding is to nearest, ties to even. Scales are computed in double and stored as float.
-public struct AffineQuantizer: Sendable, Hashable {
+package struct AffineQuantizer: Sendable, Hashable {
   /// Real distance of neighbouring integers; positive.
-  public let scale: Float
+  package let scale: Float
   /// The integer that stands for 0.
-  public let zeroPoint: Int32
+  package let zeroPoint: Int32
   /// Smallest integer.
-  public let minimum: Int32
+  let minimum: Int32
   /// Largest integer.
-  public let maximum: Int32
+  let maximum: Int32
   /// 1 / scale where numbers are multiplied in double instead of divided, which rounds a little differently; otherwise 0.
-  public let multiplier: Double
+  let multiplier: Double
 
   /// A quantizer of given parts.
-  public init(scale: Float, zeroPoint: Int32, minimum: Int32, maximum: Int32, multiplier: Double = 0) {
+  init(scale: Float, zeroPoint: Int32, minimum: Int32, maximum: Int32, multiplier: Double = 0) {
     // A range of nothing (all zeros, or so small that the scale vanishes) is represented exactly by any scale.
     self.scale = scale > 0 && scale.isFinite ? scale : 1
     self.zeroPoint = zeroPoint
@@ -27,7 +27,7 @@ public struct AffineQuantizer: Sendable, Hashable {
   }
 
   /// The symmetric quantizer of a multiplying scale: q = round(x S), r = q / S.
-  public static func multiplying(by multiplier: Double, bits: Int) -> AffineQuantizer {
+  static func multiplying(by multiplier: Double, bits: Int) -> AffineQuantizer {
     let largest = largest(bits: bits)
     return AffineQuantizer(
       scale: Float(1 / multiplier), zeroPoint: 0, minimum: -largest, maximum: largest, multiplier: multiplier)
@@ -37,10 +37,10 @@ public struct AffineQuantizer: Sendable, Hashable {
   package var levelCount: Int { Int(maximum) - Int(minimum) + 1 }
 
   /// Largest integer of a symmetric range: 2^(bits - 1) - 1.
-  public static func largest(bits: Int) -> Int32 { Int32(1) << Int32(bits - 1) - 1 }
+  static func largest(bits: Int) -> Int32 { Int32(1) << Int32(bits - 1) - 1 }
 
   /// Zero point 0, integers from -(2^(bits-1) - 1) to 2^(bits-1) - 1, s = threshold / largest.
-  public static func symmetric(threshold: Double, bits: Int) -> AffineQuantizer {
+  package static func symmetric(threshold: Double, bits: Int) -> AffineQuantizer {
     let largest = largest(bits: bits)
     return AffineQuantizer(
       scale: Float(threshold / Double(largest)), zeroPoint: 0, minimum: -largest, maximum: largest)
@@ -50,7 +50,7 @@ public struct AffineQuantizer: Sendable, Hashable {
   ///
   /// The range is widened to contain 0. s = (rmax - rmin) / (qmax - qmin), zero point = round(qmax - rmax / s) limited to
   /// the type.
-  public static func asymmetric(minimum: Float, maximum: Float, bits: Int, isSigned: Bool = true) -> AffineQuantizer {
+  static func asymmetric(minimum: Float, maximum: Float, bits: Int, isSigned: Bool = true) -> AffineQuantizer {
     let lowest: Int32 = isSigned ? -(Int32(1) << Int32(bits - 1)) : 0
     let highest = lowest + (Int32(1) << Int32(bits)) - 1
     let low = Double(min(0, minimum))
@@ -97,13 +97,13 @@ public struct AffineQuantizer: Sendable, Hashable {
 
   /// The number nearest to a number among those that integers stand for.
   @inline(__always)
-  public func quantized(_ value: Float) -> Float { self.value(level(value)) }
+  func quantized(_ value: Float) -> Float { self.value(level(value)) }
 
   /// Integers of all elements.
-  public func integers(_ values: [Float]) -> [Int8] { values.map { Int8(truncatingIfNeeded: Int32(level($0))) } }
+  func integers(_ values: [Float]) -> [Int8] { values.map { Int8(truncatingIfNeeded: Int32(level($0))) } }
 
   /// Every element quantized and brought back.
-  public func quantized(_ tensor: Tensor) -> Tensor {
+  package func quantized(_ tensor: Tensor) -> Tensor {
     guard multiplier != 0 else { return ElementwiseKernel.map(tensor) { value(level($0)) } }
     // A division in double for every element is slow; there are at most 256 results.
     let values = (minimum...maximum).map { value(Float($0)) }
@@ -114,7 +114,7 @@ public struct AffineQuantizer: Sendable, Hashable {
   }
 
   /// The share of elements outside the range, from 0 to 1.
-  public func saturation(_ values: [Float]) -> Double {
+  func saturation(_ values: [Float]) -> Double {
     guard !values.isEmpty else { return 0 }
     let outside = values.reduce(into: 0) { count, value in
       let level = (value / scale).rounded(.toNearestOrEven) + Float(zeroPoint)
@@ -133,26 +133,26 @@ public enum Granularity: String, Sendable, CaseIterable {
 }
 
 /// The weight of a layer with one quantizer, or one for each output channel.
-public struct QuantizedWeight: Sendable {
+struct QuantizedWeight: Sendable {
   /// One quantizer, or one an output channel.
-  public let quantizers: [AffineQuantizer]
+  let quantizers: [AffineQuantizer]
   /// The weight as integers.
-  public let integers: [Int8]
+  let integers: [Int8]
   /// The weight as the integers have it.
-  public let tensor: Tensor
+  let tensor: Tensor
 
   /// Quantizes a weight [out, ...] symmetrically with given thresholds, one or one a channel.
-  public init(_ weight: Tensor, thresholds: [Double], bits: Int) {
+  init(_ weight: Tensor, thresholds: [Double], bits: Int) {
     self.init(weight, quantizers: thresholds.map { .symmetric(threshold: $0, bits: bits) })
   }
 
   /// Quantizes a weight by min-max: the largest magnitude of the tensor or of each channel is the largest integer.
-  public init(_ weight: Tensor, granularity: Granularity, bits: Int) {
+  init(_ weight: Tensor, granularity: Granularity, bits: Int) {
     self.init(weight, thresholds: Self.thresholds(weight, granularity), bits: bits)
   }
 
   /// Quantizes a weight with given quantizers, one or one a channel.
-  public init(_ weight: Tensor, quantizers: [AffineQuantizer]) {
+  init(_ weight: Tensor, quantizers: [AffineQuantizer]) {
     self.quantizers = quantizers
     let width = weight.rowCount
     var integers: [Int8] = []
@@ -171,12 +171,12 @@ public struct QuantizedWeight: Sendable {
   }
 
   /// The quantizer of an output channel.
-  public func quantizer(of channel: Int) -> AffineQuantizer {
+  func quantizer(of channel: Int) -> AffineQuantizer {
     quantizers.count == 1 ? quantizers[0] : quantizers[channel]
   }
 
   /// The largest magnitude of the weight, or of each output channel.
-  public static func thresholds(_ weight: Tensor, _ granularity: Granularity) -> [Double] {
+  static func thresholds(_ weight: Tensor, _ granularity: Granularity) -> [Double] {
     switch granularity {
     case .perTensor: [Double(weight.absoluteMaximum)]
     case .perChannel:

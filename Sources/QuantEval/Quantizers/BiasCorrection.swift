@@ -3,9 +3,9 @@
 /// Nagel, van Baalen, Blankevoort, Welling, "Data-free quantization through weight equalization and bias correction",
 /// ICCV 2019, section 4.2, in its form with data: layer after layer, earlier layers already corrected,
 /// bias += mean over the calibration rows of (float output - quantized output).
-public enum BiasCorrection {
+enum BiasCorrection {
   /// The network with corrected biases, and what was added to each quantized layer's, in execution order.
-  public static func corrected(
+  static func corrected(
     _ network: Network, plan: QuantizationPlan, rows: Tensor
   ) -> (network: Network, deltas: [(node: Int, delta: [Float])]) {
     var corrected = network

@@ -5,29 +5,29 @@
 ///
 /// Nagel et al., ICCV 2019, section 4.1: relu(s x) = s relu(x) for s > 0, so W1_i / s_i, b1_i / s_i and W2_{:,i} s_i
 /// compute the same; s_i = r1_i / sqrt(r1_i r2_i) makes the ranges r of both weights equal channel by channel.
-public enum CrossLayerEqualization {
+package enum CrossLayerEqualization {
   /// One pair of layers and the factors that were moved.
-  public struct Step: Sendable {
+  struct Step: Sendable {
     /// Index of the first layer's node.
-    public let first: Int
+    let first: Int
     /// Index of the second layer's node.
-    public let second: Int
+    let second: Int
     /// The factor of each channel between them.
-    public let factors: [Float]
+    let factors: [Float]
   }
 
   /// What equalisation did.
-  public struct Result: Sendable {
+  struct Result: Sendable {
     /// The equalised network.
-    public let network: Network
+    let network: Network
     /// Sweeps over all pairs until nothing moved any more.
-    public let sweeps: Int
+    let sweeps: Int
     /// The pairs with the factors of the first sweep.
-    public let firstSweep: [Step]
+    let firstSweep: [Step]
   }
 
   /// The network equalised pair by pair, in execution order, until no factor is further than `tolerance` from 1.
-  public static func equalized(_ network: Network, tolerance: Float = 1e-6, sweepLimit: Int = 100) -> Result {
+  static func equalized(_ network: Network, tolerance: Float = 1e-6, sweepLimit: Int = 100) -> Result {
     var network = network
     let pairs = pairs(of: network)
     var firstSweep: [Step] = []

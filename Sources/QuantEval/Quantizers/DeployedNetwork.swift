@@ -7,13 +7,13 @@ import TextFormats
 ///
 /// Weights are symmetric int8, tensors uint8 with a zero point: what the integer kernels for processors want. A rectifier
 /// or a clip behind a layer costs nothing: the range of its output does the cutting.
-public struct DeployedNetwork: Sendable {
+package struct DeployedNetwork: Sendable {
   /// The network, weights and biases at the values that their integers stand for.
-  public let network: Network
+  let network: Network
   /// Quantizers of the layers' weights by node, one or one an output channel.
-  public let weights: [Int: [AffineQuantizer]]
+  let weights: [Int: [AffineQuantizer]]
   /// Quantizers of computed tensors, inputs and constants by name.
-  public let tensors: [String: AffineQuantizer]
+  let tensors: [String: AffineQuantizer]
   /// Rectifiers and clips that the range of their output replaces, by the tensor that they read.
   let absorbed: [String: String]
   /// Layers that quantize their own copy of the input: dynamically, or because its other readers keep the floats.
@@ -26,7 +26,7 @@ public struct DeployedNetwork: Sendable {
   ///   - method: Where the ranges of tensors are cut off.
   ///   - rows: Calibration rows.
   /// - Throws: `InputError` for a tensor that overflows.
-  public init(_ network: Network, plan: QuantizationPlan, method: RangeMethod, rows: Tensor) throws {
+  init(_ network: Network, plan: QuantizationPlan, method: RangeMethod, rows: Tensor) throws {
     let layers = Set(network.quantizableNodes.filter { plan[$0]?.weight != nil })
     let (wanted, absorbed, branches) = Self.choose(network, layers: layers)
     let calibration = try Calibration(
@@ -80,7 +80,7 @@ public struct DeployedNetwork: Sendable {
 
   /// Quantizes layers whose inputs get their levels as they come, and tables of embeddings; all else stays in float.
   /// - Parameter plan: Gives the quantizers of weights, and the ranges of inputs.
-  public init(dynamically network: Network, plan: QuantizationPlan) {
+  init(dynamically network: Network, plan: QuantizationPlan) {
     var quantized = SimulatedNetwork(network, plan: plan).network
     var tables: [String: AffineQuantizer] = [:]
     for name in Self.tables(of: network) {
@@ -147,7 +147,7 @@ public struct DeployedNetwork: Sendable {
   }
 
   /// The outputs of rows.
-  public func outputs(_ rows: Tensor) -> Tensor { forward.outputs(rows, layer: layer, round: round) }
+  func outputs(_ rows: Tensor) -> Tensor { forward.outputs(rows, layer: layer, round: round) }
 
   func outputs(_ layouts: [OutputLayout], of rows: Tensor) -> [Tensor] {
     forward.outputs(layouts, of: rows, layer: layer, round: round)

@@ -5,7 +5,7 @@
 ///
 /// As DynamicQuantizeLinear of ONNX has it for one row at a time: unsigned levels from the smallest to the largest value and 0,
 /// computed in 32-bit floats.
-public struct DynamicRange: Sendable {
+struct DynamicRange: Sendable {
   /// Bits of a level.
   let bits: Int
   /// Values of a row.
@@ -40,7 +40,7 @@ extension QuantizationPlan {
   /// - Parameters:
   ///   - weightBits: 2 to 8, or 32 for float weights.
   ///   - inputBits: 2 to 8, or 32 for float inputs.
-  public init(_ network: Network, weightBits: Int, granularity: Granularity, dynamicInputBits inputBits: Int) {
+  init(_ network: Network, weightBits: Int, granularity: Granularity, dynamicInputBits inputBits: Int) {
     self = [:]
     let rows = network.fixedBatch ?? 1
     let shapes = (try? NetworkCheck.shapes(of: network, batch: rows, source: network.name)) ?? [:]

@@ -3,7 +3,7 @@ extension QuantizationPlan {
   /// - Parameters:
   ///   - weightBits: 2 to 8, or 32 for float weights.
   ///   - inputBits: 2 to 8, or 32 for float inputs.
-  public init(
+  package init(
     _ network: Network, calibration: Calibration, weightBits: Int, granularity: Granularity, inputBits: Int,
     method: RangeMethod
   ) {

@@ -1,15 +1,15 @@
 // What calibration found, as JSON: ranges, scales, zero points and the thresholds of every method.
 
-public import TextFormats
+package import TextFormats
 
 /// The report of `quant calibrate`.
-public enum CalibrationReport {
+package enum CalibrationReport {
   /// The report of a network over calibration rows.
   ///
   /// Thresholds are those of the named tools, few-valued tensors included; `warnings` says where they should not be
   /// used.
   /// - Throws: `InputError` when there are no rows.
-  public static func json(_ network: Network, rows: Tensor) throws -> JSONValue {
+  package static func json(_ network: Network, rows: Tensor) throws -> JSONValue {
     let calibration = try Calibration(
       network, rows: rows,
       binnings: [

@@ -2,21 +2,21 @@ internal import SimEngine
 internal import TextFormats
 
 /// How much the result hangs on the number and choice of calibration rows.
-public enum CalibrationSweep {
+package enum CalibrationSweep {
   /// One calibration set.
-  public struct Point: Sendable {
+  package struct Point: Sendable {
     /// Number of rows in it.
-    public let rows: Int
+    package let rows: Int
     /// Which random choice of that size.
-    public let draw: Int
+    package let draw: Int
     /// How the network does at 8 bits per channel with min-max ranges.
-    public let score: ModelScore
+    package let score: ModelScore
   }
 
   /// Random subsets of growing size (1, 2, 5, 10, 20 and so on up to all rows), several of each.
   ///
   /// - Parameter seed: Chooses the rows; the same seed gives the same subsets.
-  public static func points(_ study: EvaluationStudy, draws: Int = 3, seed: UInt64 = 1) -> [Point] {
+  package static func points(_ study: EvaluationStudy, draws: Int = 3, seed: UInt64 = 1) -> [Point] {
     let total = study.calibrationRows.shape[0]
     var sizes: [Int] = []
     var decade = 1

@@ -12,12 +12,12 @@ public enum ActivationMethod: Sendable, Hashable {
   case dynamic
 
   /// Names as the command line has them, without parameters.
-  public static let names = RangeMethod.names + ["easyquant", guardedEasyQuantName, "dynamic"]
+  package static let names = RangeMethod.names + ["easyquant", guardedEasyQuantName, "dynamic"]
   /// As the ``EvaluationConfiguration/methodName`` of ``easyQuant``, this selects the guarded variant.
   static let guardedEasyQuantName = "easyquant:guarded"
 
   /// The method of a name; `nil` for an unknown one.
-  public init?(name: String) {
+  package init?(name: String) {
     if name == "easyquant" || name == Self.guardedEasyQuantName {
       self = .easyQuant
     } else if name == "dynamic" {
@@ -33,17 +33,17 @@ public enum ActivationMethod: Sendable, Hashable {
 /// One configuration of a grid.
 public struct EvaluationConfiguration: Sendable {
   /// Bits of the weights; 32 is float.
-  public var weightBits: Int
+  package var weightBits: Int
   /// Bits of the inputs; 32 is float.
-  public var inputBits: Int
+  package var inputBits: Int
   /// How finely weights are scaled.
-  public var granularity: Granularity
+  package var granularity: Granularity
   /// How the ranges of inputs are chosen.
-  public var method: ActivationMethod
+  package var method: ActivationMethod
   /// The method's name as it was given.
-  public var methodName: String
+  package var methodName: String
   /// Bits of weight and input of each layer, in execution order; empty where all have the same.
-  public var layerBits: [Int] = []
+  package var layerBits: [Int] = []
   /// If set, only the weights of dense layers are quantized, in blocks of this size.
   package var blockSize: Int?
 
@@ -74,23 +74,23 @@ public struct EvaluationConfiguration: Sendable {
 /// A model, its rows, and what to do to it before and after quantization.
 public struct EvaluationStudy: Sendable {
   /// The model as it was read.
-  public let original: Network
+  package let original: Network
   /// The model that is quantized: batch normalisations folded, equalised if that was asked for.
-  public let network: Network
+  package let network: Network
   /// The rows that are scored.
-  public internal(set) var rows: DataRows
+  package internal(set) var rows: DataRows
   /// The rows that ranges come from.
-  public let calibrationRows: Tensor
+  package let calibrationRows: Tensor
   /// What calibration found.
-  public let calibration: Calibration
+  let calibration: Calibration
   /// The float model's outputs.
   package internal(set) var reference: ReferenceOutputs
   /// Its selected or first output.
-  public var logits: Tensor { reference.outputs[0].values }
+  package var logits: Tensor { reference.outputs[0].values }
   /// Whether biases are corrected after quantization.
   public var correctsBias = false
   /// The settings of EasyQuant's search.
-  public var easyQuant = EasyQuant()
+  package var easyQuant = EasyQuant()
   /// Names of layers that stay in float.
   public var floatLayers: Set<String> = []
   /// What the selected or first output means.
@@ -134,9 +134,9 @@ public struct EvaluationStudy: Sendable {
     /// What was asked for.
     public let configuration: EvaluationConfiguration
     /// The network, with corrected biases if that was asked for.
-    public let network: Network
+    package let network: Network
     /// Its layers' quantizers.
-    public let plan: QuantizationPlan
+    package let plan: QuantizationPlan
     /// How it does.
     public let score: ModelScore
   }
@@ -193,7 +193,7 @@ public struct EvaluationStudy: Sendable {
   /// A quantized model with all that runtimes run in integers, and how it does; `nil` where a layer's input has fewer than
   /// 8 bits, for which they have no kernels.
   /// - Throws: `InputError` for a tensor that overflows.
-  public func deployed(_ outcome: Outcome) throws -> (network: DeployedNetwork, score: ModelScore)? {
+  package func deployed(_ outcome: Outcome) throws -> (network: DeployedNetwork, score: ModelScore)? {
     let deployed: DeployedNetwork
     if outcome.configuration.method == .dynamic || outcome.configuration.blockSize != nil {
       guard outcome.plan.values.contains(where: { $0.dynamic != nil || $0.blocks != nil }) else { return nil }
@@ -226,7 +226,7 @@ public struct EvaluationStudy: Sendable {
 
   /// What to be careful of: layers that stay in float, few-valued and all-zero inputs, depthwise layers with one scale,
   /// outlier channels.
-  public func warnings(_ configurations: [EvaluationConfiguration]) -> [String] {
+  func warnings(_ configurations: [EvaluationConfiguration]) -> [String] {
     warnings(configurations, quantizesTables: false)
   }
 

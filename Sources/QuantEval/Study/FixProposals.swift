@@ -3,18 +3,19 @@
 import TextFormats
 
 /// Known remedies, each applied to one configuration and scored.
-public struct FixProposal: Sendable {
+package struct FixProposal: Sendable {
   /// What is done, in words.
-  public let fix: String
+  package let fix: String
   /// How the network does then.
-  public let score: ModelScore
+  package let score: ModelScore
 
   /// Every remedy that applies to a configuration, the configuration itself first, then the best remedy first.
   ///
   /// Scales per channel, asymmetric inputs, corrected biases, equalised channels (alone and with scales per channel), and
   /// each layer left in float on its own; of the last only the best is told.
   /// - Throws: What preparing an equalised network throws.
-  public static func tried(_ study: EvaluationStudy, _ configuration: EvaluationConfiguration) throws -> [FixProposal] {
+  package static func tried(_ study: EvaluationStudy, _ configuration: EvaluationConfiguration) throws -> [FixProposal]
+  {
     let start = study.outcome(configuration)
     var found: [FixProposal] = []
     func add(_ fix: String, _ study: EvaluationStudy, _ change: (inout EvaluationConfiguration) -> Void = { _ in }) {

@@ -1,30 +1,30 @@
 // Which layer is to blame: every quantized layer beside its float self.
 
 /// What quantization does to one layer.
-public struct LayerReport: Sendable {
+package struct LayerReport: Sendable {
   /// Name of the node.
-  public let layer: String
+  package let layer: String
   /// Index of the node.
-  public let node: Int
+  let node: Int
   /// Its output with the whole network quantized, beside the float output.
-  public let graphwise: SignalComparison
+  package let graphwise: SignalComparison
   /// Its output with only this layer quantized.
-  public let layerwise: SignalComparison
+  package let layerwise: SignalComparison
   /// The network's output with only this layer quantized.
-  public let logits: SignalComparison
+  package let logits: SignalComparison
   /// Rows right with only this layer quantized.
-  public let correct: Int
+  package let correct: Int
   /// Scales of the weight; empty where it is in float.
-  public let weightScales: [Float]
+  package let weightScales: [Float]
   /// The quantizer of the input.
-  public let input: AffineQuantizer?
+  package let input: AffineQuantizer?
   /// Share of the input's values that the range cuts off.
-  public let inputSaturation: Double
+  package let inputSaturation: Double
 
   /// Reports of all layers of a plan, in execution order.
   /// - Parameter logits: The float network's outputs for the rows.
   @_optimize(none)
-  public static func reports(
+  package static func reports(
     _ network: Network, plan: QuantizationPlan, rows: DataRows, logits: Tensor
   ) -> [LayerReport] {
     let float = Forward(network)

@@ -6,19 +6,19 @@
 /// precision; in each step the layer is lowered whose lowering costs the least noise for the bytes that it saves. The
 /// steps form a path from largest to smallest; those that no other step beats in both size and rows right are the
 /// Pareto front.
-public struct MixedPrecision {
+package struct MixedPrecision {
   /// One step of the search.
-  public struct Step: Sendable {
+  package struct Step: Sendable {
     /// The layer that was lowered; empty for the start.
-    public let lowered: String
+    package let lowered: String
     /// Bits of every quantizable layer, in execution order.
-    public let bits: [Int]
+    package let bits: [Int]
     /// Bytes of all quantizable weights at these bits.
-    public let sizeBytes: Int
+    package let sizeBytes: Int
     /// How the network does.
-    public let score: ModelScore
+    package let score: ModelScore
     /// Whether no step is both at least as small and at least as right, and better in one.
-    public fileprivate(set) var isOnFront = false
+    package fileprivate(set) var isOnFront = false
   }
 
   private let study: EvaluationStudy
@@ -30,7 +30,7 @@ public struct MixedPrecision {
   /// Prepares a search over a ladder of precisions, the highest first.
   /// - Parameter addsNoise: Takes the noise of a step for the sum of what its layers cause alone, instead of trying every
   ///   layer in every step.
-  public init(_ study: EvaluationStudy, ladder: [Int] = [8, 6, 4, 3, 2], addsNoise: Bool = false) {
+  package init(_ study: EvaluationStudy, ladder: [Int] = [8, 6, 4, 3, 2], addsNoise: Bool = false) {
     self.study = study
     self.addsNoise = addsNoise
     self.ladder = ladder
@@ -43,7 +43,7 @@ public struct MixedPrecision {
   }
 
   /// The plan with given bits of every layer.
-  public func plan(_ bits: [Int]) -> QuantizationPlan {
+  func plan(_ bits: [Int]) -> QuantizationPlan {
     var plan: QuantizationPlan = [:]
     for (layer, bits) in zip(layers, bits) { plan[layer] = plans[bits]?[layer] }
     return plan
@@ -62,7 +62,7 @@ public struct MixedPrecision {
 
   /// The steps from the highest to the lowest precision of all layers.
   /// - Complexity: O(layers^2 * precisions) runs over the rows; O(layers * precisions) where noise is added.
-  public func steps() -> [Step] {
+  package func steps() -> [Step] {
     let alone = addsNoise ? layers.indices.map { noiseAlone($0) } : []
     var levels = [Int](repeating: 0, count: layers.count)
     func bits() -> [Int] { levels.map { ladder[$0] } }

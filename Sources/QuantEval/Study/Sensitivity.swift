@@ -3,20 +3,20 @@
 import TextFormats
 
 /// What one layer costs at one precision while all others stay in float.
-public struct LayerSensitivity: Sendable {
+package struct LayerSensitivity: Sendable {
   /// Name of the layer.
-  public let layer: String
+  package let layer: String
   /// Index of its node.
-  public let node: Int
+  package let node: Int
   /// Bits of its weight and input.
-  public let bits: Int
+  package let bits: Int
   /// How the network does.
-  public let score: ModelScore
+  package let score: ModelScore
   /// Number of its weights.
-  public let parameters: Int
+  package let parameters: Int
 
   /// Every layer at every precision, per channel and by min-max; of each precision the worst layer first.
-  public static func ranking(_ study: EvaluationStudy, bits: [Int]) -> [LayerSensitivity] {
+  package static func ranking(_ study: EvaluationStudy, bits: [Int]) -> [LayerSensitivity] {
     bits.flatMap { bits in
       let plan = QuantizationPlan(
         study.network, calibration: study.calibration, weightBits: bits, granularity: .perChannel, inputBits: bits,
@@ -33,7 +33,7 @@ public struct LayerSensitivity: Sendable {
 
 extension EvaluationStudy {
   /// How the network does under a plan.
-  public func score(_ plan: QuantizationPlan) -> ModelScore {
+  func score(_ plan: QuantizationPlan) -> ModelScore {
     score(SimulatedNetwork(network, plan: plan))
   }
 

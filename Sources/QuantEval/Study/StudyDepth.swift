@@ -1,12 +1,12 @@
 // Tables that run a network hundreds of times: on as many rows as a minute has room for, and told beforehand.
 
 /// How many rows the deep tables of a study look at, and how the search for mixed precision is done.
-public struct StudyDepth: Sendable {
+package struct StudyDepth: Sendable {
   /// Rows that are scored again and again.
-  public let rows: Int
+  package let rows: Int
   /// Whether the search takes noise of layers to add up instead of trying every step: it then runs the network as often as
   /// there are steps, not the square of the layers.
-  public let addsNoise: Bool
+  package let addsNoise: Bool
   /// About how many rows run through the network for all tables.
   package let inferences: Double
 
@@ -17,7 +17,7 @@ public struct StudyDepth: Sendable {
   ///
   /// It depends on sizes alone, never on a clock, so that the same call gives the same tables.
   /// - Parameter wanted: Rows that the user wants; `nil` chooses.
-  public init(_ study: EvaluationStudy, wanted: Int? = nil) {
+  package init(_ study: EvaluationStudy, wanted: Int? = nil) {
     self.init(study.network, rows: study.rows.count, wanted: wanted)
   }
 
@@ -34,7 +34,7 @@ public struct StudyDepth: Sendable {
 
 extension EvaluationStudy {
   /// The same study on its first rows only.
-  public func limited(to count: Int) -> EvaluationStudy {
+  package func limited(to count: Int) -> EvaluationStudy {
     guard count < rows.count else { return self }
     var limited = self
     limited.rows = rows.rows(Array(0..<count))

@@ -27,10 +27,10 @@ public struct Tensor: Sendable, Equatable {
   public var count: Int { values.count }
 
   /// Number of elements below axis 0; 0 for an empty tensor.
-  public var rowCount: Int { shape.isEmpty ? 1 : shape.dropFirst().reduce(1, *) }
+  var rowCount: Int { shape.isEmpty ? 1 : shape.dropFirst().reduce(1, *) }
 
   /// The rows (indices on axis 0) of a range.
-  public func rows(_ range: Range<Int>) -> Tensor {
+  package func rows(_ range: Range<Int>) -> Tensor {
     let width = rowCount
     return Tensor(
       shape: [range.count] + shape.dropFirst(),
@@ -38,7 +38,7 @@ public struct Tensor: Sendable, Equatable {
   }
 
   /// The rows at the given indices, in that order.
-  public func rows(_ indices: [Int]) -> Tensor {
+  func rows(_ indices: [Int]) -> Tensor {
     let width = rowCount
     var picked: [Float] = []
     picked.reserveCapacity(indices.count * width)
@@ -47,7 +47,7 @@ public struct Tensor: Sendable, Equatable {
   }
 
   /// The largest magnitude; 0 for an empty tensor.
-  public var absoluteMaximum: Float {
+  package var absoluteMaximum: Float {
     values.withUnsafeBufferPointer { buffer in
       var lanes = SIMD16<Float>(repeating: 0)
       var index = 0
@@ -68,7 +68,7 @@ public struct Tensor: Sendable, Equatable {
   }
 
   /// Smallest and largest element; zeros for an empty tensor.
-  public var extremes: (minimum: Float, maximum: Float) { Self.extremes(values, values.indices) }
+  package var extremes: (minimum: Float, maximum: Float) { Self.extremes(values, values.indices) }
 
   /// Smallest and largest of the values of a range; zeros for an empty one.
   static func extremes(_ values: [Float], _ range: Range<Int>) -> (minimum: Float, maximum: Float) {

@@ -1,30 +1,30 @@
 // Sliding windows over images: the geometry that convolutions and poolings share, and im2col.
 
 /// A window of a convolution or pooling and how it moves.
-public struct Window: Sendable, Hashable {
+package struct Window: Sendable, Hashable {
   /// Taps down.
-  public var kernelHeight: Int
+  var kernelHeight: Int
   /// Taps across.
-  public var kernelWidth: Int
+  var kernelWidth: Int
   /// Step down.
-  public var strideDown: Int
+  var strideDown: Int
   /// Step across.
-  public var strideAcross: Int
+  var strideAcross: Int
   /// Rows of padding above and below.
-  public var padTop: Int
+  var padTop: Int
   /// Rows of padding below.
-  public var padBottom: Int
+  var padBottom: Int
   /// Columns of padding on the left.
-  public var padLeft: Int
+  var padLeft: Int
   /// Columns of padding on the right.
-  public var padRight: Int
+  var padRight: Int
   /// Distance of taps down.
-  public var dilationDown: Int
+  var dilationDown: Int
   /// Distance of taps across.
-  public var dilationAcross: Int
+  var dilationAcross: Int
 
   /// A window that is the same in both directions.
-  public init(kernel: Int, stride: Int = 1, pad: Int = 0, dilation: Int = 1) {
+  package init(kernel: Int, stride: Int = 1, pad: Int = 0, dilation: Int = 1) {
     kernelHeight = kernel
     kernelWidth = kernel
     strideDown = stride

@@ -3,24 +3,24 @@
 internal import TextFormats
 
 /// What the calibration rows say about one tensor.
-public struct CalibratedTensor: Sendable {
+package struct CalibratedTensor: Sendable {
   /// Name of the tensor.
-  public let name: String
+  package let name: String
   /// Range, moments, zeros.
-  public internal(set) var statistics: TensorStatistics
+  var statistics: TensorStatistics
   /// One histogram a binning that was asked for.
-  public internal(set) var histograms: [Histogram] = []
+  var histograms: [Histogram] = []
   /// Mean distance of the values from their mean; 0 where no histogram was asked for.
-  public internal(set) var meanDeviation = 0.0
+  var meanDeviation = 0.0
   /// Magnitudes in ascending order, where they were asked for and are few enough.
-  public internal(set) var sortedMagnitudes: [Float] = []
+  var sortedMagnitudes: [Float] = []
 
   /// The histogram of a binning.
-  public func histogram(_ binning: Histogram.Binning) -> Histogram? { histograms.first { $0.binning == binning } }
+  package func histogram(_ binning: Histogram.Binning) -> Histogram? { histograms.first { $0.binning == binning } }
 
   /// The magnitude below which a percentage of the values lie, between neighbours by straight line (numpy.percentile);
   /// from the histogram where the values were not kept.
-  public func percentile(_ percent: Double) -> Double {
+  func percentile(_ percent: Double) -> Double {
     guard let last = sortedMagnitudes.last else {
       return Double(histogram(.magnitudes).map { NvidiaRules.percentile($0, percent) } ?? statistics.absoluteMaximum)
     }
@@ -33,11 +33,11 @@ public struct CalibratedTensor: Sendable {
 }
 
 /// Calibrated tensors of a network.
-public struct Calibration: Sendable {
+package struct Calibration: Sendable {
   /// The tensors, the input first and then in execution order.
-  public let tensors: [CalibratedTensor]
+  package let tensors: [CalibratedTensor]
   /// Number of calibration rows.
-  public let rowCount: Int
+  let rowCount: Int
 
   /// Values of one tensor that are kept for exact percentiles.
   static let keptValues = 1 << 24
@@ -49,7 +49,7 @@ public struct Calibration: Sendable {
   ///   - binnings: Which histograms.
   ///   - keepsMagnitudes: Whether percentiles shall be exact, for tensors of up to 2^24 values.
   /// - Throws: `InputError` when there are no rows, or naming a tensor that overflows.
-  public init(
+  package init(
     _ network: Network, rows: Tensor, tensors names: Set<String>? = nil, binnings: [Histogram.Binning] = [.magnitudes],
     keepsMagnitudes: Bool = true
   ) throws {
@@ -122,5 +122,5 @@ public struct Calibration: Sendable {
   }
 
   /// The tensor of a name.
-  public subscript(name: String) -> CalibratedTensor? { tensors.first { $0.name == name } }
+  subscript(name: String) -> CalibratedTensor? { tensors.first { $0.name == name } }
 }

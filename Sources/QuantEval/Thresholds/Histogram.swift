@@ -1,9 +1,9 @@
 // How often which magnitudes occur: what the threshold rules look at. Collecting is apart from judging.
 
 /// Counts of values over equal bins from 0 to a largest magnitude.
-public struct Histogram: Sendable, Equatable {
+package struct Histogram: Sendable, Equatable {
   /// Which values are counted, and into which bin a value falls; tools differ in both.
-  public enum Binning: Sendable, Equatable {
+  package enum Binning: Sendable, Equatable {
     /// Magnitudes; a value on an edge belongs to the bin above it (numpy.histogram of |x|).
     case magnitudes
     /// Magnitudes without zeros, bin = floor(|x| / largest * bins) in float (ncnn).
@@ -20,16 +20,16 @@ public struct Histogram: Sendable, Equatable {
   }
 
   /// Which values are counted.
-  public let binning: Binning
+  let binning: Binning
   /// The lower end of the first bin.
-  public let lowest: Float
+  let lowest: Float
   /// The upper end of the last bin: the largest magnitude of the tensor.
-  public let largest: Float
+  let largest: Float
   /// How many values fell into each bin.
-  public private(set) var counts: [Int]
+  private(set) var counts: [Int]
 
   /// An empty histogram.
-  public init(bins: Int, lowest: Float = 0, largest: Float, binning: Binning = .magnitudes) {
+  package init(bins: Int, lowest: Float = 0, largest: Float, binning: Binning = .magnitudes) {
     self.binning = binning
     self.lowest = lowest
     self.largest = largest
@@ -37,7 +37,7 @@ public struct Histogram: Sendable, Equatable {
   }
 
   /// A histogram of given counts.
-  public init(counts: [Int], lowest: Float = 0, largest: Float, binning: Binning = .magnitudes) {
+  init(counts: [Int], lowest: Float = 0, largest: Float, binning: Binning = .magnitudes) {
     self.binning = binning
     self.lowest = lowest
     self.largest = largest
@@ -45,24 +45,24 @@ public struct Histogram: Sendable, Equatable {
   }
 
   /// Number of values counted.
-  public var total: Int { counts.reduce(0, +) }
+  var total: Int { counts.reduce(0, +) }
 
   /// Width of a bin.
-  public var binWidth: Double { Double(largest) / Double(counts.count) }
+  var binWidth: Double { Double(largest) / Double(counts.count) }
 
   /// The lower edge of a bin, as numpy.linspace gives it in float.
-  public func edge(_ bin: Int) -> Float {
+  func edge(_ bin: Int) -> Float {
     bin == counts.count
       ? largest
       : Float(Double(lowest) + Double(bin) * ((Double(largest) - Double(lowest)) / Double(counts.count)))
   }
 
   /// The middle of a bin.
-  public func centre(_ bin: Int) -> Float { (edge(bin) + edge(bin + 1)) / 2 }
+  func centre(_ bin: Int) -> Float { (edge(bin) + edge(bin + 1)) / 2 }
 
   /// Counts values; none may be larger than `largest`.
   /// - Complexity: O(values).
-  public mutating func add(_ values: [Float]) {
+  package mutating func add(_ values: [Float]) {
     guard largest > lowest else { return }
     let bins = counts.count
     let scale = Float(bins)

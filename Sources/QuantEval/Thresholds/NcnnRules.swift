@@ -4,15 +4,15 @@ internal import Glibc
 internal import SimEngine
 
 /// ncnn's rules.
-public enum NcnnRules {
+package enum NcnnRules {
   /// What the entropy rule found.
-  public struct Entropy: Sendable, Equatable {
+  package struct Entropy: Sendable, Equatable {
     /// Number of bins kept.
-    public let bin: Int
+    let bin: Int
     /// The threshold: (bin + 1/2) bin widths.
-    public let threshold: Float
+    package let threshold: Float
     /// The divergence there.
-    public let divergence: Float
+    let divergence: Float
   }
 
   /// Added to every bin, so that no logarithm meets a zero.
@@ -26,7 +26,7 @@ public enum NcnnRules {
   /// shared in proportion. The first least divergence wins.
   /// - Complexity: O(bins * levels) for all candidates by prefix sums; those within float rounding of the least are
   ///   computed again bin by bin.
-  public static func entropy(_ histogram: Histogram) -> Entropy? {
+  package static func entropy(_ histogram: Histogram) -> Entropy? {
     let total = Float(histogram.total)
     guard total > 0, histogram.counts.count > levels else { return nil }
     let bins = histogram.counts.map { Float($0) / total }
@@ -73,7 +73,7 @@ public enum NcnnRules {
   ///
   /// Banner, Nahshan, Soudry, "Post training 4-bit quantization of convolutional networks for rapid-deployment", NeurIPS
   /// 2019: alpha = c(bits) * sigma, where ncnn estimates sigma = 2 max * (0.35 (1 + sqrt(pi ln 4)) / 2) / sqrt(2 ln n).
-  public static func gaussianThreshold(largest: Float, count: Int, bits: Int) -> Float {
+  static func gaussianThreshold(largest: Float, count: Int, bits: Int) -> Float {
     let multiples: [Double] = [
       0, 1.71063519, 2.15159277, 2.55913646, 2.93620062, 3.28691474, 3.6151146, 3.92403714,
     ]
@@ -86,7 +86,7 @@ public enum NcnnRules {
   /// ACIQ's threshold of a Laplace tensor: c(bits) * b, b being the mean distance from the mean.
   ///
   /// The paper's table for 2 to 8 bits.
-  public static func laplaceThreshold(meanDeviation: Double, largest: Float, bits: Int) -> Float {
+  static func laplaceThreshold(meanDeviation: Double, largest: Float, bits: Int) -> Float {
     let multiples = [2.83, 3.89, 5.03, 6.20, 7.41, 8.64, 9.89]
     return min(largest, Float(multiples[min(max(bits, 2), 8) - 2] * meanDeviation))
   }

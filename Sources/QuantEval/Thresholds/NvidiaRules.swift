@@ -4,7 +4,7 @@
 internal import SimEngine
 
 /// NVIDIA's rules.
-public enum NvidiaRules {
+package enum NvidiaRules {
   /// The first bin that a threshold may lie at.
   static let startBin = 128
 
@@ -18,7 +18,7 @@ public enum NvidiaRules {
   /// A candidate whose Q is empty has no divergence. The published code then stops at it by accident (NaN passes for the
   /// smallest number): `keepsArtefact` does the same, otherwise it is skipped.
   /// - Complexity: O(bins * levels) by prefix sums; candidates within rounding of the least are compared again exactly.
-  public static func entropy(_ histogram: Histogram, levels: Int = 128, keepsArtefact: Bool = false) -> Float? {
+  package static func entropy(_ histogram: Histogram, levels: Int = 128, keepsArtefact: Bool = false) -> Float? {
     var bins = histogram.counts.map { Double($0) }
     guard bins.count > startBin else { return nil }
     bins[0] = bins[1]
@@ -64,7 +64,7 @@ public enum NvidiaRules {
   }
 
   /// P and Q at the chosen threshold, as shares of what each counts: what the rule compared, for a picture.
-  public static func distributions(
+  package static func distributions(
     _ histogram: Histogram, levels: Int = 128
   ) -> (reference: [Double], levelled: [Double], binWidth: Double)? {
     guard let threshold = entropy(histogram, levels: levels), histogram.binWidth > 0 else { return nil }
@@ -91,7 +91,7 @@ public enum NvidiaRules {
   /// The threshold of least squared error: the centre of the bin from 128 on that, taken as threshold, quantizes the
   /// bin centres with the least error weighted by their counts; the first of equals.
   /// - Complexity: O(bins^2).
-  public static func meanSquaredError(_ histogram: Histogram, bits: Int = 8) -> Float {
+  package static func meanSquaredError(_ histogram: Histogram, bits: Int = 8) -> Float {
     let centres = histogram.counts.indices.map { histogram.centre($0) }
     let counts = histogram.counts.map { Float($0) }
     let largest = Float(AffineQuantizer.largest(bits: bits))
@@ -125,7 +125,7 @@ public enum NvidiaRules {
   }
 
   /// The lower edge of the first bin at which the share of smaller magnitudes reaches a percentage.
-  public static func percentile(_ histogram: Histogram, _ percent: Double) -> Float {
+  static func percentile(_ histogram: Histogram, _ percent: Double) -> Float {
     let total = Double(histogram.total)
     var sum = 0.0
     for (bin, count) in histogram.counts.enumerated() {

@@ -2,13 +2,13 @@
 // to them as one batch.
 
 /// ONNX Runtime's rules.
-public enum OrtRules {
+package enum OrtRules {
   /// A range.
-  public struct Range: Sendable, Equatable {
+  package struct Range: Sendable, Equatable {
     /// The lower end.
-    public let minimum: Float
+    let minimum: Float
     /// The upper end.
-    public let maximum: Float
+    let maximum: Float
 
     package init(minimum: Float, maximum: Float) {
       self.minimum = minimum
@@ -18,7 +18,7 @@ public enum OrtRules {
 
   /// The edge of the bin in which the share of magnitudes reaches a percentage, laid to both sides and limited to the
   /// values met.
-  public static func percentile(_ histogram: Histogram, _ percent: Double, _ statistics: TensorStatistics) -> Range {
+  static func percentile(_ histogram: Histogram, _ percent: Double, _ statistics: TensorStatistics) -> Range {
     let total = Double(histogram.total)
     var share = 0.0
     var bin = 0
@@ -37,7 +37,7 @@ public enum OrtRules {
   /// standard settings of the tool (128 bins, 128 levels) that is a single candidate, which keeps everything, so its
   /// "entropy" is min-max under another name. The mass of a level is divided between its occupied bins as whole numbers.
   /// - Complexity: O(bins^2).
-  public static func entropy(_ histogram: Histogram, levels: Int = 128, _ statistics: TensorStatistics) -> Range {
+  static func entropy(_ histogram: Histogram, levels: Int = 128, _ statistics: TensorStatistics) -> Range {
     let counts = histogram.counts
     let middle = counts.count / 2
     var best = (start: 0, end: counts.count, divergence: Float.infinity)

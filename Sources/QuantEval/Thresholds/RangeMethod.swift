@@ -26,7 +26,7 @@ public enum RangeMethod: Sendable, Hashable {
   case aciqLaplace
 
   /// Names as the command line has them, without parameters.
-  public static let names = [
+  static let names = [
     "minmax", "minmax-asym", "ema", "percentile:P", "kl-nvidia", "kl-ncnn", "kl-mxnet", "mse", "histogram", "aciq",
     "aciq-laplace",
   ]
@@ -34,7 +34,7 @@ public enum RangeMethod: Sendable, Hashable {
   /// The method of a name; `nil` for an unknown one.
   ///
   /// `kl-...:unguarded` applies the rule to few-valued tensors too, as the tools do.
-  public init?(name: String) {
+  init?(name: String) {
     let parts = name.split(separator: ":", omittingEmptySubsequences: false)
     let isGuarded = parts.count == 1
     guard isGuarded || parts.count == 2 && (parts[0] == "percentile" || parts[1] == "unguarded") else { return nil }
@@ -57,7 +57,7 @@ public enum RangeMethod: Sendable, Hashable {
   }
 
   /// The histograms that the method looks at.
-  public var binnings: [Histogram.Binning] {
+  var binnings: [Histogram.Binning] {
     switch self {
     case .klNvidia, .meanSquaredError, .percentile, .aciqLaplace: [.magnitudes]
     case .klNcnn: [.nonzeroMagnitudes]
@@ -68,15 +68,15 @@ public enum RangeMethod: Sendable, Hashable {
   }
 
   /// A quantizer, and what should be said about it.
-  public struct Choice: Sendable {
+  struct Choice: Sendable {
     /// The quantizer.
-    public let quantizer: AffineQuantizer
+    let quantizer: AffineQuantizer
     /// Why it is not what the method would have given, or what to be careful of.
-    public let warning: String?
+    let warning: String?
   }
 
   /// The quantizer of a tensor.
-  public func choice(for tensor: CalibratedTensor, bits: Int) -> Choice {
+  func choice(for tensor: CalibratedTensor, bits: Int) -> Choice {
     let statistics = tensor.statistics
     let largest = statistics.absoluteMaximum
     guard largest > 0 else {

@@ -3,18 +3,18 @@
 internal import SimEngine
 
 /// The entropy rule of the EasyQuant repository: 2001 bins of the signed data, smoothed like MXNet's.
-public enum TableToolRule {
+package enum TableToolRule {
   /// Bins of its histogram.
-  public static let bins = 2001
+  static let bins = 2001
   static let levels = 128
   static let epsilon = 0.0001
 
   /// What the rule found.
-  public struct Result: Sendable, Equatable {
+  package struct Result: Sendable, Equatable {
     /// Number of bins kept, the first aside.
-    public let bin: Int
+    let bin: Int
     /// The threshold: (bin + 1/2) bin widths.
-    public let threshold: Float
+    package let threshold: Float
   }
 
   /// The threshold of least divergence, the first of equals.
@@ -27,7 +27,7 @@ public enum TableToolRule {
   /// that P occupies - the last level all but the last of them. Zeros get 1e-4 each, taken evenly from the rest, in
   /// float as the original has it.
   /// - Complexity: O(bins^2).
-  public static func entropy(_ histogram: Histogram) -> Result? {
+  package static func entropy(_ histogram: Histogram) -> Result? {
     let counts = Array(histogram.counts.dropFirst())
     guard counts.count > levels else { return nil }
     var beyond = counts[levels...].reduce(0, +)

@@ -2,7 +2,7 @@
 // batch.
 
 /// PyTorch's rules.
-public enum TorchRules {
+package enum TorchRules {
   /// Bins of the histogram.
   static let bins = 2048
 
@@ -13,7 +13,7 @@ public enum TorchRules {
   /// about values outside the range: their error is that of the nearest level.
   /// - Parameter histogram: Of the values between the smallest and the largest.
   /// - Complexity: O(bins^2).
-  public static func leastError(_ histogram: Histogram, bits: Int) -> (minimum: Float, maximum: Float) {
+  static func leastError(_ histogram: Histogram, bits: Int) -> (minimum: Float, maximum: Float) {
     let counts = histogram.counts
     let total = Double(histogram.total)
     guard total > 0, histogram.largest > histogram.lowest else { return (histogram.lowest, histogram.largest) }

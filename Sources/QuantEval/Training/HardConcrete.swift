@@ -7,18 +7,18 @@ internal import TextFormats
 ///
 /// Louizos, Welling, Kingma, "Learning sparse neural networks through L0 regularization", ICLR 2018: a binary concrete
 /// variable of temperature beta, stretched to (gamma, zeta) and cut to [0, 1].
-public enum HardConcrete {
+enum HardConcrete {
   /// Lower end of the stretched interval.
-  public static let gamma = -0.1
+  static let gamma = -0.1
   /// Upper end.
-  public static let zeta = 1.1
+  static let zeta = 1.1
   /// Temperature.
-  public static let beta = 2.0 / 3
+  static let beta = 2.0 / 3
 
   private static func sigmoid(_ x: Double) -> Double { 1 / (1 + DeterministicMath.exp(-x)) }
 
   /// A gate drawn with a uniform number: the stretched variable, the gate, and its derivative by log alpha.
-  public static func sample(logAlpha: Double, uniform u: Double) -> (stretched: Double, gate: Double, slope: Double) {
+  static func sample(logAlpha: Double, uniform u: Double) -> (stretched: Double, gate: Double, slope: Double) {
     let logit = DeterministicMath.log(u) - DeterministicMath.log(1 - u)
     let s = sigmoid((logit + logAlpha) / beta)
     let stretched = s * (zeta - gamma) + gamma
@@ -27,49 +27,49 @@ public enum HardConcrete {
   }
 
   /// The probability that a gate is not zero.
-  public static func probabilityOfNonzero(logAlpha: Double) -> Double {
+  static func probabilityOfNonzero(logAlpha: Double) -> Double {
     sigmoid(logAlpha - beta * DeterministicMath.log(-gamma / zeta))
   }
 
   /// The gate used when the network is not trained.
-  public static func gate(logAlpha: Double) -> Double {
+  static func gate(logAlpha: Double) -> Double {
     min(1, max(0, sigmoid(logAlpha) * (zeta - gamma) + gamma))
   }
 }
 
 /// Training with a gate on every input of every dense layer and a price for each gate that is open.
-public struct GateTraining: Sendable {
+package struct GateTraining: Sendable {
   /// What to train for.
-  public struct Settings: Sendable {
+  package struct Settings: Sendable {
     /// The price; the loss grows by lambda / rows * sum of P(gate != 0) * outputs of the layer.
-    public var lambda = 0.1
+    package var lambda = 0.1
     /// Passes over the rows.
-    public var epochs = 60
+    package var epochs = 60
     /// Rows of a step.
-    public var batch = 32
+    var batch = 32
     /// Rate of Adam for weights.
-    public var rate: Float = 3e-3
+    package var rate: Float = 3e-3
     /// Whether the rate for weights is lowered as far as the model needs.
     package var choosesRate = false
     /// Rate of Adam for log alpha.
-    public var gateRate: Float = 2e-2
+    var gateRate: Float = 2e-2
     /// Where log alpha starts.
-    public var logAlpha: Float = 2
+    var logAlpha: Float = 2
     /// Decides order and gates.
-    public var seed: UInt64 = 1
+    package var seed: UInt64 = 1
 
     /// The standard settings.
-    public init() {}
+    package init() {}
   }
 
   /// The trained network, its gates multiplied into the weights.
-  public let network: Network
+  package let network: Network
   /// Open gates of each dense layer, in execution order.
-  public let openGates: [Int]
+  package let openGates: [Int]
 
   /// Trains.
   /// - Throws: `InputError` naming an operation that has no derivative here.
-  public init(_ start: Network, rows: DataRows, settings: Settings) throws {
+  package init(_ start: Network, rows: DataRows, settings: Settings) throws {
     try GradientTape.check(start)
     var network = start
     let layers = network.quantizableNodes.filter { start.nodes[$0].operation.own is Dense }

@@ -1,7 +1,7 @@
 internal import SimEngine
 
 /// What training makes small, with its derivative.
-public enum Loss: Sendable {
+enum Loss: Sendable {
   /// Mean over the rows of -log softmax(logits)[label].
   case crossEntropy(labels: [Int])
   /// Mean over all elements of (output - target)^2.
@@ -13,7 +13,7 @@ public enum Loss: Sendable {
   case expectedCost(Tensor, smoothing: Float)
 
   /// The loss of outputs and its derivative with respect to them.
-  public func value(_ outputs: Tensor) -> (loss: Double, gradient: Tensor) {
+  func value(_ outputs: Tensor) -> (loss: Double, gradient: Tensor) {
     switch self {
     case .crossEntropy(let labels):
       let (rows, classes) = (outputs.shape[0], outputs.rowCount)

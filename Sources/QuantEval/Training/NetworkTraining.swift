@@ -1,12 +1,12 @@
 // Plain training of a float network on rows, for classes or for values.
 
 internal import SimEngine
-public import TextFormats
+package import TextFormats
 
 /// Training with Adam, in epochs over shuffled rows.
-public struct NetworkTraining: Sendable {
+package struct NetworkTraining: Sendable {
   /// What the outputs should be.
-  public enum Targets: Sendable {
+  package enum Targets: Sendable {
     /// The class of each row; the loss is softmax cross-entropy.
     case classes([Int])
     /// One number a row and output; the loss is the mean squared error.
@@ -16,24 +16,24 @@ public struct NetworkTraining: Sendable {
   }
 
   /// Passes over the rows.
-  public var epochs = 20
+  package var epochs = 20
   /// Rows of a step.
-  public var batch = 64
+  var batch = 64
   /// The rate of Adam.
-  public var rate: Float = 1e-3
+  var rate: Float = 1e-3
   /// Share of the rate that is left in the last epoch; it falls by the same step every epoch.
-  public var lastRate: Float = 1
+  package var lastRate: Float = 1
   /// Decides the order of the rows.
-  public var seed: UInt64 = 1
+  package var seed: UInt64 = 1
   /// Whether weights that are zero at the start stay zero: fine-tuning after pruning.
-  public var keepsZeros = false
+  var keepsZeros = false
 
   /// The standard settings.
-  public init() {}
+  package init() {}
 
   /// The trained network, and the mean loss of each epoch.
   /// - Throws: `InputError` for an operation without derivative, or targets that do not fit the rows.
-  public func trained(
+  package func trained(
     _ start: Network, inputs: Tensor, targets: Targets, progress: (_ epoch: Int, _ loss: Double) -> Void = { _, _ in }
   ) throws(InputError) -> (network: Network, losses: [Double]) {
     try GradientTape.check(start)
@@ -99,7 +99,7 @@ extension Network {
   ///
   /// He, Zhang, Ren, Sun, "Delving deep into rectifiers", ICCV 2015: standard deviation sqrt(2 / inputs).
   /// - Parameter widths: Length of the input row, of each hidden row and of the output row; at least two.
-  public static func multilayer(_ name: String, widths: [Int], seed: UInt64) throws -> Network {
+  package static func multilayer(_ name: String, widths: [Int], seed: UInt64) throws -> Network {
     precondition(widths.count >= 2 && widths.allSatisfy { $0 > 0 }, "a network has an input and an output")
     var random = RandomStream(StreamKey(seed: seed, replication: 0, entity: name, purpose: "initial weights"))
     var nodes: [Node] = []

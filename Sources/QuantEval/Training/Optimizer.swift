@@ -1,9 +1,9 @@
 internal import SimEngine
 
 /// Steps downhill, with what they remember between steps.
-public struct Optimizer: Sendable {
+struct Optimizer: Sendable {
   /// The rule of a step.
-  public enum Rule: Sendable {
+  enum Rule: Sendable {
     /// v = momentum v + g; w -= rate v.
     case descent(rate: Float, momentum: Float)
     /// Kingma, Ba, "Adam: a method for stochastic optimization", ICLR 2015, with bias correction.
@@ -11,19 +11,19 @@ public struct Optimizer: Sendable {
   }
 
   /// The rule.
-  public let rule: Rule
+  let rule: Rule
   /// Factor on the rate of the rule.
-  public var share: Float = 1
+  var share: Float = 1
   var first: [String: [Float]] = [:]
   var second: [String: [Float]] = [:]
   var steps: [String: Int] = [:]
 
   /// An optimizer that has taken no step.
-  public init(_ rule: Rule) { self.rule = rule }
+  init(_ rule: Rule) { self.rule = rule }
 
   /// Moves values against their gradient.
   /// - Parameter name: Whose memory is used.
-  public mutating func step(_ values: inout [Float], _ gradient: [Float], name: String) {
+  mutating func step(_ values: inout [Float], _ gradient: [Float], name: String) {
     switch rule {
     case .descent(let rate, let momentum):
       let rate = rate * share

@@ -1,7 +1,7 @@
 // Training that knows it will be quantized.
 
 internal import SimEngine
-public import TextFormats
+import TextFormats
 
 /// Quantization-aware training in eight steps.
 ///
@@ -11,49 +11,49 @@ public import TextFormats
 /// inputs quantized and brought back. (6) The input's range follows v = beta v + (1 - beta) theta, theta being the largest
 /// magnitude of the batch, or its extremes where inputs have a zero point. (7) Backward, straight through the rounding, and a step of Adam. (8) And again.
 /// (Jacob et al., CVPR 2018, section 3; Krishnamoorthi 2018.)
-public struct QuantizationAwareTraining: Sendable {
+package struct QuantizationAwareTraining: Sendable {
   /// What to train for.
-  public struct Settings: Sendable {
+  package struct Settings: Sendable {
     /// Bits of the weights.
-    public var weightBits = 8
+    package var weightBits = 8
     /// Bits of the inputs.
-    public var inputBits = 8
+    package var inputBits = 8
     /// How finely weights are scaled.
-    public var granularity = Granularity.perChannel
+    package var granularity = Granularity.perChannel
     /// Whether inputs have a zero point, their range being that of their values instead of their magnitudes.
-    public var isAsymmetric = false
+    package var isAsymmetric = false
     /// Passes over the training rows with quantization.
-    public var epochs = 5
+    package var epochs = 5
     /// Passes in float before.
-    public var floatEpochs = 0
+    package var floatEpochs = 0
     /// Rows of a step.
-    public var batch = 32
+    package var batch = 32
     /// The rate of Adam.
     ///
     /// Unless it is set, training lowers it as far as the model needs.
-    public var rate: Float = 1e-3 { didSet { choosesRate = false } }
+    package var rate: Float = 1e-3 { didSet { choosesRate = false } }
     fileprivate var choosesRate = true
     /// beta of the moving ranges.
-    public var rangeDecay = 0.99
+    package var rangeDecay = 0.99
     /// Decides the order of the rows.
-    public var seed: UInt64 = 1
+    package var seed: UInt64 = 1
 
     /// The standard settings.
-    public init() {}
+    package init() {}
   }
 
   /// What stood after a pass.
-  public struct Epoch: Sendable {
+  package struct Epoch: Sendable {
     /// Which pass; 0 is before training.
-    public let number: Int
+    package let number: Int
     /// `float`, `ptq` (quantized without training), `restored` or `qat`.
-    public let stage: String
+    package let stage: String
     /// Mean training loss of the pass; NaN before training.
-    public let loss: Double
+    package let loss: Double
     /// Test rows that are right.
-    public let correct: Int
+    package let correct: Int
     /// Test rows.
-    public let total: Int
+    package let total: Int
     /// SQNR of the test rows' outputs against those of the float model.
     package let sqnr_dB: Double
     /// Whether this is the model that training returns.
@@ -61,11 +61,11 @@ public struct QuantizationAwareTraining: Sendable {
   }
 
   /// The trained network.
-  public internal(set) var network: Network
+  var network: Network
   /// Range of each quantized layer's input.
-  public private(set) var ranges: [Int: MovingRange] = [:]
+  private(set) var ranges: [Int: MovingRange] = [:]
   /// Passes with quantization so far.
-  public internal(set) var passes = 0
+  package internal(set) var passes = 0
   /// The learning rate of the last run.
   package var rate: Float { settings.rate * optimizer.share }
   /// What the selected or first output means; `nil` infers it.
@@ -77,7 +77,7 @@ public struct QuantizationAwareTraining: Sendable {
 
   /// Prepares training.
   /// - Throws: `InputError` naming an operation that has no derivative here.
-  public init(_ network: Network, settings: Settings) throws {
+  package init(_ network: Network, settings: Settings) throws {
     self.network = network.foldingBatchNormalization()
     original = self.network
     self.settings = settings
@@ -95,7 +95,7 @@ public struct QuantizationAwareTraining: Sendable {
   ///   - progress: Told of each pass.
   ///   - checkpoint: Given the state after each pass with quantization; see ``restore(_:)``.
   /// - Returns: The best network, its plan, and all passes.
-  public mutating func run(
+  mutating func run(
     train: DataRows, calibration: Tensor, test: DataRows, progress: (Epoch) -> Void = { _ in },
     checkpoint save: (JSONValue) throws -> Void = { _ in }
   ) throws -> (network: Network, plan: QuantizationPlan, epochs: [Epoch]) {
@@ -190,7 +190,7 @@ public struct QuantizationAwareTraining: Sendable {
   }
 
   /// The quantizers as they stand.
-  public var plan: QuantizationPlan {
+  var plan: QuantizationPlan {
     var plan: QuantizationPlan = [:]
     for index in network.quantizableNodes { plan[index] = quantization(index) }
     return plan

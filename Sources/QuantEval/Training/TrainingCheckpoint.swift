@@ -1,12 +1,12 @@
 // Training that can be stopped: everything that the next pass depends on, as JSON.
 
-public import TextFormats
+package import TextFormats
 
 extension QuantizationAwareTraining {
   /// The state after the passes so far: parameters, ranges, and what the optimizer remembers.
   ///
   /// The order of rows of a pass depends on the seed and its number alone, so a restored training goes on bit for bit.
-  public var checkpoint: JSONValue {
+  package var checkpoint: JSONValue {
     [
       "passes": .integer(Int64(passes)),
       "parameters": .object(
@@ -23,7 +23,7 @@ extension QuantizationAwareTraining {
 
   /// Takes over a state.
   /// - Throws: `InputError` where it does not belong to this network.
-  public mutating func restore(_ text: JSONText) throws(InputError) {
+  package mutating func restore(_ text: JSONText) throws(InputError) {
     let root = text.root
     guard case .number(let number)? = root["passes"]?.content, let count = number.integer, count >= 0 else {
       throw InputError(root.place, "the number of passes is missing")

@@ -5,7 +5,7 @@ extension Int64 {
   ///
   /// - Precondition: there is one.
   @inlinable @inline(__always)
-  public init(nearest value: Double) {
+  package init(nearest value: Double) {
     // Beside this sum a Double has no room for fractions; it takes one test where a conversion takes three.
     let sum = value + 0x1.8p52
     self =

@@ -11,7 +11,7 @@ public struct RunDigest: Hashable, Sendable {
   @usableFromInline let checkpointMask: UInt64
 
   /// An empty digest; with `checkpointExponent` k it keeps its value after every 2^k events (k from 0 to 62).
-  public init(checkpointExponent: Int? = nil) {
+  package init(checkpointExponent: Int? = nil) {
     guard let checkpointExponent else {
       checkpointMask = .max
       return
@@ -22,17 +22,17 @@ public struct RunDigest: Hashable, Sendable {
 
   /// How many events were recorded.
   @inlinable
-  public var eventCount: UInt64 { recorded }
+  package var eventCount: UInt64 { recorded }
 
   /// The value after every 2^`checkpointExponent` events, in order; empty without checkpoints.
   @inlinable
-  public var checkpoints: [UInt64] { kept }
+  package var checkpoints: [UInt64] { kept }
 
   /// Records one event: when, for whom, of which kind, and how many random draws were made so far.
   ///
   /// O(1).
   @inlinable
-  public mutating func record(time: SimTime, target: UInt32, kind: UInt8, draws: UInt64) {
+  package mutating func record(time: SimTime, target: UInt32, kind: UInt8, draws: UInt64) {
     // The word is ready before the chain needs it: one rotation and one multiplication are on the critical path. The
     // multipliers are odd, so that no step forgets a bit of the chain or of the event.
     let who = UInt64(target) &<< 8 | UInt64(kind)
@@ -52,12 +52,12 @@ public struct RunDigest: Hashable, Sendable {
   /// Folds in the digest of a partition of the run.
   ///
   /// Merge partitions in a fixed order; checkpoints are not merged.
-  public mutating func merge(_ partition: RunDigest) {
+  package mutating func merge(_ partition: RunDigest) {
     merge(digestValue: partition.value, events: partition.eventCount)
   }
 
   /// Folds in a finished digest of which only the value and the number of events are known.
-  public mutating func merge(digestValue: UInt64, events: UInt64) {
+  package mutating func merge(digestValue: UInt64, events: UInt64) {
     let before = recorded
     advance(by: digestValue)
     advance(by: events)
@@ -66,7 +66,7 @@ public struct RunDigest: Hashable, Sendable {
 
   /// The digest of the events so far.
   @inlinable
-  public var value: UInt64 { StreamKey.mixed(chain ^ recorded) }
+  package var value: UInt64 { StreamKey.mixed(chain ^ recorded) }
 
   /// The digest as 16 hexadecimal digits.
   public var hex: String {

@@ -1,7 +1,7 @@
 // Counters declared once: the stored properties of a struct are the list that sums and differences go through.
 
 /// A value of running totals: what several places count can be added up, what came between two moments taken apart.
-public protocol Summable: Sendable {
+package protocol Summable: Sendable {
   /// Adds what another place counted.
   mutating func add(_ other: Self)
   /// Takes away what had been counted at an earlier moment.
@@ -20,14 +20,14 @@ public protocol Summable: Sendable {
 /// Every stored property is a counter: an `Int64`, an `Int128`, a `Double`, a `SimDuration`, totals of their own, or an array of these.
 /// A property of any other type stops the program at its first sum. Totals only grow, so any window of time is the
 /// difference of two copies, and whatever is computed from windows agrees with what is computed from the whole.
-public protocol RunningTotals: Summable {
+package protocol RunningTotals: Summable {
   /// Where the counters of this type lie; made once, from a value of it.
   static var counters: CounterLayout<Self> { get }
 }
 
 extension RunningTotals {
   /// Adds what another place counted, counter by counter.
-  public mutating func add(_ other: Self) {
+  package mutating func add(_ other: Self) {
     Self.counters.forEach(&self, other) { counter, mine, theirs in
       // Most counters have these types, which need no dynamic call.
       if counter == Int64.self { return Int64.add(theirs, to: mine) }
@@ -38,7 +38,7 @@ extension RunningTotals {
   }
 
   /// Takes away what had been counted at an earlier moment, counter by counter.
-  public mutating func subtract(_ earlier: Self) {
+  package mutating func subtract(_ earlier: Self) {
     Self.counters.forEach(&self, earlier) { counter, mine, theirs in
       if counter == Int64.self { return Int64.subtract(theirs, from: mine) }
       if counter == Double.self { return Double.subtract(theirs, from: mine) }
@@ -70,14 +70,14 @@ extension RunningTotals {
   }
 
   /// Totals of two places together.
-  public static func + (left: Self, right: Self) -> Self {
+  package static func + (left: Self, right: Self) -> Self {
     var sum = left
     sum.add(right)
     return sum
   }
 
   /// What came between two moments of one place.
-  public static func - (later: Self, earlier: Self) -> Self {
+  package static func - (later: Self, earlier: Self) -> Self {
     var difference = later
     difference.subtract(earlier)
     return difference
@@ -89,13 +89,13 @@ extension RunningTotals {
 /// The names and types come from a value's mirror. Swift lays out the stored properties of a struct in the order of
 /// their declaration, each at the next multiple of its alignment (docs/ABI/TypeLayout.rst of the compiler); a layout
 /// that does not end where the type does is refused.
-public struct CounterLayout<Totals: Sendable>: Sendable {
+package struct CounterLayout<Totals: Sendable>: Sendable {
   /// Names of the counters, in the order of their declaration.
-  public let names: [String]
+  let names: [String]
   private let counters: [(type: any Summable.Type, offset: Int)]
 
   /// The layout of the type of a value.
-  public init(_ totals: Totals) {
+  package init(_ totals: Totals) {
     var names: [String] = []
     var counters: [(type: any Summable.Type, offset: Int)] = []
     var end = 0
@@ -158,9 +158,9 @@ extension Summable {
 
 extension Summable where Self: AdditiveArithmetic {
   /// Adds a number.
-  public mutating func add(_ other: Self) { self += other }
+  package mutating func add(_ other: Self) { self += other }
   /// Subtracts a number.
-  public mutating func subtract(_ earlier: Self) { self -= earlier }
+  package mutating func subtract(_ earlier: Self) { self -= earlier }
 }
 
 extension Int64: Summable {}
@@ -178,7 +178,7 @@ extension SimDuration: Summable {
 extension Array: Summable where Element: Summable {
   /// Adds the counters at the same positions.
   @_specialize(where Element == Int64)
-  public mutating func add(_ other: [Element]) {
+  package mutating func add(_ other: [Element]) {
     withUnsafeMutableBufferPointer { mine in
       for index in 0..<Swift.min(mine.count, other.count) { mine[index].add(other[index]) }
     }
@@ -189,7 +189,7 @@ extension Array: Summable where Element: Summable {
   ///
   /// - Precondition: there were no more kinds earlier than there are now.
   @_specialize(where Element == Int64)
-  public mutating func subtract(_ earlier: [Element]) {
+  package mutating func subtract(_ earlier: [Element]) {
     precondition(earlier.count <= count, "counters by kind do not vanish")
     for index in earlier.indices { self[index].subtract(earlier[index]) }
   }

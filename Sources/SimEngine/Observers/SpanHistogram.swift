@@ -3,9 +3,9 @@ internal import Glibc
 /// Counts spans of time in the buckets of a `LogLinearHistogram` of their seconds, where there are billions of them.
 ///
 /// It has room for every span there is, 64 KiB of which few are ever touched, so that one costs no look at any bounds.
-public final class SpanHistogram: @unchecked Sendable {
+@usableFromInline package final class SpanHistogram: @unchecked Sendable {
   /// The way to add to it; borrowed, so that a loop counts no references.
-  @frozen public struct Counts: BitwiseCopyable {
+  @usableFromInline @frozen package struct Counts: BitwiseCopyable {
     @usableFromInline let extremes: UnsafeMutablePointer<Extremes>
 
     @inlinable var buckets: UnsafeMutablePointer<UInt64> {
@@ -14,7 +14,7 @@ public final class SpanHistogram: @unchecked Sendable {
 
     /// Takes in a span, which is not negative, once or more often.
     @inlinable @inline(__always)
-    public func add(_ span: SimDuration, times: Int = 1) {
+    package func add(_ span: SimDuration, times: Int = 1) {
       precondition(span >= .zero && times > 0)
       let nanoseconds = span.nanoseconds
       if nanoseconds < extremes.pointee.least { extremes.pointee.least = nanoseconds }
@@ -25,7 +25,7 @@ public final class SpanHistogram: @unchecked Sendable {
     }
   }
 
-  @frozen @usableFromInline
+  @usableFromInline
   struct Extremes: BitwiseCopyable {
     /// In nanoseconds.
     @usableFromInline var least = Int64.max
@@ -35,13 +35,13 @@ public final class SpanHistogram: @unchecked Sendable {
   }
 
   /// What it held at some moment.
-  public struct Mark {
+  package struct Mark {
     fileprivate var extremes = Extremes()
     fileprivate var buckets: [UInt64] = []
   }
 
   /// Where spans are added.
-  public let counts: Counts
+  package let counts: Counts
 
   /// As `LogLinearHistogram` has it by default.
   @inlinable static var precisionBits: Int { 7 }
@@ -58,7 +58,7 @@ public final class SpanHistogram: @unchecked Sendable {
   }
 
   /// Of no span.
-  public init() {
+  package init() {
     let byteCount = MemoryLayout<Extremes>.stride + 8 * 65 << Self.precisionBits
     guard let memory = calloc(1, byteCount) else { preconditionFailure("out of memory: \(byteCount) bytes") }
     counts = Counts(extremes: memory.initializeMemory(as: Extremes.self, repeating: Extremes(), count: 1))
@@ -73,24 +73,24 @@ public final class SpanHistogram: @unchecked Sendable {
   }
 
   /// What it holds now.
-  public var mark: Mark {
+  package var mark: Mark {
     Mark(
       extremes: counts.extremes.pointee,
       buckets: Array(UnsafeBufferPointer(start: counts.buckets + occupied.lowerBound, count: occupied.count)))
   }
 
   /// Holds again what it did at a mark.
-  public func goBack(to mark: Mark) {
+  package func goBack(to mark: Mark) {
     (counts.buckets + occupied.lowerBound).update(repeating: 0, count: occupied.count)
     counts.extremes.pointee = mark.extremes
     (counts.buckets + occupied.lowerBound).update(from: mark.buckets, count: mark.buckets.count)
   }
 
   /// Forgets everything, for example at the end of the warm-up.
-  public func reset() { goBack(to: Mark()) }
+  package func reset() { goBack(to: Mark()) }
 
   /// All that was added, in seconds.
-  public var seconds: LogLinearHistogram {
+  package var seconds: LogLinearHistogram {
     let (buckets, extremes) = (occupied, counts.extremes.pointee)
     guard !buckets.isEmpty else { return LogLinearHistogram() }
     precondition(extremes.least >= 0, "a histogram takes spans from zero up")

@@ -5,9 +5,9 @@ import Synchronization
 ///
 /// Each piece depends on its number alone and results are handed back by number, so the number of threads cannot
 /// change a bit of them.
-public enum ReplicationPool {
+package enum ReplicationPool {
   /// The results of `work` for every number from 0 below `count`, in order, on up to `jobs` threads (at least one).
-  public static func map<Result: Sendable>(
+  package static func map<Result: Sendable>(
     count: Int, jobs: Int, _ work: @escaping @Sendable (Int) -> Result
   ) -> [Result] {
     guard jobs > 1 && count > 1 else { return (0..<count).map(work) }
@@ -30,14 +30,14 @@ public enum ReplicationPool {
   }
 
   /// The processors that this process may use.
-  public static var processors: Int { ProcessLimits.current.processors }
+  package static var processors: Int { ProcessLimits.current.processors }
 }
 
 extension Array {
   /// Does something with every element on up to `jobs` threads; which thread does what leaves no trace.
   ///
   /// - Precondition: what `body` changes for one element it does not touch for another.
-  public func each(jobs: Int, _ body: (Element) -> Void) {
+  package func each(jobs: Int, _ body: (Element) -> Void) {
     withoutActuallyEscaping(body) { body in
       nonisolated(unsafe) let (elements, body) = (self, body)
       _ = ReplicationPool.map(count: count, jobs: jobs) { body(elements[$0]) }

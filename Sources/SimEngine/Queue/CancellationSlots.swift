@@ -24,8 +24,7 @@ struct CancellationSlots: ~Copyable {
   @inlinable
   static var permanent: EventHandle { EventHandle(slot: 0, generation: 0) }
 
-  @inlinable
-  init() {
+  @inlinable init() {
     capacity = 16
     generations = .allocate(capacity: capacity)
     generations[0] = 0
@@ -34,7 +33,6 @@ struct CancellationSlots: ~Copyable {
     free = .allocate(capacity: capacity)
   }
 
-  @inlinable
   deinit {
     generations.deallocate()
     times.deallocate()

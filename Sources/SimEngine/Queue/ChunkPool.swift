@@ -28,7 +28,6 @@ struct ChunkPool<Event: BitwiseCopyable>: ~Copyable {
     firstFree = nil
   }
 
-  @inlinable
   deinit {
     for slab in slabs { slab.deallocate() }
     UnsafeMutableRawPointer(sentinel).deallocate()

@@ -34,7 +34,6 @@ struct QuaternaryHeap<Event: BitwiseCopyable>: ~Copyable {
     nodes = .allocate(capacity: capacity)
   }
 
-  @inlinable
   deinit { nodes.deallocate() }
 
   /// The earliest entry; only while `count > 0`.

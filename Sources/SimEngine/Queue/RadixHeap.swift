@@ -79,7 +79,6 @@ struct RadixHeap<Event: BitwiseCopyable>: ~Copyable {
     buckets.initialize(repeating: emptyBucket, count: Self.bucketCount)
   }
 
-  @inlinable
   deinit {
     buckets.deallocate()
     occupied.deallocate()

@@ -6,30 +6,30 @@
 /// A replication begins empty, lets the first tenth of its customers pass, and then measures: levels from the arrival
 /// of the first measured customer to that of the last, times of the measured customers until all of them have left,
 /// while others keep arriving behind them. Nothing is cut off at the end.
-public struct QueueingStudy: Sendable {
+package struct QueueingStudy: Sendable {
   /// The system.
-  public let model: QueueingModel
+  package let model: QueueingModel
   /// Arrivals per unit of time.
-  public let arrivalRate: Double
+  package let arrivalRate: Double
   /// Customers that one server serves per unit of time.
-  public let serviceRate: Double
+  package let serviceRate: Double
   /// Servers.
-  public let servers: Int
+  package let servers: Int
   /// The most customers in the system, or `nil` for no limit.
-  public let capacity: Int?
+  package let capacity: Int?
   /// The squared coefficient of variation of the service times.
-  public let serviceSCV: Double
+  package let serviceSCV: Double
   /// Customers a replication, the warm-up included.
-  public private(set) var customers: Int
+  package private(set) var customers: Int
   /// Independent replications.
-  public let replications: Int
+  package let replications: Int
   /// The root of all random streams.
-  public let seed: UInt64
+  let seed: UInt64
   /// The pending-event set; the results do not depend on it.
-  public var backing = QueueBacking.radix
+  var backing = QueueBacking.radix
 
   /// The load of each server: arrival rate / (servers x service rate).
-  public var load: Double { arrivalRate / (Double(servers) * serviceRate) }
+  var load: Double { arrivalRate / (Double(servers) * serviceRate) }
 
   /// A study; parameters that the model fixes may be left out.
   ///
@@ -41,7 +41,7 @@ public struct QueueingStudy: Sendable {
   ///   - replications: At least 1; one gives no intervals.
   /// - Throws: ``QueueingError/unstable(model:load:)`` at a load of one or more in a system without limit, and
   ///   ``QueueingError/invalid(parameter:reason:)`` for everything else that cannot be.
-  public init(
+  package init(
     model: QueueingModel, arrivalRate: Double, serviceRate: Double, servers: Int? = nil, capacity: Int? = nil,
     serviceSCV: Double? = nil, customers: Int? = nil, replications: Int = 20, seed: UInt64 = 1
   ) throws(QueueingError) {
@@ -110,7 +110,7 @@ public struct QueueingStudy: Sendable {
   ///
   /// The memory of a queue grows like (1 + scv) / (2 (1 - rho)^2) customers. Many servers keep customers of their own
   /// in mind: c of them, and those of long services (1 + scv) times longer.
-  public var defaultCustomers: Int {
+  var defaultCustomers: Int {
     let slack = model.isUnlimited ? 1 - load : max(0.2, (1 - load).magnitude)
     let memory = (1 + serviceSCV) / (2 * slack * slack)
     let wanted = max(2000 * memory, 200 * Double(servers) * (1 + serviceSCV))
@@ -118,7 +118,7 @@ public struct QueueingStudy: Sendable {
   }
 
   /// Runs all replications on up to `jobs` threads; the result does not depend on their number.
-  public func run(jobs: Int = 1) -> QueueingResult {
+  package func run(jobs: Int = 1) -> QueueingResult {
     let rows = ReplicationPool.map(count: replications, jobs: jobs) { replication in
       QueueingRun(self, replication: replication).measure()
     }

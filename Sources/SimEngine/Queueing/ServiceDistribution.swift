@@ -9,7 +9,7 @@
 ///
 /// Balanced means (each phase carries half of the work): p = (1 + sqrt((scv - 1) / (scv + 1))) / 2, phase means
 /// mean / (2 p) and mean / (2 (1 - p)). Tijms, "A First Course in Stochastic Models", appendix B.
-public enum ServiceDistribution: Hashable, Sendable {
+enum ServiceDistribution: Hashable, Sendable {
   /// Always the mean [s].
   case deterministic(mean: Double)
   /// Gamma with the given shape and scale [s].
@@ -20,7 +20,7 @@ public enum ServiceDistribution: Hashable, Sendable {
   case hyperexponential(p: Double, firstMean: Double, secondMean: Double)
 
   /// The distribution with the given mean in seconds, positive, and the given scv, not negative.
-  public init(mean: Double, scv: Double) {
+  init(mean: Double, scv: Double) {
     precondition(mean > 0 && scv >= 0 && scv.isFinite, "a positive mean and a scv from zero up are needed")
     switch scv {
     case 0: self = .deterministic(mean: mean)
@@ -33,7 +33,7 @@ public enum ServiceDistribution: Hashable, Sendable {
   }
 
   /// Draws a service time.
-  public func draw(_ stream: inout RandomStream) -> SimDuration {
+  func draw(_ stream: inout RandomStream) -> SimDuration {
     switch self {
     case .deterministic(let mean): .seconds(mean)
     case .gamma(let shape, let scale): .seconds(stream.gamma(shape: shape, scale: scale))

@@ -75,14 +75,14 @@ extension RandomStream {
 
 /// The parameters of a lognormal distribution derived from its mean and coefficient of variation.
 @frozen
-public struct LognormalShape: BitwiseCopyable, Hashable, Sendable {
+package struct LognormalShape: BitwiseCopyable, Hashable, Sendable {
   /// Mean of the logarithm.
-  public var mu: Double
+  package var mu: Double
   /// Standard deviation of the logarithm.
-  public var sigma: Double
+  package var sigma: Double
 
   /// sigma^2 = ln(1 + cv^2), mu = ln(mean) - sigma^2 / 2; the mean must be positive and the cv not negative.
-  public init(mean: Double, cv: Double) {
+  package init(mean: Double, cv: Double) {
     precondition(mean > 0 && cv >= 0, "a lognormal variate needs a positive mean and a cv that is not negative")
     let variance = DeterministicMath.log1p(cv * cv)
     sigma = variance.squareRoot()

@@ -6,19 +6,19 @@
 /// numbers do. One side would do for that; with two an alternative drops out only if its two-sided interval leaves out
 /// zero, so that no other comparison of the two at the same level can contradict. Screening after Nelson, Swann, Goldsman and Song, "Simple procedures for selecting the best simulated system when
 /// the number of alternatives is large", Operations Research 49 (2001).
-public struct BestSubset: Sendable {
+package struct BestSubset: Sendable {
   /// One alternative beside the best.
-  public struct Member: Hashable, Sendable {
+  package struct Member: Hashable, Sendable {
     /// Its number in the input.
-    public var alternative: Int
+    package var alternative: Int
     /// By how much it is worse than the best mean, with the half-width t S / sqrt(n) that decides; `nil` for the best.
-    public var deficit: Estimate?
+    package var deficit: Estimate?
     /// Whether it may be the best: its deficit is no larger than the half-width.
-    public var isContender: Bool
+    package var isContender: Bool
   }
 
   /// All alternatives that have a value in every replication, the best mean first; equal means as in the input.
-  public let ranked: [Member]
+  package let ranked: [Member]
 
   /// Ranks alternatives.
   ///
@@ -26,7 +26,7 @@ public struct BestSubset: Sendable {
   ///   - values: for each alternative its value in each replication, as many for all; what is not finite has no rank.
   ///   - wantsLess: whether smaller values are better.
   ///   - confidence: the probability that the true best is among the contenders.
-  public init(_ values: [[Double]], wantsLess: Bool, confidence: Double = 0.95) {
+  package init(_ values: [[Double]], wantsLess: Bool, confidence: Double = 0.95) {
     let known = values.enumerated().filter { !$1.isEmpty && $1.allSatisfy(\.isFinite) }.map { alternative, values in
       let mean = Estimate(replications: values).mean
       return (alternative: alternative, rank: wantsLess ? mean : -mean)
@@ -42,7 +42,7 @@ public struct BestSubset: Sendable {
   }
 
   /// The alternatives that may be the best, the best mean first.
-  public var contenders: [Int] { ranked.filter(\.isContender).map(\.alternative) }
+  package var contenders: [Int] { ranked.filter(\.isContender).map(\.alternative) }
 }
 
 /// By how much one of several alternatives is worse than another one.

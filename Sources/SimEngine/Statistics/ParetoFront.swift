@@ -1,17 +1,17 @@
 /// The alternatives that are not beaten in two respects at once.
-public struct ParetoFront: Sendable {
+package struct ParetoFront: Sendable {
   /// Values of the alternatives in one respect, one a replication.
-  public typealias Respect = (values: [[Double]], wantsLess: Bool)
+  package typealias Respect = (values: [[Double]], wantsLess: Bool)
 
   /// Those that no other one beats: measurably better in one respect, and measurably worse in none.
   ///
   /// With one replication, where nothing is measurable, the means decide.
-  public let members: [Int]
+  package let members: [Int]
   /// Those that no other one beats by the means alone, the best in the first respect first; all are members.
-  public let edge: [Int]
+  package let edge: [Int]
 
   /// Finds the front among alternatives that have a value in every replication in both respects.
-  public init(_ first: Respect, _ second: Respect, confidence: Double = 0.95) {
+  package init(_ first: Respect, _ second: Respect, confidence: Double = 0.95) {
     let respects = [first, second]
     let known = first.values.indices.filter { index in
       respects.allSatisfy { !$0.values[index].isEmpty && $0.values[index].allSatisfy(\.isFinite) }

@@ -14,7 +14,7 @@
 /// A part of the model with its own pending events, which the others reach only by messages.
 ///
 /// Whatever it sends while it runs a window must arrive no sooner than the window's lookahead after it was sent.
-public protocol Partition: AnyObject {
+package protocol Partition: AnyObject {
   /// Time of the earliest pending event, `.distantFuture` where there is none.
   var nextEventTime: SimTime { get }
   /// Handles every pending event strictly before `limit`, in order.
@@ -25,16 +25,16 @@ public protocol Partition: AnyObject {
 ///
 /// Inside a window each partition runs alone; at the border `exchange` hands the messages over on the calling
 /// thread. Which thread ran which partition therefore leaves no trace: every number of threads gives the same bytes.
-public struct WindowedExecution {
+package struct WindowedExecution {
   /// The partitions, in the fixed order in which messages change hands.
-  public let partitions: [any Partition]
+  let partitions: [any Partition]
   /// Width of a window: the least time between sending a message and its arrival.
-  public let lookahead: SimDuration
+  let lookahead: SimDuration
   /// Threads that run partitions, the calling one included.
-  public let jobs: Int
+  let jobs: Int
 
   /// - Precondition: `lookahead` is positive and `jobs` is at least 1.
-  public init(partitions: [any Partition], lookahead: SimDuration, jobs: Int) {
+  package init(partitions: [any Partition], lookahead: SimDuration, jobs: Int) {
     precondition(lookahead > .zero, "a window needs a positive lookahead")
     precondition(jobs >= 1, "at least one thread runs the partitions")
     self.partitions = partitions
@@ -49,7 +49,7 @@ public struct WindowedExecution {
   ///   - exchange: moves the messages of the finished window into the partitions that they are for.
   ///   - keepsGoing: asked at each border with the time reached; `false` stops the run there.
   /// - Returns: the time reached: `end`, or the border at which the run was stopped.
-  public func run(until end: SimTime, exchange: () -> Void, keepsGoing: (SimTime) -> Bool) -> SimTime {
+  func run(until end: SimTime, exchange: () -> Void, keepsGoing: (SimTime) -> Bool) -> SimTime {
     run(
       until: end,
       exchanging: { _, receivers in

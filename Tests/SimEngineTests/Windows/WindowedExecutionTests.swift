@@ -1,4 +1,4 @@
-import SimEngine
+@testable import SimEngine
 import Testing
 
 /// A partition that does some work on a random schedule and sends random messages to the others.

@@ -1,4 +1,4 @@
-public import AccessLogs
+package import AccessLogs
 package import TextFormats
 
 /// Reads trace files, plain or compressed, into memory.
@@ -6,12 +6,12 @@ public struct TraceReader: Sendable {
   /// The format, `.auto` to find out.
   public var format = TraceFormat.auto
   /// Columns of text traces; once they are set, they override the header and the detection of access logs.
-  public var columns: TraceColumns {
+  package var columns: TraceColumns {
     get { givenColumns ?? TraceColumns() }
     set { givenColumns = newValue }
   }
   /// How the lines of an access log are written, nil to find out.
-  public var logFormat: LineFormat? {
+  var logFormat: LineFormat? {
     get { logOptions.format }
     set { logOptions.format = newValue }
   }
@@ -20,7 +20,7 @@ public struct TraceReader: Sendable {
   /// Told how the input was read, in a few lines.
   package var summary: (@Sendable ([String]) -> Void)?
   /// Whether the trace gets the times of its requests, 8 bytes each.
-  public var keepsTimes = false
+  package var keepsTimes = false
   /// Whether the trace gets the title, rendition and position of each object, if it has titles.
   package var keepsFiles = false
   /// Whether a text trace must have sizes; without them, every object has size 1.
@@ -30,9 +30,9 @@ public struct TraceReader: Sendable {
   /// Stop after this many requests.
   public var limit: Int?
   /// Told stored bytes read and stored bytes in all, about every megabyte.
-  public var progress: (@Sendable (Int64, Int64) -> Void)?
+  package var progress: (@Sendable (Int64, Int64) -> Void)?
   /// Told which lines of an access log were left out, one text a reason.
-  public var leftOut: (@Sendable ([String]) -> Void)?
+  package var leftOut: (@Sendable ([String]) -> Void)?
 
   private var givenColumns: TraceColumns?
 

@@ -7,15 +7,15 @@ import TextFormats
 /// try reader.read("edge.log") { request in learner.note(request, reader.objects) }
 /// let addresses = learner.addresses(of: reader.objects)
 /// ```
-public struct AddressLearner: Sendable {
+package struct AddressLearner: Sendable {
   private var pairs: [(client: Int32, object: Int32)] = []
   private var isSound: [Int32: Bool] = [:]
 
   /// Nothing learned yet.
-  public init() {}
+  package init() {}
 
   /// Notes a request.
-  public mutating func note(_ request: LoggedRequest) {
+  package mutating func note(_ request: LoggedRequest) {
     if request.status < 400 && !request.isProgram { note(request.client, request.object, request.player.object) }
   }
 
@@ -27,7 +27,7 @@ public struct AddressLearner: Sendable {
   }
 
   /// Titles, renditions and segments of all objects, by the given patterns or by those that the log shows.
-  public func addresses(of objects: LoggedObjects, patterns given: [AddressPattern] = []) -> MediaAddresses {
+  package func addresses(of objects: LoggedObjects, patterns given: [AddressPattern] = []) -> MediaAddresses {
     var patterns = given
     if patterns.isEmpty {
       var learning = AddressLearning()

@@ -1,11 +1,11 @@
-public import TextFormats
+package import TextFormats
 
 /// How an address names title, rendition and segment: `/vod/{title}/{rendition}/seg-{segment}.m4s`.
 ///
 /// `{title}` may hold slashes; where it stands twice, both must be equal. `{segment}` is a number, as is `{part}` in
 /// low-latency HLS, and `{}` is anything without a slash.
 /// The rest is compared as it is. A pattern that begins with `//` includes the host, one with `?` the query.
-public struct AddressPattern: Sendable, Equatable {
+package struct AddressPattern: Sendable, Equatable {
   enum Part: Sendable, Equatable {
     case text([UInt8])
     case title
@@ -29,7 +29,7 @@ public struct AddressPattern: Sendable, Equatable {
   /// Reads a pattern.
   ///
   /// - Throws: `InputError` for an unknown name in braces, two fields side by side, or a pattern without `{title}`.
-  public init(_ text: String) throws(InputError) {
+  package init(_ text: String) throws(InputError) {
     var parts: [Part] = []
     var rest = Array(text.utf8)[...]
     func wrong(_ message: String) -> InputError {
@@ -56,7 +56,7 @@ public struct AddressPattern: Sendable, Equatable {
   }
 
   /// The pattern as people write it.
-  public var text: String {
+  package var text: String {
     parts.map { part in
       switch part {
       case .text(let bytes): String(decoding: bytes, as: UTF8.self)

@@ -1,7 +1,7 @@
 internal import TextFormats
 
 /// What kind of thing an object is.
-public enum MediaKind: UInt8, Sendable, BitwiseCopyable {
+package enum MediaKind: UInt8, Sendable, BitwiseCopyable {
   /// A segment with pictures.
   case video
   /// A segment with sound alone.
@@ -15,25 +15,25 @@ public enum MediaKind: UInt8, Sendable, BitwiseCopyable {
 }
 
 /// Titles, renditions and segments of the objects of a log.
-public struct MediaAddresses: Sendable {
+package struct MediaAddresses: Sendable {
   /// What an object is.
-  public struct Entry: Sendable, BitwiseCopyable {
+  package struct Entry: Sendable, BitwiseCopyable {
     /// Number in `titles`, -1 where it has none.
-    public var title: Int32 = -1
+    package var title: Int32 = -1
     /// Number in `renditions`, -1 where it has none.
-    public var rendition: Int32 = -1
+    package var rendition: Int32 = -1
     /// Position in the title, in segments, from 0 or 1 as the platform counts; -1 where it has none.
-    public var segment: Int32 = -1
+    package var segment: Int32 = -1
     /// What it is.
-    public var kind = MediaKind.other
+    package var kind = MediaKind.other
   }
 
   /// What each object is, by its number.
-  public private(set) var entries: [Entry]
+  package private(set) var entries: [Entry]
   /// Names of the titles, in order of appearance.
-  public private(set) var titles: [String] = []
+  package private(set) var titles: [String] = []
   /// Names of the renditions, in order of appearance.
-  public private(set) var renditions: [String] = []
+  package private(set) var renditions: [String] = []
   /// The parts of the path that name each rendition, before any are merged.
   private var renditionParts: [[String]] = []
   /// The objects that are parts of a segment.
@@ -44,12 +44,12 @@ public struct MediaAddresses: Sendable {
   private(set) var unevenTitles: Set<Int32> = []
   private(set) var restartedTitles: Set<Int32> = []
   /// Patterns that the addresses follow.
-  public let patterns: [AddressPattern]
+  package let patterns: [AddressPattern]
 
   /// Reads addresses by patterns: given ones, or learned with `AddressLearner`.
   ///
   /// - Complexity: O(objects log objects).
-  public init(objects: LoggedObjects, patterns: [AddressPattern]) {
+  init(objects: LoggedObjects, patterns: [AddressPattern]) {
     self.init(objects: objects, patterns: patterns, formats: patterns.map { _ in 0 })
   }
 
@@ -158,7 +158,7 @@ public struct MediaAddresses: Sendable {
   /// Whether an object is the manifest that a player asks for first: the one nearest to the title's own name.
   ///
   /// Playlists of renditions are asked for again whenever the quality changes.
-  public func masterManifests(_ objects: LoggedObjects) -> [Bool] {
+  func masterManifests(_ objects: LoggedObjects) -> [Bool] {
     var shortest = [Int](repeating: .max, count: titles.count)
     let manifests = entries.indices.filter { entries[$0].kind == .manifest && entries[$0].title >= 0 }
     func depth(_ object: Int) -> Int { objects.names.name(object).withoutQuery.count { $0 == UInt8(ascii: "/") } }

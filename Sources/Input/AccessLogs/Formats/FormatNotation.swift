@@ -1,4 +1,4 @@
-public import TextFormats
+package import TextFormats
 
 extension LineFormat {
   /// Reads a format as server configurations have it.
@@ -8,7 +8,7 @@ extension LineFormat {
   /// `{"ts": "$msec", "u": "$request_uri"}`.
   ///
   /// - Throws: `InputError` that says which part cannot be understood, or what such lines would not tell.
-  public init(notation text: String, name: String? = nil, stampsEnd: Bool? = nil) throws(InputError) {
+  package init(notation text: String, name: String? = nil, stampsEnd: Bool? = nil) throws(InputError) {
     let place = InputPlace(source: name ?? "log format")
     let dialect = NotationDialect(of: text)
     var plain = Self.withoutDirective(text)

@@ -86,8 +86,8 @@ extension LineFormat {
   }
 
   /// What `--format` may say for access logs.
-  public static var names: [String] { entries.map(\.name) + ["w3c", "json", "ltsv"] }
+  package static var names: [String] { entries.map(\.name) + ["w3c", "json", "ltsv"] }
 
   /// A format by its name; `w3c`, `json` and `ltsv` are found out from the lines themselves.
-  public static func named(_ name: String) -> LineFormat? { known.first { $0.name == name } }
+  package static func named(_ name: String) -> LineFormat? { known.first { $0.name == name } }
 }

@@ -39,7 +39,7 @@ struct FieldSource: Sendable {
 }
 
 /// How the lines of a log are written: one value a format, read by one engine (`LineCutter`).
-public struct LineFormat: Sendable {
+package struct LineFormat: Sendable {
   enum Syntax: Sendable, Equatable {
     /// A text, then fields that each end in a text of their own.
     case pattern(start: [UInt8])
@@ -51,9 +51,9 @@ public struct LineFormat: Sendable {
   }
 
   /// What it is called.
-  public var name: String
+  package var name: String
   /// Whether the time is that of the end of the answer, so that the duration lies before it.
-  public var stampsEnd: Bool
+  var stampsEnd: Bool
 
   var syntax: Syntax
   var sources: [FieldSource]

@@ -1,5 +1,5 @@
 /// Why a line of a log is not used.
-public enum LeftOutReason: String, Sendable, CaseIterable {
+package enum LeftOutReason: String, Sendable, CaseIterable {
   /// The line is not written in any known way: broken lines, binary data.
   case unreadable = "not readable"
   /// The line has no address that was asked for, as after a broken TLS greeting.
@@ -19,17 +19,17 @@ public enum LeftOutReason: String, Sendable, CaseIterable {
 }
 
 /// How many lines of a log were not used, by reason, with an example each.
-public struct LeftOutLines: Sendable {
+package struct LeftOutLines: Sendable {
   /// Lines that were read.
-  public internal(set) var lines = 0
+  var lines = 0
   private var counts = [Int](repeating: 0, count: LeftOutReason.allCases.count)
   private var examples = [String](repeating: "", count: LeftOutReason.allCases.count)
 
   /// None.
-  public init() {}
+  package init() {}
 
   /// Counts a line; the first one of a reason is kept as its example.
-  public mutating func add(_ reason: LeftOutReason, example: @autoclosure () -> String) {
+  package mutating func add(_ reason: LeftOutReason, example: @autoclosure () -> String) {
     guard let index = LeftOutReason.allCases.firstIndex(of: reason) else { return }
     if counts[index] == 0 { examples[index] = example() }
     counts[index] += 1
@@ -46,12 +46,12 @@ public struct LeftOutLines: Sendable {
   }
 
   /// Lines left out for a reason.
-  public subscript(reason: LeftOutReason) -> Int {
+  subscript(reason: LeftOutReason) -> Int {
     LeftOutReason.allCases.firstIndex(of: reason).map { counts[$0] } ?? 0
   }
 
   /// One text a reason that occurred: `12 lines left out: refused or failed, such as ...`.
-  public var texts: [String] {
+  package var texts: [String] {
     LeftOutReason.allCases.indices.filter { counts[$0] > 0 }.map { index in
       "\(counts[index]) lines skipped, \(LeftOutReason.allCases[index].rawValue): \(examples[index])"
     }

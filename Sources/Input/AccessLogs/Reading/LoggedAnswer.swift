@@ -1,5 +1,5 @@
 /// What the cache did with a request, as far as the log tells.
-public enum LoggedAnswer: UInt8, Sendable, BitwiseCopyable {
+package enum LoggedAnswer: UInt8, Sendable, BitwiseCopyable {
   /// The log does not tell, or the request did not touch the cache.
   case unknown
   /// Answered from the cache.

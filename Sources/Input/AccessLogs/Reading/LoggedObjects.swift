@@ -1,13 +1,13 @@
 /// The objects of a log: their addresses, and how large they are as far as the log shows.
-public struct LoggedObjects: Sendable {
+package struct LoggedObjects: Sendable {
   /// Paths with their queries, without the tokens of viewers, by number.
-  public private(set) var names = NameTable(keepsNames: true)
+  package private(set) var names = NameTable(keepsNames: true)
   /// Largest size seen, in bytes: transfers that were broken off, and parts, are smaller.
-  public private(set) var bytes: [Int64] = []
+  package private(set) var bytes: [Int64] = []
   /// First byte of the part of a file that the object is, -1 for whole files.
-  public private(set) var starts: [Int64] = []
+  package private(set) var starts: [Int64] = []
   /// Last byte of the part, as far as requests told.
-  public private(set) var ends: [Int64] = []
+  private(set) var ends: [Int64] = []
   /// Number of each object's host in `hostNames`; 0 where the log has none.
   private(set) var hosts: [Int32] = []
   var hostNames = NameTable(keepsNames: true)
@@ -17,7 +17,7 @@ public struct LoggedObjects: Sendable {
   private(set) var fileBytes: [Int64] = []
 
   /// Number of objects.
-  public var count: Int { bytes.count }
+  package var count: Int { bytes.count }
 
   /// Read from the table ahead of the look-ups; kept so that the reads are not left out.
   private var touched: UInt64 = 0
@@ -113,7 +113,7 @@ public struct LoggedObjects: Sendable {
   /// Where segments are ranges of a file, a client may ask for half of one: it lies within the range of another client.
   ///
   /// - Complexity: O(n log n).
-  public func wholes() -> [Int32] {
+  package func wholes() -> [Int32] {
     var owners = (0..<Int32(count)).map { $0 }
     if !rangesAreObjects { return owners }
     let parts = (0..<count).filter { starts[$0] >= 0 }.map {
@@ -176,7 +176,7 @@ extension ArraySlice<UInt8> {
 
 extension NameTable {
   /// The hash of a stored name, and of the part of a file that an object is.
-  public static func hash(of name: ArraySlice<UInt8>, part start: Int64 = -1) -> UInt64 {
+  static func hash(of name: ArraySlice<UInt8>, part start: Int64 = -1) -> UInt64 {
     name.withUnsafeBytes { hash($0, seed: UInt64(bitPattern: start + 1)) }
   }
 }

@@ -1,29 +1,29 @@
 /// One line of a log, names replaced by numbers.
-public struct LoggedRequest: Sendable, BitwiseCopyable {
+@usableFromInline package struct LoggedRequest: Sendable, BitwiseCopyable {
   /// When the request began, in microseconds since 1970.
-  public var begin: Int64
+  package var begin: Int64
   /// How long the answer took, in microseconds; -1 where the log does not tell.
-  public var duration: Int64
+  var duration: Int64
   /// Number of the client: an address with a user agent.
-  public var client: Int32
+  var client: Int32
   /// Number of the object in `AccessLogReader.objects`.
-  public var object: Int32
+  package var object: Int32
   /// Bytes sent.
-  public var bytes: Int64
+  package var bytes: Int64
   /// First byte asked for, -1 without a range.
-  public var rangeStart: Int64
+  @usableFromInline package var rangeStart: Int64
   /// Last byte asked for, -1 where it is open.
-  public var rangeEnd: Int64
+  var rangeEnd: Int64
   /// Number of the site named in the line, -1 without one.
-  public var site: Int32
+  var site: Int32
   /// Status of the answer.
-  public var status: UInt16
+  @usableFromInline package var status: UInt16
   /// What the cache did.
-  public var cache: LoggedAnswer
+  package var cache: LoggedAnswer
   /// Whether the user agent is a crawler, a monitor or another program that watches nothing.
-  public var isProgram: Bool
+  var isProgram: Bool
   /// What the player said about itself (CTA-5004).
-  public var player: PlayerReport
+  var player: PlayerReport
   /// Whether `cache` is unknown so far, and becomes a miss if the reader finds `hasCacheServer` later.
   package var missesIfCached = false
   /// Whether the cache had a copy that had expired.
@@ -31,15 +31,15 @@ public struct LoggedRequest: Sendable, BitwiseCopyable {
   var variant = KeyVariant()
 
   /// Whether the transfer was broken off by the client (nginx notes 499).
-  public var isAborted: Bool { status == 499 || status == 0 }
+  package var isAborted: Bool { status == 499 || status == 0 }
   /// Whether the response was meant to be the whole object.
   @inlinable package var isWhole: Bool { status == 200 && rangeStart < 0 }
 }
 
 /// The keys of Common Media Client Data that a fit uses (CTA-5004, 2020).
-public struct PlayerReport: Sendable, BitwiseCopyable {
+struct PlayerReport: Sendable, BitwiseCopyable {
   /// What kind of object was asked for (`ot`).
-  public enum ObjectType: UInt8, Sendable, BitwiseCopyable {
+  enum ObjectType: UInt8, Sendable, BitwiseCopyable {
     /// Not said.
     case unknown
     /// Video, or sound and pictures together.
@@ -51,16 +51,13 @@ public struct PlayerReport: Sendable, BitwiseCopyable {
   }
 
   /// Number of the session (`sid`), -1 where it is not said.
-  public var session: Int32 = -1
+  var session: Int32 = -1
   /// Length of the segment (`d`), in milliseconds; 0 where it is not said.
-  public var segmentMilliseconds: Int32 = 0
+  var segmentMilliseconds: Int32 = 0
   /// Rate of the segment (`br`), in kbit/s; 0 where it is not said.
-  public var rateKbps: Int32 = 0
+  var rateKbps: Int32 = 0
   /// Throughput that the player measured (`mtp`), in kbit/s; 0 where it is not said.
-  public var throughputKbps: Int32 = 0
+  var throughputKbps: Int32 = 0
   /// What was asked for.
-  public var object = ObjectType.unknown
-
-  /// Nothing said.
-  public init() {}
+  var object = ObjectType.unknown
 }

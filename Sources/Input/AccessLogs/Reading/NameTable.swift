@@ -2,14 +2,14 @@
 ///
 /// Names are told apart by 64 bits of hash: among 100 million names the chance that any two share a number is 1 in 3700.
 /// The hash has no seed, so that equal logs give equal numbers.
-public struct NameTable: Sendable {
+package struct NameTable: Sendable {
   /// Hash by slot, 0 for an empty one, and the number of its name.
   private var slots = [(hash: UInt64, number: Int32)](repeating: (0, 0), count: 1 << 10)
   private var bytes: [UInt8] = []
   private var ends: [Int] = []
   private let keepsNames: Bool
   /// Number of names.
-  public private(set) var count = 0
+  private(set) var count = 0
 
   init(keepsNames: Bool) { self.keepsNames = keepsNames }
 
@@ -74,13 +74,13 @@ public struct NameTable: Sendable {
   func contains(_ byte: UInt8) -> Bool { bytes.withUnsafeBytes { LineCutter.index(of: byte, in: $0, from: 0) != nil } }
 
   /// The bytes of a name.
-  public func name(_ number: Int) -> ArraySlice<UInt8> { bytes[(number == 0 ? 0 : ends[number - 1])..<ends[number]] }
+  func name(_ number: Int) -> ArraySlice<UInt8> { bytes[(number == 0 ? 0 : ends[number - 1])..<ends[number]] }
 
   /// A name as text.
-  public func text(_ number: Int) -> String { String(decoding: name(number), as: UTF8.self) }
+  package func text(_ number: Int) -> String { String(decoding: name(number), as: UTF8.self) }
 
   /// A hash of some bytes, 8 at a time, each folded by a product of 128 bits (Wang Yi: wyhash, 2019).
-  public static func hash(_ bytes: UnsafeRawBufferPointer, seed: UInt64 = 0) -> UInt64 {
+  package static func hash(_ bytes: UnsafeRawBufferPointer, seed: UInt64 = 0) -> UInt64 {
     var state = seed ^ 0xA076_1D64_78BD_642F
     var position = 0
     while position &+ 8 <= bytes.count {

@@ -7,29 +7,29 @@ package import TextFormats
 /// try log.read("muc1.access.log.gz", site: "muc1")
 /// let sessions = ViewingSessions(log.finish())
 /// ```
-public struct ViewingLog: ~Copyable {
+package struct ViewingLog: ~Copyable {
   /// A request in as few bytes as a fit needs: 56 a line.
-  public struct Request: Sendable, BitwiseCopyable {
+  package struct Request: Sendable, BitwiseCopyable {
     /// When it began, in microseconds since 1970.
-    public var begin: Int64
+    package var begin: Int64
     /// Bytes sent.
-    public var bytes: Int64
+    package var bytes: Int64
     /// How long the answer took, in microseconds; -1 where the log does not tell.
-    public var duration: Int32
+    var duration: Int32
     /// Number of the client.
-    public var client: Int32
+    package var client: Int32
     /// Number of the object.
-    public var object: Int32
+    package var object: Int32
     /// Number of the player's session, -1 where it is not said.
-    public var session: Int32
+    var session: Int32
     /// Length of the segment as the player said, in milliseconds; 0 where it is not said.
-    public var segmentMilliseconds: Int32
+    var segmentMilliseconds: Int32
     /// Number of the site.
-    public var site: Int16
+    package var site: Int16
     /// What the cache did.
-    public var answer: LoggedAnswer
+    package var answer: LoggedAnswer
     /// Whether somebody may have watched: false for programs that only ask.
-    public var isViewer: Bool
+    package var isViewer: Bool
     /// What the player said it asked for.
     var type = PlayerReport.ObjectType.unknown
     var isAborted = false
@@ -43,23 +43,23 @@ public struct ViewingLog: ~Copyable {
   }
 
   /// What was read.
-  public struct Content: Sendable {
+  package struct Content: Sendable {
     /// All requests that were answered, by their beginning.
-    public var requests: [Request]
+    package var requests: [Request]
     /// Names of the sites.
-    public var sites: [String]
+    package var sites: [String]
     /// Beginnings of file names whose lines name one site only: people may know it by either name.
-    public var files: [(name: String, site: String)]
+    package var files: [(name: String, site: String)]
     /// The objects.
-    public var objects: LoggedObjects
+    package var objects: LoggedObjects
     /// What the objects are.
-    public var addresses: MediaAddresses
+    package var addresses: MediaAddresses
     /// How the lines are written.
-    public var formatName: String
+    package var formatName: String
     /// Lines read, and what was left out, one text a reason.
-    public var lines: Int
+    package var lines: Int
     /// What was left out, one text a reason.
-    public var leftOut: [String]
+    package var leftOut: [String]
     /// The lines that were skipped, by cause.
     package var skipped = LeftOutLines()
     /// How the logs were read.
@@ -85,7 +85,7 @@ public struct ViewingLog: ~Copyable {
   private var beginnings = LogBeginnings()
 
   /// Nothing read yet; without a format it is recognised.
-  public init(format: LineFormat? = nil) { self.init(LogOptions(format: format)) }
+  package init(format: LineFormat? = nil) { self.init(LogOptions(format: format)) }
 
   /// Nothing read yet; what the options leave open is detected.
   package init(_ options: LogOptions) {
@@ -95,7 +95,7 @@ public struct ViewingLog: ~Copyable {
   }
 
   /// Told stored bytes read and stored bytes of the file.
-  public var progress: (@Sendable (Int64, Int64) -> Void)? {
+  package var progress: (@Sendable (Int64, Int64) -> Void)? {
     get { reader.progress }
     set { reader.progress = newValue }
   }
@@ -104,7 +104,7 @@ public struct ViewingLog: ~Copyable {
   ///
   /// - Parameter site: Name of the site that wrote it; nil where the lines name it, or else its path.
   /// - Throws: as `AccessLogReader.read`; `InputError` for a log that was read already, perhaps packed.
-  public mutating func read(_ path: String, site name: String?) throws {
+  package mutating func read(_ path: String, site name: String?) throws {
     try read(TextInput(path: path), site: name)
   }
 
@@ -236,7 +236,7 @@ public struct ViewingLog: ~Copyable {
   /// Everything that was read, in order.
   ///
   /// - Parameter patterns: Patterns of the addresses; empty to learn them.
-  public mutating func finish(patterns: [AddressPattern] = []) -> Content {
+  package mutating func finish(patterns: [AddressPattern] = []) -> Content {
     reader.judgeRanges()
     let objects = reader.objects
     nameUnnamed()

@@ -1,32 +1,32 @@
 /// One viewing of one title, put together from the requests of a player.
-public struct ViewingSession: Sendable {
+package struct ViewingSession: Sendable {
   /// Number of the site.
-  public var site: Int
+  package var site: Int
   /// Number of the title.
-  public var title: Int
+  package var title: Int
   /// First request, in microseconds since 1970.
-  public var begin: Int64
+  package var begin: Int64
   /// Begin of the last request.
-  public var end: Int64
+  package var end: Int64
   /// Position of the first segment, as the platform counts.
-  public var firstSegment: Int32 = -1
+  package var firstSegment: Int32 = -1
   /// Rendition of the first segment with pictures; -1 where there was none.
-  public var firstRendition: Int32 = -1
+  package var firstRendition: Int32 = -1
   /// Position of the last segment.
-  public var lastSegment: Int32 = -1
+  package var lastSegment: Int32 = -1
   /// Different positions one after another: what was fetched, repetitions after a jump back included.
-  public var fetchedSegments = 0
+  package var fetchedSegments = 0
   /// Segments fetched by rendition.
-  public var segmentsByRendition: [Int32]
+  package var segmentsByRendition: [Int32]
   /// Jumps: position asked for last, and the one asked for next.
-  public var jumps: [(from: Int32, to: Int32, at: Int64)] = []
+  package var jumps: [(from: Int32, to: Int32, at: Int64)] = []
   /// Times without a request between two neighbouring segments, in microseconds, beginning after the answer to segment
   /// `after`; short ones are left out.
-  public var gaps: [(after: Int32, at: Int64, length: Int64)] = []
+  package var gaps: [(after: Int32, at: Int64, length: Int64)] = []
   /// Bytes of large answers from the cache, and the time that they took in microseconds: the access rate.
-  public var timedBytes: Int64 = 0
+  package var timedBytes: Int64 = 0
   /// See `timedBytes`.
-  public var timedMicroseconds: Int64 = 0
+  package var timedMicroseconds: Int64 = 0
   /// Times between one segment and the next, in milliseconds: when the buffer is full they last as long as the segment.
   var intervals: [Int32] = []
   /// Responses with media, unlike those to HEAD and those with status 304.
@@ -34,7 +34,7 @@ public struct ViewingSession: Sendable {
   /// When the last answer ended.
   fileprivate var answered: Int64 = 0
   /// When the last new position was asked for, in microseconds since 1970.
-  public internal(set) var lastNewSegment: Int64 = 0
+  package internal(set) var lastNewSegment: Int64 = 0
 
   init(site: Int, title: Int, begin: Int64, renditions: Int) {
     self.site = site
@@ -59,11 +59,11 @@ public struct ViewingSession: Sendable {
 /// A player begins with the manifest, so that a manifest begins a session; later ones of the same client and title are
 /// told apart by position: a request belongs to the session that it continues. Where players tell their session
 /// (CMCD `sid`), that decides.
-public struct ViewingSessions: Sendable {
+package struct ViewingSessions: Sendable {
   /// The sessions that fetched at least one segment, by their beginning.
-  public private(set) var sessions: [ViewingSession] = []
+  package private(set) var sessions: [ViewingSession] = []
   /// Length of the segments of each title, in seconds.
-  public private(set) var segmentSeconds: [Double] = []
+  package private(set) var segmentSeconds: [Double] = []
   /// Whether nothing in the log shows these lengths.
   package private(set) var assumesSegmentSeconds = false
 
@@ -80,7 +80,7 @@ public struct ViewingSessions: Sendable {
   /// Puts the requests of viewers together.
   ///
   /// - Complexity: O(requests).
-  public init(_ log: ViewingLog.Content) {
+  package init(_ log: ViewingLog.Content) {
     audioPerVideo = SegmentRhythm.audioPerVideo(in: log)
     let entries = log.addresses.entries
     let isMaster = log.addresses.masterManifests(log.objects)

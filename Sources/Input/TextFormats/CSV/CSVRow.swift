@@ -1,11 +1,11 @@
 // One row of CSV: fields as text or, on demand, as numbers with errors that say where.
 
 /// One row of CSV.
-public struct CSVRow: Sendable {
+package struct CSVRow: Sendable {
   /// Name of the input in messages.
-  public let source: String
+  let source: String
   /// 1-based line on which the row starts.
-  public let line: Int
+  package let line: Int
   /// The fields one after the other, without quotes.
   private var bytes: [UInt8] = []
   /// Where in `bytes` each field ends.
@@ -36,22 +36,22 @@ public struct CSVRow: Sendable {
   package var writtenCount: Int { count - padding }
 
   /// Number of fields.
-  public var count: Int { ends.count }
+  var count: Int { ends.count }
 
   /// All fields.
-  public var texts: [String] { ends.indices.map { self[$0] } }
+  package var texts: [String] { ends.indices.map { self[$0] } }
 
   /// A field; bytes that are not UTF-8 become U+FFFD.
   ///
   /// Empty for a field that the row does not have.
-  public subscript(index: Int) -> String {
+  package subscript(index: Int) -> String {
     guard ends.indices.contains(index) else { return "" }
     return String(decoding: bytes[(index == 0 ? 0 : ends[index - 1])..<ends[index]], as: UTF8.self)
   }
 
   /// A finite number.
   /// - Throws: `InputError` for a field that is missing, no number, or not finite.
-  public func double(_ index: Int) throws(InputError) -> Double {
+  package func double(_ index: Int) throws(InputError) -> Double {
     let text = try field(index)
     let unit = units[index]
     if let unit, let number = stated(index, in: unit.wanted) { return number }
@@ -70,7 +70,7 @@ public struct CSVRow: Sendable {
 
   /// A number within a range.
   /// - Throws: `InputError` for a field that is missing, no number, or out of range.
-  public func double(_ index: Int, in range: ClosedRange<Double>) throws(InputError) -> Double {
+  package func double(_ index: Int, in range: ClosedRange<Double>) throws(InputError) -> Double {
     let number = try double(index)
     if range.contains(number) { return number }
     throw InputError(
@@ -80,7 +80,7 @@ public struct CSVRow: Sendable {
 
   /// A whole number.
   /// - Throws: `InputError` for a field that is missing, no whole number, or beyond 64 bits.
-  public func integer(_ index: Int) throws(InputError) -> Int64 {
+  package func integer(_ index: Int) throws(InputError) -> Int64 {
     let text = try field(index)
     if let unit = units[index], unit.written != unit.wanted || stated(index, in: unit.wanted) != nil,
       let number = Int64(exactly: try double(index).rounded())
@@ -104,7 +104,7 @@ public struct CSVRow: Sendable {
   }
 
   /// Where a field stands.
-  public func place(_ index: Int) -> InputPlace {
+  package func place(_ index: Int) -> InputPlace {
     InputPlace(source: source, line: line, path: "column \(index + 1)")
   }
 

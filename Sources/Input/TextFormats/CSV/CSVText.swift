@@ -1,9 +1,9 @@
 // CSV as it is written: RFC 4180 quoting, shortest round-trip numbers.
 
 /// Fields of CSV as they are written.
-public enum CSVText {
+package enum CSVText {
   /// Appends a field of a table.
-  public static func append(_ field: TableFields.Field, of fields: [UInt8], to bytes: inout [UInt8]) {
+  static func append(_ field: TableFields.Field, of fields: [UInt8], to bytes: inout [UInt8]) {
     switch field {
     case .empty: break
     case .integer(let integer): NumberText.append(integer, to: &bytes)
@@ -15,7 +15,7 @@ public enum CSVText {
   /// Appends a text as UTF-8, quoted if it holds a comma, a quote, a line break, or blanks at its ends.
   ///
   /// A text that a spreadsheet would compute, such as `=1+1`, gets an apostrophe in front, which the table reader removes.
-  public static func append(_ text: ArraySlice<UInt8>, to bytes: inout [UInt8]) {
+  static func append(_ text: ArraySlice<UInt8>, to bytes: inout [UInt8]) {
     append(text, guardsFormulas: true, to: &bytes)
   }
 

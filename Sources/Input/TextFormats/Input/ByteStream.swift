@@ -5,17 +5,17 @@ internal import Glibc
 /// The bytes of a file, decompressed if it starts like gzip, zstd, bzip2 or xz, whatever it is called.
 ///
 /// The file is opened once and never rewound, so it may be a pipe.
-public final class ByteStream {
+package final class ByteStream {
   private static let chunkBytes = 1 << 18
 
   /// The path as the user gave it; `-` is the standard input.
-  public let path: String
+  package let path: String
   /// Bytes of the file as stored, 0 if it is no regular file.
-  public let fileBytes: Int64
+  package let fileBytes: Int64
   /// Stored bytes read so far.
-  public private(set) var readBytes: Int64 = 0
+  package private(set) var readBytes: Int64 = 0
   /// Whether the file has been read to its end; decompressed data may still be left.
-  public private(set) var isAtEnd = false
+  private(set) var isAtEnd = false
   /// How the file is compressed.
   package private(set) var compression: Compression?
 
@@ -34,7 +34,7 @@ public final class ByteStream {
   /// Opens a file and looks at its first bytes.
   ///
   /// - Throws: `FileError`.
-  public convenience init(path: String) throws { try self.init(opening: path) }
+  package convenience init(path: String) throws { try self.init(opening: path) }
 
   init(opening path: String) throws(FileError) {
     let descriptor = path == "-" ? dup(STDIN_FILENO) : open(path, O_RDONLY | O_CLOEXEC)
@@ -83,7 +83,7 @@ public final class ByteStream {
   ///
   /// - Returns: number of bytes, less than the buffer holds only at the end.
   /// - Throws: `FileError` for a failed read, `InputError` for damaged or truncated compression.
-  public func read(into buffer: UnsafeMutableRawBufferPointer) throws -> Int {
+  package func read(into buffer: UnsafeMutableRawBufferPointer) throws -> Int {
     let count = min(peeked.count, buffer.count)
     if count > 0 { buffer.copyBytes(from: peeked.prefix(count)) }
     peeked = peeked.dropFirst(count)

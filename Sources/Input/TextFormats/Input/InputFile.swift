@@ -3,10 +3,10 @@
 import Glibc
 
 /// Input files, read whole.
-public enum InputFile {
+package enum InputFile {
   /// The bytes of a file; `-` stands for the standard input.
   /// - Throws: `FileError` with `find` for a missing file (exit status 66), `read` for all else (74).
-  public static func bytes(_ path: String) throws(FileError) -> [UInt8] {
+  package static func bytes(_ path: String) throws(FileError) -> [UInt8] {
     let standardInput = path == "-"
     let descriptor = standardInput ? STDIN_FILENO : open(path, O_RDONLY | O_CLOEXEC)
     guard descriptor >= 0 else { throw failure(path) }

@@ -2,14 +2,14 @@
 // whatever is found wrong with it later can still be shown to the person who wrote it.
 
 /// A JSON value with the place where it was written.
-public struct JSONNode: Sendable {
+package struct JSONNode: Sendable {
   /// What was written.
-  public var content: Content
+  package var content: Content
   /// Where the value starts: line, column, and the path from the root (`cdn.edge[2].policy`).
-  public var place: InputPlace
+  package var place: InputPlace
 
   /// The six kinds of JSON value.
-  public enum Content: Sendable {
+  package enum Content: Sendable {
     /// `null`.
     case null
     /// `true` or `false`.
@@ -25,13 +25,13 @@ public struct JSONNode: Sendable {
   }
 
   /// A value at a place.
-  public init(_ content: Content, at place: InputPlace) {
+  package init(_ content: Content, at place: InputPlace) {
     self.content = content
     self.place = place
   }
 
   /// What stands here, for messages: `the number 12`, `an object`, `the text 'lru'`.
-  public var kindPhrase: String {
+  package var kindPhrase: String {
     switch content {
     case .null: "null"
     case .flag(let flag): "\(flag)"
@@ -44,7 +44,7 @@ public struct JSONNode: Sendable {
 
   /// The member of an object with this key; `nil` when there is none or this is no object.
   /// - Complexity: O(members).
-  public subscript(key: String) -> JSONNode? {
+  package subscript(key: String) -> JSONNode? {
     guard case .object(let members) = content else { return nil }
     return members.first { $0.key == key }?.value
   }
@@ -56,7 +56,7 @@ public struct JSONNode: Sendable {
   }
 
   /// The same value without places.
-  public var value: JSONValue {
+  package var value: JSONValue {
     switch content {
     case .null: .null
     case .flag(let flag): .flag(flag)
@@ -69,16 +69,16 @@ public struct JSONNode: Sendable {
 }
 
 /// One key of an object and its value.
-public struct JSONMember: Sendable {
+package struct JSONMember: Sendable {
   /// The key without quotes and escapes.
-  public var key: String
+  package var key: String
   /// Where the key starts.
-  public var keyPlace: InputPlace
+  package var keyPlace: InputPlace
   /// The value after the colon.
-  public var value: JSONNode
+  package var value: JSONNode
 
   /// A member.
-  public init(key: String, keyPlace: InputPlace, value: JSONNode) {
+  package init(key: String, keyPlace: InputPlace, value: JSONNode) {
     self.key = key
     self.keyPlace = keyPlace
     self.value = value
@@ -86,16 +86,16 @@ public struct JSONMember: Sendable {
 }
 
 /// A JSON number: the text as written, and what it means.
-public struct JSONNumber: Sendable, Equatable {
+package struct JSONNumber: Sendable, Equatable {
   /// The number exactly as written, for example `2.50e3`.
-  public let text: String
+  package let text: String
   /// The nearest double; always finite.
-  public let double: Double
+  package let double: Double
   /// The value as an integer if it is exactly one and fits (`2.50e3` is 2500).
-  public let integer: Int64?
+  package let integer: Int64?
 
   /// The number that a text means; `nil` for a text that is no JSON number or beyond the range of a double.
-  public init?(_ text: String) {
+  package init?(_ text: String) {
     guard Self.isNumber(text.utf8), let double = Double(text), double.isFinite else { return nil }
     self.text = text
     self.double = double

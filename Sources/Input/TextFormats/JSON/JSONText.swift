@@ -3,12 +3,12 @@
 /// A parsed JSON text.
 public struct JSONText: Sendable {
   /// Name of the input, as it appears in places.
-  public let source: String
+  package let source: String
   /// The value that the text holds.
-  public var root: JSONNode
+  package var root: JSONNode
 
   /// Deepest nesting of arrays and objects that is read.
-  public static let depthLimit = 64
+  static let depthLimit = 64
 
   /// Parses UTF-8 bytes.
   ///
@@ -19,7 +19,7 @@ public struct JSONText: Sendable {
   ///   - source: Name of the input in messages, usually the file name as the user gave it.
   /// - Throws: Every error found; the parser goes on after those that it can step over.
   /// - Complexity: O(bytes).
-  public init(parsing bytes: [UInt8], source: String) throws(InputError) {
+  package init(parsing bytes: [UInt8], source: String) throws(InputError) {
     var parser = JSONParser(bytes: bytes, source: source)
     root = try parser.parse()
     self.source = source
@@ -34,7 +34,7 @@ public struct JSONText: Sendable {
   ///
   /// Files may have `//` and `/* */` comments and trailing commas.
   /// - Throws: `FileError` when the file cannot be read, `InputError` when it cannot be used.
-  public init(readingFile path: String) throws {
+  package init(readingFile path: String) throws {
     try self.init(readingFile: path, limit: InputLimits.wholeTextBytes)
   }
 
@@ -50,7 +50,7 @@ public struct JSONText: Sendable {
   }
 
   /// A text around a value that is already there.
-  public init(root: JSONNode, source: String) {
+  package init(root: JSONNode, source: String) {
     self.root = root
     self.source = source
   }
@@ -58,7 +58,7 @@ public struct JSONText: Sendable {
   /// The value without white space and places: equal texts have equal canonical bytes.
   ///
   /// Members keep their order.
-  public var canonicalText: String { root.value.text() }
+  var canonicalText: String { root.value.text() }
 
   /// Lays one value over the text, as `--set cdn.edge.policy=lru` does.
   ///
@@ -69,7 +69,7 @@ public struct JSONText: Sendable {
   ///   - text: The new value: JSON if it parses as JSON, else it is taken as a string.
   ///   - origin: What the user wrote, the source of the places of the new value.
   /// - Throws: A path that is malformed, leads through a value that has no members, or beyond the end of an array.
-  public mutating func set(path: String, to text: String, origin: String) throws(InputError) {
+  package mutating func set(path: String, to text: String, origin: String) throws(InputError) {
     try set(path: path, to: text, origin: origin, guide: nil)
   }
 
@@ -120,7 +120,7 @@ public struct JSONText: Sendable {
 
   /// Where the value at a path comes from; `nil` where there is none.
   /// - Parameter path: as `set` takes it.
-  public func place(of path: String) -> InputPlace? {
+  package func place(of path: String) -> InputPlace? {
     guard let steps = try? Self.steps(of: path, place: InputPlace(source: source)) else { return nil }
     var node = root
     for step in steps {
@@ -222,7 +222,7 @@ extension JSONNode {
   }
 
   /// Puts another value, with places of its own, where a path of keys leads; nothing happens where it leads nowhere.
-  public mutating func replace(_ keys: [String], with node: JSONNode) {
+  package mutating func replace(_ keys: [String], with node: JSONNode) {
     guard let key = keys.first else {
       self = node
       return

@@ -5,7 +5,7 @@ extension Quantity {
   ///
   /// Reading it gives exactly `value`.
   /// - Precondition: `kind` is neither `rate` nor `fraction`; `value` is not negative.
-  public static func text(baseUnits value: Int64, _ kind: QuantityKind) -> String {
+  package static func text(baseUnits value: Int64, _ kind: QuantityKind) -> String {
     precondition(value >= 0, "quantities are not negative")
     if kind == .clockTime { return clockText(value) }
     if value == 0 { return "0" + (kind == .duration ? "s" : kind.units.first?.symbol ?? "") }
@@ -34,7 +34,7 @@ extension Quantity {
   ///
   /// Reading it gives exactly `value`.
   /// - Precondition: `kind` is `rate` or `fraction`; `value` is finite and not negative.
-  public static func text(number value: Double, _ kind: QuantityKind) -> String {
+  package static func text(number value: Double, _ kind: QuantityKind) -> String {
     precondition(value >= 0 && value.isFinite, "quantities are finite and not negative")
     guard kind == .rate else { return NumberText.shortest(value) }
     for unit in kind.units {

@@ -5,40 +5,40 @@
 /// Numbers are decimal with an optional fraction and exponent; one space may stand before the unit. Durations may be
 /// sums (`1h30min`). What is finer than the base unit is rounded half away from zero; what would round to nothing,
 /// negative values, and values beyond `Int64` are refused.
-public enum Quantity {
+package enum Quantity {
   /// A duration in nanoseconds: `250ms`, `4s`, `15min`, `2h`, `1d`, `1h30min`.
-  public static func nanoseconds(_ text: String) throws(QuantityError) -> Int64 {
+  package static func nanoseconds(_ text: String) throws(QuantityError) -> Int64 {
     try baseUnits(text, .duration)
   }
 
   /// A time of day in nanoseconds since midnight: `21:00`, `21:00:30`, `21:00:30.25`.
-  public static func clockNanoseconds(_ text: String) throws(QuantityError) -> Int64 {
+  package static func clockNanoseconds(_ text: String) throws(QuantityError) -> Int64 {
     try baseUnits(text, .clockTime)
   }
 
   /// A bit rate in bits per second: `25Mbit/s` or `25Mbps`.
-  public static func bitsPerSecond(_ text: String) throws(QuantityError) -> Int64 {
+  package static func bitsPerSecond(_ text: String) throws(QuantityError) -> Int64 {
     try baseUnits(text, .bitRate)
   }
 
   /// An amount of data in bytes: `20TB`, `1.5GiB`.
-  public static func bytes(_ text: String) throws(QuantityError) -> Int64 {
+  package static func bytes(_ text: String) throws(QuantityError) -> Int64 {
     try baseUnits(text, .byteSize)
   }
 
   /// A rate per second: `40/h`.
-  public static func perSecond(_ text: String) throws(QuantityError) -> Double {
+  static func perSecond(_ text: String) throws(QuantityError) -> Double {
     try number(text, .rate)
   }
 
   /// A share: `20%` or `0.2`.
-  public static func fraction(_ text: String) throws(QuantityError) -> Double {
+  static func fraction(_ text: String) throws(QuantityError) -> Double {
     try number(text, .fraction)
   }
 
   /// A quantity of a kind that is counted in whole base units.
   /// - Precondition: `kind` is neither `rate` nor `fraction`.
-  public static func baseUnits(_ text: String, _ kind: QuantityKind) throws(QuantityError) -> Int64 {
+  package static func baseUnits(_ text: String, _ kind: QuantityKind) throws(QuantityError) -> Int64 {
     precondition(kind != .rate && kind != .fraction, "rates and fractions are no whole numbers")
     if kind == .clockTime { return try clock(text) }
     var total: Int64 = 0
@@ -71,7 +71,7 @@ public enum Quantity {
 
   /// A rate per second or a fraction.
   /// - Precondition: `kind` is `rate` or `fraction`.
-  public static func number(_ text: String, _ kind: QuantityKind) throws(QuantityError) -> Double {
+  package static func number(_ text: String, _ kind: QuantityKind) throws(QuantityError) -> Double {
     precondition(kind == .rate || kind == .fraction, "\(kind) is a whole number of base units")
     let term = try QuantityTerm(text.trimmed[...], of: text, kind: kind, allowsTail: false)
     let value: Double?

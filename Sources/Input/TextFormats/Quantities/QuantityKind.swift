@@ -1,7 +1,7 @@
 // What a quantity with a unit can measure, and the units that people may write for it.
 
 /// A kind of quantity with its units.
-public enum QuantityKind: String, Sendable, CaseIterable {
+package enum QuantityKind: String, Sendable, CaseIterable {
   /// A span of time, in nanoseconds.
   case duration
   /// A time of day, in nanoseconds since midnight.
@@ -16,7 +16,7 @@ public enum QuantityKind: String, Sendable, CaseIterable {
   case fraction
 
   /// With its article, for messages: `a duration`.
-  public var phrase: String {
+  package var phrase: String {
     switch self {
     case .duration: "a duration"
     case .clockTime: "a time of day"
@@ -28,7 +28,7 @@ public enum QuantityKind: String, Sendable, CaseIterable {
   }
 
   /// Texts of this kind, for messages and documentation.
-  public var examples: [String] {
+  package var examples: [String] {
     switch self {
     case .duration: ["4s", "250ms", "15min"]
     case .clockTime: ["21:00", "06:30:15"]
@@ -40,7 +40,7 @@ public enum QuantityKind: String, Sendable, CaseIterable {
   }
 
   /// `write it like 4s, 250ms or 15min`.
-  public var advice: String {
+  var advice: String {
     let texts = examples
     guard let last = texts.last, texts.count > 1 else { return "for example \(texts.joined())" }
     return "for example \(texts.dropLast().joined(separator: ", ")) or \(last)"
@@ -97,7 +97,7 @@ public enum QuantityKind: String, Sendable, CaseIterable {
   ]
 
   /// Regular expression (ECMA 262) of the texts of this kind, for JSON Schema.
-  public var pattern: String {
+  var pattern: String {
     let number = #"[0-9]+(\.[0-9]+)?([eE][+-]?[0-9]+)?"#
     let units = units.flatMap(\.spellings).map { $0.replacing("/", with: #"\/"#) }.joined(separator: "|")
     switch self {
@@ -136,23 +136,23 @@ struct QuantityUnit: Sendable {
 /// A text that is no quantity of the kind wanted.
 ///
 /// Whoever knows where the text stands turns it into an `InputDiagnostic` or a usage error.
-public struct QuantityError: Error, Equatable, Sendable, CustomStringConvertible {
+package struct QuantityError: Error, Equatable, Sendable, CustomStringConvertible {
   /// What is wrong, quoting the text.
-  public var message: String
+  package var message: String
   /// What was probably meant, or examples of what is right.
-  public var suggestion: String?
+  package var suggestion: String?
 
   /// An error.
-  public init(_ message: String, suggestion: String? = nil) {
+  package init(_ message: String, suggestion: String? = nil) {
     self.message = message
     self.suggestion = suggestion
   }
 
   /// `message (suggestion)`.
-  public var description: String { suggestion.map { "\(message) (\($0))" } ?? message }
+  package var description: String { suggestion.map { "\(message) (\($0))" } ?? message }
 
   /// The error as a finding about a place of an input.
-  public func diagnostic(at place: InputPlace) -> InputDiagnostic {
+  package func diagnostic(at place: InputPlace) -> InputDiagnostic {
     InputDiagnostic(place: place, message: message, suggestion: suggestion)
   }
 }

@@ -4,7 +4,7 @@
 import Synchronization
 
 /// Reads and prints the value of a setting.
-public struct SettingsCodec<Value: Sendable>: Sendable {
+package struct SettingsCodec<Value: Sendable>: Sendable {
   /// What the value looks like in JSON.
   var shape: SettingsShape
   /// Reads a value; the second argument is the default.
@@ -14,7 +14,7 @@ public struct SettingsCodec<Value: Sendable>: Sendable {
   var encode: @Sendable (Value) -> JSONValue
 
   /// The codec of another type that holds the same value, for example a duration type around nanoseconds.
-  public func map<Other: Sendable>(
+  package func map<Other: Sendable>(
     _ make: @escaping @Sendable (Value) -> Other, _ take: @escaping @Sendable (Other) -> Value
   ) -> SettingsCodec<Other> {
     SettingsCodec<Other>(
@@ -27,7 +27,7 @@ public struct SettingsCodec<Value: Sendable>: Sendable {
   /// - Parameters:
   ///   - codec: The codec of the value when it is given.
   ///   - initial: The default that a nested value starts from when none stands there yet.
-  public static func optional<Inner: Sendable>(
+  package static func optional<Inner: Sendable>(
     _ codec: SettingsCodec<Inner>, initial: Inner
   ) -> SettingsCodec where Value == Inner? {
     SettingsCodec(
@@ -44,7 +44,7 @@ public struct SettingsCodec<Value: Sendable>: Sendable {
   ///   - codec: The codec of one item.
   ///   - count: How many items there may be.
   ///   - initial: The default that each item starts from.
-  public static func list<Item: Sendable>(
+  package static func list<Item: Sendable>(
     _ codec: SettingsCodec<Item>, _ count: ClosedRange<Int>, initial: Item
   ) -> SettingsCodec where Value == [Item] {
     let shape = SettingsShape.list(codec.shape, count, item: codec.encode(initial))
@@ -78,7 +78,7 @@ public struct SettingsCodec<Value: Sendable>: Sendable {
 
 extension SettingsCodec where Value: FixedWidthInteger {
   /// A whole number without a unit.
-  public static func integer(_ range: ClosedRange<Value>) -> SettingsCodec {
+  package static func integer(_ range: ClosedRange<Value>) -> SettingsCodec {
     let bounds = Int64(clamping: range.lowerBound)...Int64(clamping: range.upperBound)
     let shape = SettingsShape.integer(bounds)
     return SettingsCodec(
@@ -101,7 +101,7 @@ extension SettingsCodec where Value: FixedWidthInteger {
 
 extension SettingsCodec<Double> {
   /// A number without a unit.
-  public static func number(_ range: ClosedRange<Double>) -> SettingsCodec {
+  package static func number(_ range: ClosedRange<Double>) -> SettingsCodec {
     let shape = SettingsShape.number(range)
     return SettingsCodec(
       shape: shape,
@@ -117,10 +117,10 @@ extension SettingsCodec<Double> {
   }
 
   /// A rate per second, written with its unit: `"40/h"`.
-  public static func rate(_ range: ClosedRange<Double>) -> SettingsCodec { measured(.rate, range) }
+  static func rate(_ range: ClosedRange<Double>) -> SettingsCodec { measured(.rate, range) }
 
   /// A share: `0.2` or `"20%"`.
-  public static func fraction(_ range: ClosedRange<Double>) -> SettingsCodec { measured(.fraction, range) }
+  package static func fraction(_ range: ClosedRange<Double>) -> SettingsCodec { measured(.fraction, range) }
 
   private static func measured(_ kind: QuantityKind, _ range: ClosedRange<Double>) -> SettingsCodec {
     let shape = kind == .rate ? SettingsShape.rate(range) : SettingsShape.fraction(range)
@@ -162,7 +162,7 @@ extension SettingsCodec<Double> {
 extension SettingsCodec<Int64> {
   /// A quantity with its unit, held in base units: nanoseconds, bits per second, bytes.
   /// - Precondition: `kind` is neither `rate` nor `fraction`; the range has no negative values.
-  public static func quantity(_ kind: QuantityKind, _ range: ClosedRange<Int64>) -> SettingsCodec {
+  package static func quantity(_ kind: QuantityKind, _ range: ClosedRange<Int64>) -> SettingsCodec {
     precondition(range.lowerBound >= 0, "quantities are not negative")
     let shape = SettingsShape.quantity(kind, range)
     return SettingsCodec(
@@ -191,7 +191,7 @@ extension SettingsCodec<Int64> {
 
 extension SettingsCodec<Bool> {
   /// `true` or `false`.
-  public static var flag: SettingsCodec {
+  package static var flag: SettingsCodec {
     SettingsCodec(
       shape: .flag,
       decode: { node, _, findings in
@@ -204,7 +204,7 @@ extension SettingsCodec<Bool> {
 
 extension SettingsCodec<String> {
   /// Text without control characters, at most 1000 scalars.
-  public static var text: SettingsCodec {
+  static var text: SettingsCodec {
     SettingsCodec(
       shape: .text,
       decode: { node, _, findings in
@@ -225,7 +225,7 @@ extension SettingsCodec<String> {
 
 extension SettingsCodec where Value: RawRepresentable & CaseIterable, Value.RawValue == String {
   /// One of a fixed set of names.
-  public static var choice: SettingsCodec {
+  package static var choice: SettingsCodec {
     let names = Value.allCases.map(\.rawValue)
     let shape = SettingsShape.choice(names)
     return SettingsCodec(
@@ -244,7 +244,7 @@ extension SettingsCodec where Value: RawRepresentable & CaseIterable, Value.RawV
 
 extension SettingsCodec where Value: SettingsGroup {
   /// A nested group; keys that are left out keep the values that the outer default gives them.
-  public static var group: SettingsCodec {
+  package static var group: SettingsCodec {
     let cache = TableCache<Value>()
     return SettingsCodec(
       shape: .group { cache.table.description },
@@ -263,7 +263,7 @@ extension SettingsCodec where Value: SettingsGroup {
   ///   - path: where the group holds that value.
   ///   - codec: how the value is read and printed.
   ///   - isAlone: whether the value says all that a group holds.
-  public static func groupOrValue<Inner>(
+  package static func groupOrValue<Inner>(
     _ path: SettingsPath<Value, Inner>, _ codec: SettingsCodec<Inner>, isAlone: @escaping @Sendable (Value) -> Bool
   ) -> SettingsCodec {
     let group = SettingsCodec.group

@@ -3,7 +3,7 @@
 extension SettingsTable where Group: SettingsGroup {
   /// All keys as Markdown: one table a group, under a heading with the path of the group.
   /// - Parameter title: Heading of the outermost group.
-  public func markdown(title: String) -> String {
+  package func markdown(title: String) -> String {
     description.markdown(path: "", title: title, defaults: resolved(Group()))
   }
 }

@@ -5,7 +5,7 @@ extension SettingsTable where Group: SettingsGroup {
   /// - Parameters:
   ///   - title: Title of the schema.
   ///   - identifier: Its `$id`, a URI; left out when `nil`.
-  public func schema(title: String, identifier: String? = nil) -> JSONValue {
+  package func schema(title: String, identifier: String? = nil) -> JSONValue {
     var definitions: [JSONValue.Member] = []
     var schema: JSONValue = ["$schema": "https://json-schema.org/draft/2020-12/schema"]
     if let identifier { schema["$id"] = .text(identifier) }

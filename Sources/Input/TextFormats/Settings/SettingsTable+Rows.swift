@@ -7,7 +7,7 @@ extension SettingsTable where Group: SettingsGroup {
   /// Columns may stand in any order, and all that are not required may be missing; an empty field is a key that was left
   /// out. Items of a list stand in one field, with semicolons between them.
   /// - Throws: `InputError` for columns that are missing or misspelled, with what was meant.
-  public func list(fromTable bytes: [UInt8], source: String) throws -> JSONNode {
+  package func list(fromTable bytes: [UInt8], source: String) throws -> JSONNode {
     var hints = TableLayout.Hints(columns: entries.map(\.key))
     hints.units = entries.compactMap { entry in entry.shape.unit.map { (entry.key, $0) } }
     let reader = try TableReader(TextInput(bytes: bytes, source: source), hints)

@@ -21,12 +21,12 @@ public protocol SettingsGroup: Sendable {
 }
 
 /// Where a group holds the value of a setting: a key path literal such as `\.siteCount`.
-public typealias SettingsPath<Group, Value> = any WritableKeyPath<Group, Value> & Sendable
+package typealias SettingsPath<Group, Value> = any WritableKeyPath<Group, Value> & Sendable
 
 /// The keys of a group of settings, in the order in which documentation lists them.
 public struct SettingsTable<Group: Sendable>: Sendable {
   /// What the group is, one sentence.
-  public let summary: String
+  package let summary: String
   var entries: [Entry] = []
   var checks: [@Sendable (Group, SettingsPlaces) -> [InputDiagnostic]] = []
 
@@ -44,10 +44,10 @@ public struct SettingsTable<Group: Sendable>: Sendable {
 
   /// An empty table.
   /// - Parameter summary: What the group is, one sentence.
-  public init(_ summary: String) { self.summary = summary }
+  package init(_ summary: String) { self.summary = summary }
 
   /// Adds a key with a codec; the named methods (`integer`, `duration`, ...) are short forms of this.
-  public func value<Value>(
+  package func value<Value>(
     _ key: String, _ path: SettingsPath<Group, Value>, _ codec: SettingsCodec<Value>, _ summary: String
   ) -> SettingsTable {
     precondition(!entries.contains { $0.key == key }, "the key '\(key)' stands twice in a settings table")
@@ -65,7 +65,7 @@ public struct SettingsTable<Group: Sendable>: Sendable {
   /// Adds the keys and rules of another group, which stand among those of this one instead of under a key of their own.
   ///
   /// What several groups have in common is described once this way, and each may give it defaults of its own.
-  public func including<Part: SettingsGroup>(_ path: SettingsPath<Group, Part>) -> SettingsTable {
+  package func including<Part: SettingsGroup>(_ path: SettingsPath<Group, Part>) -> SettingsTable {
     var table = self
     let part = Part.settings
     for entry in part.entries {
@@ -82,7 +82,7 @@ public struct SettingsTable<Group: Sendable>: Sendable {
   }
 
   /// Marks keys that a scenario must give; every other key has the default of `init()`.
-  public func required(_ keys: String...) -> SettingsTable {
+  package func required(_ keys: String...) -> SettingsTable {
     var table = self
     for key in keys {
       guard let index = table.entries.firstIndex(where: { $0.key == key }) else {
@@ -96,7 +96,7 @@ public struct SettingsTable<Group: Sendable>: Sendable {
   /// Adds a rule that concerns several keys.
   ///
   /// It runs once every key of the group has been read without a finding.
-  public func check(
+  package func check(
     _ rule: @escaping @Sendable (Group, SettingsPlaces) -> [InputDiagnostic]
   ) -> SettingsTable {
     var table = self
@@ -117,7 +117,7 @@ public struct SettingsTable<Group: Sendable>: Sendable {
   /// All values of a group including defaults, with units.
   ///
   /// Decoding it gives the same group.
-  public func resolved(_ group: Group) -> JSONValue {
+  package func resolved(_ group: Group) -> JSONValue {
     .object(entries.map { JSONValue.Member($0.key, $0.encode(group)) })
   }
 
@@ -146,13 +146,13 @@ public struct SettingsTable<Group: Sendable>: Sendable {
 }
 
 /// Where the keys of a group were written, for rules that concern several of them.
-public struct SettingsPlaces: Sendable {
+package struct SettingsPlaces: Sendable {
   let node: JSONNode
 
   /// Where the value of a key stands: `cdn.edge.disk`, or `failures[0].at` for an item of a list, counted from 0.
   ///
   /// A key that was left out is placed at the object that could hold it.
-  public subscript(key: String) -> InputPlace {
+  package subscript(key: String) -> InputPlace {
     var here = node
     var path = node.place.path
     for step in key.split(separator: ".") {
@@ -171,7 +171,7 @@ public struct SettingsPlaces: Sendable {
   }
 
   /// Whether the value of a key comes from elsewhere than what it belongs to: from an option, and not from the file.
-  public func isOverridden(_ key: String) -> Bool {
+  package func isOverridden(_ key: String) -> Bool {
     let value = key.split(whereSeparator: ".[]".contains).reduce(node as JSONNode?) { $0?.child(String($1)) }
     return value.map { $0.place.source != node.place.source } ?? false
   }
@@ -180,20 +180,20 @@ public struct SettingsPlaces: Sendable {
   package func has(_ key: String) -> Bool { node[key] != nil }
 
   /// A finding about the value of a key.
-  public func finding(_ key: String, _ message: String, suggestion: String? = nil) -> InputDiagnostic {
+  package func finding(_ key: String, _ message: String, suggestion: String? = nil) -> InputDiagnostic {
     InputDiagnostic(place: self[key], message: message, suggestion: suggestion)
   }
 }
 
 /// What decoding has found wrong so far.
-public struct SettingsFindings: Sendable {
+struct SettingsFindings: Sendable {
   /// Every finding so far.
-  public var diagnostics: [InputDiagnostic] = []
+  var diagnostics: [InputDiagnostic] = []
   /// The whole table, whose keys are suggested for an unknown one.
   var root: SettingsDescription?
 
   /// Adds a finding.
-  public mutating func report(_ place: InputPlace, _ message: String, suggestion: String? = nil) {
+  mutating func report(_ place: InputPlace, _ message: String, suggestion: String? = nil) {
     diagnostics.append(InputDiagnostic(place: place, message: message, suggestion: suggestion))
   }
 

@@ -14,15 +14,15 @@
 ///       "Skewed to the right.")
 /// }
 /// ```
-public protocol SettingsVariant: Sendable {
+package protocol SettingsVariant: Sendable {
   /// The forms.
   static var variants: SettingsVariants<Self> { get }
 }
 
 /// The forms of a variant value, in the order in which documentation lists them.
-public struct SettingsVariants<Value: Sendable>: Sendable {
+package struct SettingsVariants<Value: Sendable>: Sendable {
   /// What the value is, one sentence.
-  public let summary: String
+  let summary: String
   var forms: [Form] = []
 
   /// One form: the key that names it, and its settings.
@@ -39,7 +39,7 @@ public struct SettingsVariants<Value: Sendable>: Sendable {
 
   /// No forms yet.
   /// - Parameter summary: What the value is, one sentence.
-  public init(_ summary: String) { self.summary = summary }
+  package init(_ summary: String) { self.summary = summary }
 
   /// Adds a form whose settings are a group.
   /// - Parameters:
@@ -47,7 +47,7 @@ public struct SettingsVariants<Value: Sendable>: Sendable {
   ///   - make: The value of this form, usually the enumeration case.
   ///   - take: The settings of a value of this form, `nil` for other forms.
   ///   - summary: What the form is.
-  public func form<Group: SettingsGroup>(
+  package func form<Group: SettingsGroup>(
     _ name: String, _ make: @escaping @Sendable (Group) -> Value, _ take: @escaping @Sendable (Value) -> Group?,
     _ summary: String
   ) -> SettingsVariants {
@@ -55,7 +55,7 @@ public struct SettingsVariants<Value: Sendable>: Sendable {
   }
 
   /// Adds a form whose setting is a single value: `{"constant": "4s"}`.
-  public func form<Inner: Sendable>(
+  func form<Inner: Sendable>(
     _ name: String, _ codec: SettingsCodec<Inner>, initial: Inner, _ make: @escaping @Sendable (Inner) -> Value,
     _ take: @escaping @Sendable (Value) -> Inner?, _ summary: String
   ) -> SettingsVariants {
@@ -78,7 +78,7 @@ public struct SettingsVariants<Value: Sendable>: Sendable {
 
 extension SettingsCodec where Value: SettingsVariant {
   /// An object with exactly one key, which names the form of the value.
-  public static var variant: SettingsCodec {
+  static var variant: SettingsCodec {
     SettingsCodec(
       shape: .variant(name: String(describing: Value.self), tag: nil) { Value.variants.description },
       decode: { node, current, findings in
@@ -111,7 +111,7 @@ extension SettingsCodec where Value: SettingsVariant {
   ///
   /// - Parameter tag: The key that names the form.
   /// - Precondition: The settings of every form are a group without that key.
-  public static func tagged(by tag: String) -> SettingsCodec {
+  package static func tagged(by tag: String) -> SettingsCodec {
     SettingsCodec(
       shape: .variant(name: String(describing: Value.self), tag: tag) { Value.variants.description },
       decode: { node, current, findings in

@@ -9,9 +9,9 @@
 /// table.append(["lru", .number(0.31)])
 /// table.append("sieve"); table.append(0.27); table.endRow()
 /// ```
-public struct Table: Sendable, Equatable {
+@usableFromInline package struct Table: Sendable, Equatable {
   /// What a column holds; it decides the alignment.
-  public enum Kind: Sendable {
+  package enum Kind: Sendable {
     /// Text, aligned to the left.
     case text
     /// Numbers, aligned to the right.
@@ -19,23 +19,23 @@ public struct Table: Sendable, Equatable {
   }
 
   /// A column: its name carries the unit (`startup_p95_ms`).
-  public struct Column: Sendable, Equatable {
+  package struct Column: Sendable, Equatable {
     /// The name in the header row.
-    public var name: String
+    package var name: String
     /// What it holds.
-    public var kind: Kind
+    package var kind: Kind
     /// Texts that are simrun's own words, such as protocol replies; CSV gets them without a guard against formulas.
     package var ownTexts: Set<String> = []
 
     /// A column.
-    public init(_ name: String, _ kind: Kind = .number) {
+    package init(_ name: String, _ kind: Kind = .number) {
       self.name = name
       self.kind = kind
     }
   }
 
   /// One field.
-  public enum Cell: Sendable, Equatable, ExpressibleByStringLiteral, ExpressibleByIntegerLiteral,
+  package enum Cell: Sendable, Equatable, ExpressibleByStringLiteral, ExpressibleByIntegerLiteral,
     ExpressibleByFloatLiteral
   {
     /// Nothing known: an empty field, `null` in JSON.
@@ -48,14 +48,14 @@ public struct Table: Sendable, Equatable {
     case number(Double)
 
     /// Text.
-    public init(stringLiteral value: String) { self = .text(value) }
+    package init(stringLiteral value: String) { self = .text(value) }
     /// A whole number.
-    public init(integerLiteral value: Int64) { self = .integer(value) }
+    package init(integerLiteral value: Int64) { self = .integer(value) }
     /// A number.
-    public init(floatLiteral value: Double) { self = .number(value) }
+    package init(floatLiteral value: Double) { self = .number(value) }
 
     /// The field as files have it, without quotes.
-    public var plainText: String {
+    package var plainText: String {
       switch self {
       case .empty: ""
       case .text(let text): text
@@ -66,25 +66,25 @@ public struct Table: Sendable, Equatable {
   }
 
   /// The columns.
-  public let columns: [Column]
+  package let columns: [Column]
   /// Number of rows.
-  public private(set) var count = 0
+  package private(set) var count = 0
   /// The fields of all rows.
-  public private(set) var fields = TableFields()
+  package private(set) var fields = TableFields()
   /// Fields of the row that was begun.
   private var begun = 0
 
   /// A table without rows.
-  public init(_ columns: [Column]) { self.columns = columns }
+  package init(_ columns: [Column]) { self.columns = columns }
 
   /// A table of numeric columns except for the text columns named.
-  public init(_ names: [String], text: [String] = []) {
+  package init(_ names: [String], text: [String] = []) {
     self.init(names.map { Column($0, text.contains($0) ? .text : .number) })
   }
 
   /// A table of texts; a column of which every field is empty or a number is one of numbers, except for the columns that
   /// hold names or digits, whatever these look like.
-  public init(_ names: [String], texts rows: some Collection<[String]>, named text: [String] = []) {
+  package init(_ names: [String], texts rows: some Collection<[String]>, named text: [String] = []) {
     self.init(
       names.enumerated().map { index, name in
         let isNumber = !text.contains(name) && rows.allSatisfy { $0[index].isEmpty || Double($0[index]) != nil }
@@ -94,11 +94,11 @@ public struct Table: Sendable, Equatable {
   }
 
   /// Whether there is no row.
-  public var isEmpty: Bool { count == 0 }
+  package var isEmpty: Bool { count == 0 }
 
   /// Adds a row.
   /// - Precondition: It has one cell a column.
-  public mutating func append(_ row: [Cell]) {
+  package mutating func append(_ row: [Cell]) {
     for cell in row {
       switch cell {
       case .empty: appendEmpty()
@@ -113,57 +113,57 @@ public struct Table: Sendable, Equatable {
   // MARK: Field by field
 
   /// Adds a text field to the row that was begun.
-  public mutating func append(_ text: String) {
+  @usableFromInline package mutating func append(_ text: String) {
     begun += 1
     fields.append(text)
   }
 
   /// Adds a number; files get the shortest text that reads back the same.
-  public mutating func append(_ number: Double) {
+  package mutating func append(_ number: Double) {
     begun += 1
     fields.append(number)
   }
 
   /// Adds a whole number.
-  public mutating func append(_ integer: Int64) {
+  @usableFromInline package mutating func append(_ integer: Int64) {
     begun += 1
     fields.append(integer)
   }
 
   /// Adds a whole number of any kind; one beyond 64 bits is kept as its digits.
   @inlinable
-  public mutating func append(_ integer: some BinaryInteger) {
+  package mutating func append(_ integer: some BinaryInteger) {
     if let integer = Int64(exactly: integer) { append(integer) } else { append("\(integer)") }
   }
 
   /// Adds a number, or an empty field where nothing is known or the number is not finite.
-  public mutating func append(known number: Double?) {
+  package mutating func append(known number: Double?) {
     if let number, number.isFinite { append(number) } else { appendEmpty() }
   }
 
   /// Adds an empty field.
-  public mutating func appendEmpty() {
+  package mutating func appendEmpty() {
     begun += 1
     fields.appendEmpty()
   }
 
   /// Ends the row.
   /// - Precondition: It has one field a column.
-  public mutating func endRow() {
+  package mutating func endRow() {
     precondition(begun == columns.count, "a row of \(begun) cells in a table of \(columns.count) columns")
     begun = 0
     count += 1
   }
 
   /// Removes all rows; their memory is kept for the next ones.
-  public mutating func removeRows() {
+  package mutating func removeRows() {
     fields.removeAll()
     count = 0
     begun = 0
   }
 
   /// The rows as cells, made one at a time.
-  public var rows: UnfoldSequence<[Cell], Int> {
+  package var rows: UnfoldSequence<[Cell], Int> {
     var reader = fields.makeReader()
     let (count, width) = (count, columns.count)
     return sequence(state: 0) { row in

@@ -5,9 +5,9 @@
 /// Flags and small counts, which are most of what tables hold, are their first byte. Other whole numbers take as many bytes
 /// as they need, the lowest first, with the sign in the lowest bit; numbers take 8, texts their length and their UTF-8. A
 /// table of counts is thus smaller than its CSV, and nothing is parsed to print it.
-public struct TableFields: Sendable, Equatable {
+package struct TableFields: Sendable, Equatable {
   /// What a field holds.
-  public enum Field {
+  enum Field {
     /// Nothing known.
     case empty
     /// A whole number.
@@ -29,7 +29,7 @@ public struct TableFields: Sendable, Equatable {
   }
 
   /// The encoded fields.
-  public private(set) var bytes: [UInt8] = []
+  package private(set) var bytes: [UInt8] = []
 
   mutating func appendEmpty() { bytes.append(Kind.empty) }
 
@@ -67,19 +67,19 @@ public struct TableFields: Sendable, Equatable {
   }
 
   /// Reads the fields from the first one on.
-  public func makeReader() -> Reader { Reader(bytes) }
+  func makeReader() -> Reader { Reader(bytes) }
 
   /// Reads fields in their order.
-  public struct Reader {
+  struct Reader {
     /// The bytes that are read.
-    public let bytes: [UInt8]
+    let bytes: [UInt8]
     private var position = 0
 
     init(_ bytes: [UInt8]) { self.bytes = bytes }
 
     /// The next field.
     /// - Precondition: There is one.
-    public mutating func nextField() -> Field {
+    mutating func nextField() -> Field {
       let kind = bytes[position]
       position += 1
       guard kind < Kind.small else { return .integer(Int64(kind ^ Kind.small)) }
@@ -97,7 +97,7 @@ public struct TableFields: Sendable, Equatable {
     }
 
     /// The next field as a cell.
-    public mutating func next() -> Table.Cell {
+    mutating func next() -> Table.Cell {
       switch nextField() {
       case .empty: .empty
       case .integer(let integer): .integer(integer)

@@ -1,7 +1,7 @@
-public import SimEngine
+package import SimEngine
 
 /// The timers of all parts of the back end: the owner hands each one to the part that it names.
-public enum BackendEvent: BitwiseCopyable, Hashable, Sendable {
+package enum BackendEvent: BitwiseCopyable, Hashable, Sendable {
   /// For ``Gateway/handle(_:_:_:)``.
   case gateway(Gateway.Timer)
   /// For ``RelationalStore/handle(_:_:_:)``.
@@ -17,10 +17,10 @@ public enum BackendEvent: BitwiseCopyable, Hashable, Sendable {
 /// The pending timers of a back end.
 ///
 /// One queue serves all parts; its clock is the time at which parts are called.
-public typealias BackendQueue = EventQueue<BackendEvent>
+package typealias BackendQueue = EventQueue<BackendEvent>
 
 /// How a call ended.
-public enum CallOutcome: UInt8, BitwiseCopyable, Hashable, Sendable, CaseIterable {
+package enum CallOutcome: UInt8, BitwiseCopyable, Hashable, Sendable, CaseIterable {
   /// It was answered.
   case served
   /// A queue was full.
@@ -35,7 +35,7 @@ public enum CallOutcome: UInt8, BitwiseCopyable, Hashable, Sendable, CaseIterabl
   case circuitOpen
 
   /// The name in results: `timed_out`.
-  public var name: String {
+  package var name: String {
     switch self {
     case .served: "served"
     case .rejected: "rejected"
@@ -48,18 +48,11 @@ public enum CallOutcome: UInt8, BitwiseCopyable, Hashable, Sendable, CaseIterabl
 }
 
 /// The answer to a call.
-public struct BackendReply: BitwiseCopyable, Hashable, Sendable {
+package struct BackendReply: BitwiseCopyable, Hashable, Sendable {
   /// The caller's own number.
-  public var ticket: UInt64
+  package var ticket: UInt64
   /// How it ended.
-  public var outcome: CallOutcome
+  package var outcome: CallOutcome
   /// When the answer reaches the caller: now, or a network delay later.
-  public var at: SimTime
-
-  /// An answer.
-  public init(ticket: UInt64, outcome: CallOutcome, at: SimTime) {
-    self.ticket = ticket
-    self.outcome = outcome
-    self.at = at
-  }
+  package var at: SimTime
 }

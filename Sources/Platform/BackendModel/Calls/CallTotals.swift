@@ -1,41 +1,41 @@
-public import SimEngine
+package import SimEngine
 
 /// What one part of the back end did, as running totals since the start of the run.
 ///
 /// Totals only grow, so any window is the difference of two snapshots.
-public struct CallTotals: RunningTotals, Hashable {
+package struct CallTotals: RunningTotals, Hashable {
   /// Where its counters lie.
-  public static let counters = CounterLayout(CallTotals())
+  package static let counters = CounterLayout(CallTotals())
 
   /// Calls that ended, in the order of ``CallOutcome/allCases``.
-  public private(set) var ended = [Int64](repeating: 0, count: CallOutcome.allCases.count)
+  private(set) var ended = [Int64](repeating: 0, count: CallOutcome.allCases.count)
   /// Calls that came.
-  public internal(set) var arrivals: Int64 = 0
+  package internal(set) var arrivals: Int64 = 0
   /// Time from coming to the answer, summed over the served calls [ns].
-  public internal(set) var latencyNs: Int64 = 0
+  var latencyNs: Int64 = 0
   /// Time that servers spent working, summed over the servers [s].
-  public internal(set) var busySeconds = 0.0
+  var busySeconds = 0.0
   /// Time that jobs spent waiting for a server, summed [s].
-  public internal(set) var waitingSeconds = 0.0
+  package internal(set) var waitingSeconds = 0.0
   /// Time that servers were there, summed over the servers [s].
-  public internal(set) var serverSeconds = 0.0
+  var serverSeconds = 0.0
   /// Further attempts, speculative requests and hedges.
-  public internal(set) var extraAttempts: Int64 = 0
+  var extraAttempts: Int64 = 0
 
   /// All zero.
-  public init() {}
+  package init() {}
 
   /// Calls that ended in one way.
-  public subscript(outcome: CallOutcome) -> Int64 { ended[Int(outcome.rawValue)] }
+  package subscript(outcome: CallOutcome) -> Int64 { ended[Int(outcome.rawValue)] }
 
   /// Calls that ended.
-  public var finished: Int64 { ended.reduce(0, +) }
+  package var finished: Int64 { ended.reduce(0, +) }
   /// Calls that ended without an answer.
-  public var failed: Int64 { finished - self[.served] }
+  package var failed: Int64 { finished - self[.served] }
   /// Share of the servers' time spent working; NaN without servers.
-  public var utilisation: Double { busySeconds / serverSeconds }
+  package var utilisation: Double { busySeconds / serverSeconds }
   /// Mean time to an answer [s]; NaN without any.
-  public var meanLatencySeconds: Double { Double(latencyNs) / 1e9 / Double(self[.served]) }
+  package var meanLatencySeconds: Double { Double(latencyNs) / 1e9 / Double(self[.served]) }
 
   mutating func end(_ outcome: CallOutcome, after latency: SimDuration) {
     ended[Int(outcome.rawValue)] += 1

@@ -1,4 +1,4 @@
-public import SimEngine
+import SimEngine
 
 /// Stops calls to a part that keeps failing, and tries it again from time to time.
 ///
@@ -6,9 +6,9 @@ public import SimEngine
 ///                                                        ^------(a probe fails)----'
 ///
 /// Nygard, "Release It!" (2007).
-public struct CircuitBreaker: Sendable {
+struct CircuitBreaker: Sendable {
   /// What the breaker does with calls.
-  public enum State: Hashable, Sendable {
+  enum State: Hashable, Sendable {
     /// All pass.
     case closed
     /// None pass.
@@ -17,7 +17,7 @@ public struct CircuitBreaker: Sendable {
     case halfOpen
   }
   /// What became of a call that asked.
-  public enum Permit: UInt8, BitwiseCopyable, Sendable {
+  enum Permit: UInt8, BitwiseCopyable, Sendable {
     /// It must not be made.
     case refused
     /// It may be made.
@@ -27,7 +27,7 @@ public struct CircuitBreaker: Sendable {
   }
 
   /// The settings.
-  public let settings: BreakerSettings
+  let settings: BreakerSettings
   private var isOpen = false
   private var opensUntil = SimTime.zero
   /// Results of the last calls while closed, a ring: whether each failed.
@@ -38,19 +38,19 @@ public struct CircuitBreaker: Sendable {
   private var probesGranted = 0
   private var probesSucceeded = 0
   /// Times that the breaker opened.
-  public private(set) var openings: Int64 = 0
+  private(set) var openings: Int64 = 0
 
   /// A closed breaker.
-  public init(_ settings: BreakerSettings) {
+  init(_ settings: BreakerSettings) {
     self.settings = settings
     failures = Array(repeating: false, count: settings.window)
   }
 
   /// The state at `now`.
-  public func state(at now: SimTime) -> State { isOpen ? (now < opensUntil ? .open : .halfOpen) : .closed }
+  func state(at now: SimTime) -> State { isOpen ? (now < opensUntil ? .open : .halfOpen) : .closed }
 
   /// Asks for a call at `now`.
-  public mutating func permit(at now: SimTime) -> Permit {
+  mutating func permit(at now: SimTime) -> Permit {
     guard settings.isEnabled else { return .granted }
     switch state(at: now) {
     case .closed: return .granted
@@ -65,7 +65,7 @@ public struct CircuitBreaker: Sendable {
   /// Tells how a permitted call ended.
   ///
   /// Results of calls that were made before the breaker opened no longer say anything.
-  public mutating func record(_ permit: Permit, succeeded: Bool, at now: SimTime) {
+  mutating func record(_ permit: Permit, succeeded: Bool, at now: SimTime) {
     guard settings.isEnabled else { return }
     switch permit {
     case .refused: break

@@ -1,4 +1,4 @@
-public import SimEngine
+package import SimEngine
 
 // Calls to the parts behind the gateway: timeout, retries within a budget, and a circuit breaker for each part.
 
@@ -18,7 +18,7 @@ extension Gateway {
   }
 
   /// Begins a call to a part; what to do comes as an action, at once or with a timer.
-  public mutating func call(
+  package mutating func call(
     upstream: UInt8, ticket: UInt64, _ queue: inout BackendQueue, _ actions: inout [Action]
   ) {
     upstreams[Int(upstream)].record.arrive()
@@ -42,7 +42,7 @@ extension Gateway {
   }
 
   /// The part answers an attempt.
-  public mutating func returned(
+  package mutating func returned(
     _ attempt: Attempt, _ outcome: CallOutcome, _ queue: inout BackendQueue, _ actions: inout [Action]
   ) {
     guard isCurrent(attempt) else {
@@ -121,13 +121,13 @@ extension Gateway {
   // MARK: - Observation
 
   /// What the calls to one part came to.
-  public func upstreamTotals(_ upstream: Int) -> CallTotals { upstreams[upstream].record.totals }
+  func upstreamTotals(_ upstream: Int) -> CallTotals { upstreams[upstream].record.totals }
   /// Times of the calls to one part [s], retries included, since the last reset.
-  public func upstreamLatencies(_ upstream: Int) -> LogLinearHistogram { upstreams[upstream].record.latencies }
+  package func upstreamLatencies(_ upstream: Int) -> LogLinearHistogram { upstreams[upstream].record.latencies }
   /// The state of the breaker of one part.
-  public func breakerState(_ upstream: Int, at now: SimTime) -> CircuitBreaker.State {
+  func breakerState(_ upstream: Int, at now: SimTime) -> CircuitBreaker.State {
     upstreams[upstream].breaker.state(at: now)
   }
   /// Times that the breaker of one part opened.
-  public func breakerOpenings(_ upstream: Int) -> Int64 { upstreams[upstream].breaker.openings }
+  package func breakerOpenings(_ upstream: Int) -> Int64 { upstreams[upstream].breaker.openings }
 }

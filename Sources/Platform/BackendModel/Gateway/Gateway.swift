@@ -1,4 +1,4 @@
-public import SimEngine
+package import SimEngine
 
 /// The API gateway: a pool of servers in front, and calls to the parts behind it.
 ///
@@ -10,9 +10,9 @@ public import SimEngine
 /// The owner makes the calls that the gateway asks for (``Action/send(_:upstream:ticket:)``) and brings their answers
 /// back with ``returned(_:_:_:_:)``. An answer that comes after its timeout is dropped: the part behind did the work in
 /// vain, which is how a slow part gets slower when its callers retry.
-public struct Gateway: Sendable {
+package struct Gateway: Sendable {
   /// What the gateway asks to be told at a later time.
-  public enum Timer: BitwiseCopyable, Hashable, Sendable {
+  package enum Timer: BitwiseCopyable, Hashable, Sendable {
     /// A server of the pool.
     case pool(StationTimer)
     /// An attempt has taken too long.
@@ -22,15 +22,15 @@ public struct Gateway: Sendable {
   }
 
   /// Names one attempt of one call.
-  public struct Attempt: BitwiseCopyable, Hashable, Sendable {
+  package struct Attempt: BitwiseCopyable, Hashable, Sendable {
     var slot: UInt32
     var generation: UInt32
 
     /// The attempt as the ticket of a call to another part.
-    public var ticket: UInt64 { UInt64(generation) << 32 | UInt64(slot) }
+    package var ticket: UInt64 { UInt64(generation) << 32 | UInt64(slot) }
 
     /// The attempt behind a ticket.
-    public init(ticket: UInt64) {
+    package init(ticket: UInt64) {
       slot = UInt32(truncatingIfNeeded: ticket)
       generation = UInt32(truncatingIfNeeded: ticket >> 32)
     }
@@ -42,7 +42,7 @@ public struct Gateway: Sendable {
   }
 
   /// What the owner is to do.
-  public enum Action: BitwiseCopyable, Hashable, Sendable {
+  package enum Action: BitwiseCopyable, Hashable, Sendable {
     /// Call a part, now.
     case send(Attempt, upstream: UInt8, ticket: UInt64)
     /// The call is over; `took` is from its beginning, waits for retries included.
@@ -61,7 +61,7 @@ public struct Gateway: Sendable {
   }
 
   /// The settings.
-  public let settings: GatewaySettings
+  let settings: GatewaySettings
   let retryPolicy: RetryPolicy
   var pool: QueueingStation
   private var limiter: TokenBucket?
@@ -75,10 +75,10 @@ public struct Gateway: Sendable {
   var calls: [Call] = []
   var freeCalls: [UInt32] = []
   /// Answers that came after their timeout.
-  public internal(set) var lateAnswers: Int64 = 0
+  package internal(set) var lateAnswers: Int64 = 0
 
   /// A gateway at time zero in front of as many parts as there are names.
-  public init(_ settings: GatewaySettings, upstreams names: [String], streams: (_ purpose: String) -> RandomStream) {
+  package init(_ settings: GatewaySettings, upstreams names: [String], streams: (_ purpose: String) -> RandomStream) {
     precondition(names.count < 256, "a gateway calls fewer than 256 parts")
     self.settings = settings
     pool = QueueingStation(
@@ -101,7 +101,7 @@ public struct Gateway: Sendable {
   ///
   /// Urgent calls are served before others that wait: a viewer who waits for a first frame before a position that is
   /// written back.
-  public mutating func enter(
+  package mutating func enter(
     _ ticket: UInt64, isUrgent: Bool, _ queue: inout BackendQueue, _ replies: inout [BackendReply]
   ) {
     front.arrive()
@@ -126,12 +126,12 @@ public struct Gateway: Sendable {
   // MARK: - Failures
 
   /// Makes every server `factor` times slower, over a ramp; 1 is normal.
-  public mutating func slowDown(to factor: Double, at now: SimTime, ramp: SimDuration = .zero) {
+  package mutating func slowDown(to factor: Double, at now: SimTime, ramp: SimDuration = .zero) {
     slowness.move(to: factor, at: now, ramp: ramp)
   }
 
   /// All servers restart: whoever waits or is served gets an error.
-  public mutating func crash(_ queue: inout BackendQueue, _ replies: inout [BackendReply]) {
+  package mutating func crash(_ queue: inout BackendQueue, _ replies: inout [BackendReply]) {
     for departure in pool.interruptAll(&queue) {
       front.end(.unavailable, after: departure.sojourn)
       replies.append(BackendReply(ticket: departure.job.tag, outcome: .unavailable, at: queue.now))
@@ -141,7 +141,7 @@ public struct Gateway: Sendable {
   // MARK: - Time
 
   /// Handles a timer of the gateway.
-  public mutating func handle(
+  package mutating func handle(
     _ timer: Timer, _ queue: inout BackendQueue, _ replies: inout [BackendReply], _ actions: inout [Action]
   ) {
     switch timer {
@@ -158,30 +158,30 @@ public struct Gateway: Sendable {
   // MARK: - Observation
 
   /// What the front door did up to `now`.
-  public func totals(at now: SimTime) -> CallTotals {
+  package func totals(at now: SimTime) -> CallTotals {
     var totals = front.totals
     totals.read(pool, at: now)
     return totals
   }
 
   /// Calls that wait for a server.
-  public var waitingCount: Int { pool.waitingCount }
+  package var waitingCount: Int { pool.waitingCount }
   /// Times at the front door [s] since the last reset.
-  public var latencies: LogLinearHistogram { front.latencies }
+  package var latencies: LogLinearHistogram { front.latencies }
   /// Random draws so far.
-  public var draws: UInt64 { service.stream.draws &+ backoff.draws }
+  var draws: UInt64 { service.stream.draws &+ backoff.draws }
 
   /// The same; mutating, so that a caller in another module does not copy the whole value for it.
   package mutating func countDraws() -> UInt64 { draws }
 
   /// Forgets the distributions at the end of the warm-up; totals go on.
-  public mutating func resetLatencies() {
+  package mutating func resetLatencies() {
     front.resetLatencies()
     for index in upstreams.indices { upstreams[index].record.resetLatencies() }
   }
 
   /// What does not hold at `now`, or `nil`.
-  public func invariantViolation(at now: SimTime) -> String? {
+  package func invariantViolation(at now: SimTime) -> String? {
     if let violation = pool.invariantViolation(at: now) { return "gateway: \(violation)" }
     let inside = Int64(pool.waitingCount + pool.servingCount)
     if front.totals.arrivals != front.totals.finished + inside {

@@ -1,30 +1,30 @@
-public import SimEngine
-public import TextFormats
+import SimEngine
+package import TextFormats
 
 /// The API gateway: every call of a player passes it.
-public struct GatewaySettings: SettingsGroup, Hashable {
+package struct GatewaySettings: SettingsGroup, Hashable {
   /// Servers that each handle one call at a time.
-  public var servers = 32
+  package var servers = 32
   /// Servers that the whole has beside those of a part; see `scaled(by:)`.
   var spareServers = 0
   /// Work of a server for one call.
-  public var service = ServiceTime(mean: .milliseconds(2))
+  package var service = ServiceTime(mean: .milliseconds(2))
   /// Calls that may wait for a server.
-  public var queueLimit = 1_000
+  var queueLimit = 1_000
   /// How long a call waits for a server.
-  public var queueTimeout = SimDuration.milliseconds(1_000)
+  var queueTimeout = SimDuration.milliseconds(1_000)
   /// Calls a second of the whole platform, 0 for no limit.
-  public var rateLimit = 0.0
+  var rateLimit = 0.0
   /// Calls that may exceed the rate at once.
-  public var rateBurst = 1_000.0
+  var rateBurst = 1_000.0
   /// How parts behind the gateway are called.
-  public var upstream = UpstreamSettings()
+  var upstream = UpstreamSettings()
 
   /// 32 servers.
-  public init() {}
+  package init() {}
 
   /// The table of `services.gateway`.
-  public static var settings: SettingsTable<GatewaySettings> {
+  package static var settings: SettingsTable<GatewaySettings> {
     SettingsTable<GatewaySettings>("The API gateway, which handles every player call.")
       .integer("servers", \.servers, 1...1_000_000, "Servers, each handling one call at a time.")
       .group("service", \.service, "Service time of one call.")
@@ -38,7 +38,7 @@ public struct GatewaySettings: SettingsGroup, Hashable {
   }
 
   /// The part of the gateway that serves `share` of the platform: servers and queue in proportion, at least one.
-  public func scaled(by share: Double) -> GatewaySettings {
+  package func scaled(by share: Double) -> GatewaySettings {
     var scaled = self
     scaled.servers = ScaledCount.of(servers, share: share)
     scaled.spareServers = max(0, servers - scaled.servers)
@@ -50,27 +50,27 @@ public struct GatewaySettings: SettingsGroup, Hashable {
 }
 
 /// How the gateway calls a part behind it.
-public struct UpstreamSettings: SettingsGroup, Hashable {
+struct UpstreamSettings: SettingsGroup, Hashable {
   /// How long an attempt may take.
-  public var timeout = SimDuration.milliseconds(1_000)
+  var timeout = SimDuration.milliseconds(1_000)
   /// Further attempts after a failed one.
-  public var retries = 1
+  var retries = 1
   /// Delay before the first further attempt; it doubles each time.
-  public var backoff = SimDuration.milliseconds(50)
+  var backoff = SimDuration.milliseconds(50)
   /// Share of each delay that is random.
-  public var jitter = 0.5
+  var jitter = 0.5
   /// Retries for each call, on average, at most.
-  public var retryBudget = 0.1
+  var retryBudget = 0.1
   /// Retries that may come at once.
-  public var retryReserve = 10.0
+  var retryReserve = 10.0
   /// Circuit breaker of each part.
-  public var breaker = BreakerSettings()
+  var breaker = BreakerSettings()
 
   /// One retry after a second.
-  public init() {}
+  init() {}
 
   /// The table of `services.gateway.upstream`.
-  public static var settings: SettingsTable<UpstreamSettings> {
+  static var settings: SettingsTable<UpstreamSettings> {
     SettingsTable<UpstreamSettings>("Timeouts and retries of calls to upstream services.")
       .duration("timeout", \.timeout.nanoseconds, 1_000_000...600_000_000_000, "Timeout of an attempt.")
       .integer("retries", \.retries, 0...100, "Retries after a failed attempt.")
@@ -85,25 +85,25 @@ public struct UpstreamSettings: SettingsGroup, Hashable {
 }
 
 /// When a circuit breaker opens and closes.
-public struct BreakerSettings: SettingsGroup, Hashable {
+struct BreakerSettings: SettingsGroup, Hashable {
   /// Whether there is one.
-  public var isEnabled = true
+  var isEnabled = true
   /// Share of failures that opens it.
-  public var failureShare = 0.5
+  var failureShare = 0.5
   /// Last calls that count.
-  public var window = 100
+  var window = 100
   /// Calls that it must have seen before it opens.
-  public var minimumCalls = 20
+  var minimumCalls = 20
   /// How long it stays open.
-  public var coolDown = SimDuration.milliseconds(5_000)
+  var coolDown = SimDuration.milliseconds(5_000)
   /// Calls that are let through to try, and must all succeed.
-  public var probes = 5
+  var probes = 5
 
   /// Opens at half of the last 100 calls.
-  public init() {}
+  init() {}
 
   /// The table of `services.gateway.upstream.breaker`.
-  public static var settings: SettingsTable<BreakerSettings> {
+  static var settings: SettingsTable<BreakerSettings> {
     SettingsTable<BreakerSettings>("When a circuit breaker opens and closes.")
       .flag("enabled", \.isEnabled, "Whether the breaker is enabled.")
       .fraction("failure_share", \.failureShare, 0.001...1, "Share of failures among the last calls that opens it.")

@@ -1,4 +1,4 @@
-public import SimEngine
+import SimEngine
 
 /// The rows of all members: live ones, which each cost a read a little, and rolled-up chunks of many.
 ///
@@ -11,26 +11,26 @@ public import SimEngine
 ///     (r mod L) x row + (r div L) x (L x row / compression + chunk)      instead of      r x row
 ///
 /// bytes a copy. Every L-th write pays for it: it triggers the compression of a chunk on every replica.
-public struct HistoryGrowth: Sendable {
+package struct HistoryGrowth: Sendable {
   /// The settings.
-  public let settings: HistoryGrowthSettings
+  let settings: HistoryGrowthSettings
   private var live: [UInt32]
   private var chunks: [UInt32]
   /// Live rows of all members.
-  public private(set) var liveRows: Int64 = 0
+  private(set) var liveRows: Int64 = 0
   /// Chunks of all members.
-  public private(set) var chunkCount: Int64 = 0
+  private(set) var chunkCount: Int64 = 0
   /// Chunks written since the start of the run.
-  public private(set) var rollUps: Int64 = 0
+  package private(set) var rollUps: Int64 = 0
   /// Rows written since the start of the run.
-  public private(set) var rowsWritten: Int64 = 0
+  private(set) var rowsWritten: Int64 = 0
   /// Rows that members had at the start.
-  public let rowsAtStart: Int64
+  let rowsAtStart: Int64
 
   /// The histories of so many members; each has a geometric number of rows from the past.
   ///
   /// - Complexity: O(members), 8 bytes a member.
-  public init(_ settings: HistoryGrowthSettings, members: Int, _ stream: RandomStream) {
+  init(_ settings: HistoryGrowthSettings, members: Int, _ stream: RandomStream) {
     self.settings = settings
     var stream = stream
     live = Array(repeating: 0, count: max(1, members))
@@ -54,17 +54,17 @@ public struct HistoryGrowth: Sendable {
   }
 
   /// Time that a replica needs for the rows of a member, besides the base of a read.
-  public func readTime(of member: Int) -> SimDuration {
+  func readTime(of member: Int) -> SimDuration {
     settings.rowRead * Int64(live[member]) + settings.chunkRead * Int64(chunks[member])
   }
 
   /// Time that it would need if nothing had ever been rolled up.
-  public func readTimeWithoutRollUp(of member: Int) -> SimDuration {
+  func readTimeWithoutRollUp(of member: Int) -> SimDuration {
     settings.rowRead * (Int64(live[member]) + Int64(chunks[member]) * Int64(settings.liveRows))
   }
 
   /// Adds a row to a member; returns the work of a replica to roll its rows up, if that is due.
-  public mutating func append(to member: Int) -> SimDuration? {
+  mutating func append(to member: Int) -> SimDuration? {
     rowsWritten += 1
     live[member] += 1
     liveRows += 1
@@ -79,19 +79,19 @@ public struct HistoryGrowth: Sendable {
   }
 
   /// Rows of all members, rolled up or not.
-  public var rows: Int64 { liveRows + chunkCount * Int64(settings.liveRows) }
+  package var rows: Int64 { liveRows + chunkCount * Int64(settings.liveRows) }
 
   /// Bytes of one copy of everything.
-  public var bytes: Double {
+  package var bytes: Double {
     let chunk = Double(settings.liveRows) * Double(settings.rowBytes) / settings.compression
     return Double(liveRows) * Double(settings.rowBytes) + Double(chunkCount) * (chunk + Double(settings.chunkBytes))
   }
 
   /// Bytes of one copy if nothing had ever been rolled up.
-  public var bytesWithoutRollUp: Double { Double(rows) * Double(settings.rowBytes) }
+  package var bytesWithoutRollUp: Double { Double(rows) * Double(settings.rowBytes) }
 
   /// What does not hold, or `nil`.
-  public var invariantViolation: String? {
+  var invariantViolation: String? {
     rows == rowsAtStart + rowsWritten
       ? nil : "history: \(rows) rows are there, \(rowsAtStart) were and \(rowsWritten) were written"
   }

@@ -1,8 +1,8 @@
-public import SimEngine
-public import TextFormats
+package import SimEngine
+package import TextFormats
 
 /// How many replicas must answer.
-public enum Consistency: String, CaseIterable, Sendable {
+package enum Consistency: String, CaseIterable, Sendable {
   /// One.
   case one
   /// More than half.
@@ -11,7 +11,7 @@ public enum Consistency: String, CaseIterable, Sendable {
   case all
 
   /// The number of replicas out of so many.
-  public func replicas(of replication: Int) -> Int {
+  package func replicas(of replication: Int) -> Int {
     switch self {
     case .one: 1
     case .quorum: replication / 2 + 1
@@ -21,16 +21,16 @@ public enum Consistency: String, CaseIterable, Sendable {
 }
 
 /// The wide-column store of what was watched.
-public struct HistorySettings: SettingsGroup, Hashable {
+package struct HistorySettings: SettingsGroup, Hashable {
   /// Which replicas a read asks.
-  public enum ReadFanOut: String, CaseIterable, Sendable {
+  package enum ReadFanOut: String, CaseIterable, Sendable {
     /// As many as must answer.
     case needed
     /// All of them; the first answers count.
     case all
   }
   /// When a read asks one replica more.
-  public enum Speculation: String, CaseIterable, Sendable {
+  enum Speculation: String, CaseIterable, Sendable {
     /// Never.
     case none
     /// When it takes longer than a share of the recent reads.
@@ -40,49 +40,49 @@ public struct HistorySettings: SettingsGroup, Hashable {
   }
 
   /// Nodes of the ring.
-  public var nodes = 12
+  package var nodes = 12
   /// Requests that a node works on at once.
-  public var threads = 8
+  package var threads = 8
   /// Threads that the whole has beside those of a part; see `scaled(by:)`.
   var spareThreads = 0
   /// Requests that may wait at a node.
-  public var queueLimit = 2_000
+  var queueLimit = 2_000
   /// Copies of each row.
-  public var replication = 3
+  package var replication = 3
   /// Replicas that must answer a read.
-  public var readConsistency = Consistency.one
+  package var readConsistency = Consistency.one
   /// Replicas that must answer a write.
-  public var writeConsistency = Consistency.one
+  var writeConsistency = Consistency.one
   /// Which replicas a read asks.
-  public var readFanOut = ReadFanOut.needed
+  package var readFanOut = ReadFanOut.needed
   /// Work of one replica for a read without rows.
-  public var read = ServiceTime(mean: .milliseconds(2), cv: 1)
+  package var read = ServiceTime(mean: .milliseconds(2), cv: 1)
   /// Work of one replica for a write.
-  public var write = ServiceTime(mean: .milliseconds(1), cv: 1)
+  package var write = ServiceTime(mean: .milliseconds(1), cv: 1)
   /// Round trip between gateway and replicas.
-  public var roundTrip = SimDuration.milliseconds(1)
+  var roundTrip = SimDuration.milliseconds(1)
   /// How long the coordinator waits for replicas.
-  public var timeout = SimDuration.milliseconds(2_000)
+  var timeout = SimDuration.milliseconds(2_000)
   /// Until the others know that a node is down.
-  public var detection = SimDuration.milliseconds(18_000)
+  var detection = SimDuration.milliseconds(18_000)
   /// How long hints are kept for a node that is down.
-  public var hintWindow = SimDuration.seconds(10_800)
+  var hintWindow = SimDuration.seconds(10_800)
   /// Hints a second that are replayed to a node that is back.
-  public var hintReplayPerSecond = 2_000.0
+  var hintReplayPerSecond = 2_000.0
   /// When a read asks one replica more.
-  public var speculation = Speculation.percentile
+  var speculation = Speculation.percentile
   /// Share of the recent reads that were faster than the delay, for `percentile`.
-  public var speculationPercentile = 0.99
+  var speculationPercentile = 0.99
   /// The delay, for `fixed`.
-  public var speculationDelay = SimDuration.milliseconds(30)
+  var speculationDelay = SimDuration.milliseconds(30)
   /// How rows pile up and are rolled up.
-  public var growth = HistoryGrowthSettings()
+  package var growth = HistoryGrowthSettings()
 
   /// Twelve nodes, three copies.
-  public init() {}
+  package init() {}
 
   /// The table of `services.history`.
-  public static var settings: SettingsTable<HistorySettings> {
+  package static var settings: SettingsTable<HistorySettings> {
     SettingsTable<HistorySettings>("The wide-column store of viewing history.")
       .integer("nodes", \.nodes, 1...10_000, "Nodes of the ring.")
       .integer("threads", \.threads, 1...100_000, "Concurrent requests per node.")
@@ -124,7 +124,7 @@ public struct HistorySettings: SettingsGroup, Hashable {
   /// The part of the store that serves `share` of the platform.
   ///
   /// Nodes go down to the number of copies at least; what is left of the reduction is taken from their threads.
-  public func scaled(by share: Double) -> HistorySettings {
+  package func scaled(by share: Double) -> HistorySettings {
     var scaled = self
     scaled.nodes = min(nodes, ScaledCount.of(nodes, share: share, minimum: replication))
     let kept = Double(nodes) * share / Double(scaled.nodes)
@@ -138,31 +138,31 @@ public struct HistorySettings: SettingsGroup, Hashable {
 
 /// How the history of a member grows: new rows are live; when there are too many, they are rolled up into a compressed
 /// chunk.
-public struct HistoryGrowthSettings: SettingsGroup, Hashable {
+package struct HistoryGrowthSettings: SettingsGroup, Hashable {
   /// Whether rows are rolled up at all.
-  public var rollsUp = true
+  package var rollsUp = true
   /// Live rows of a member at which they are rolled up.
-  public var liveRows = 100
+  package var liveRows = 100
   /// Rows that a member has at the start of the run, on average (geometric).
-  public var rowsPerMember = 500.0
+  package var rowsPerMember = 500.0
   /// Size of a live row.
-  public var rowBytes: Int64 = 200
+  package var rowBytes: Int64 = 200
   /// How much smaller rows are in a chunk.
-  public var compression = 6.0
+  package var compression = 6.0
   /// Size of an empty chunk.
-  public var chunkBytes: Int64 = 512
+  package var chunkBytes: Int64 = 512
   /// Further time of a read for each live row.
-  public var rowRead = SimDuration.microseconds(5)
+  package var rowRead = SimDuration.microseconds(5)
   /// Further time of a read for each chunk.
-  public var chunkRead = SimDuration.microseconds(20)
+  package var chunkRead = SimDuration.microseconds(20)
   /// Work of a replica to compress and write a chunk.
-  public var chunkWrite = SimDuration.milliseconds(5)
+  var chunkWrite = SimDuration.milliseconds(5)
 
   /// A hundred live rows.
-  public init() {}
+  package init() {}
 
   /// The table of `services.history.growth`.
-  public static var settings: SettingsTable<HistoryGrowthSettings> {
+  package static var settings: SettingsTable<HistoryGrowthSettings> {
     SettingsTable<HistoryGrowthSettings>("Growth and roll-up of rows.")
       .flag("roll_up", \.rollsUp, "Whether live rows are rolled up into compressed chunks.")
       .integer("live_rows", \.liveRows, 1...60_000, "Live rows of a member at which they are rolled up.")

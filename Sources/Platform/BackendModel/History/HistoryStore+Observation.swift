@@ -1,10 +1,10 @@
-public import SimEngine
+package import SimEngine
 
 // What the store counted, and what must hold.
 
 extension HistoryStore {
   /// What the store did up to `now`, reads and writes together.
-  public func totals(at now: SimTime) -> CallTotals {
+  package func totals(at now: SimTime) -> CallTotals {
     var totals = readTotals
     totals.add(writeTotals)
     for node in nodes { totals.read(node.station, at: now) }
@@ -12,32 +12,32 @@ extension HistoryStore {
   }
 
   /// Reads so far.
-  public var readTotals: CallTotals { reads.totals }
+  var readTotals: CallTotals { reads.totals }
   /// Writes so far.
-  public var writeTotals: CallTotals { writes.totals }
+  var writeTotals: CallTotals { writes.totals }
   /// Times of reads [s] since the last reset.
-  public var readLatencies: LogLinearHistogram { reads.latencies }
+  package var readLatencies: LogLinearHistogram { reads.latencies }
   /// Times of writes [s] since the last reset.
-  public var writeLatencies: LogLinearHistogram { writes.latencies }
+  package var writeLatencies: LogLinearHistogram { writes.latencies }
   /// Requests that wait at nodes.
-  public var waitingCount: Int { nodes.reduce(0) { $0 + $1.station.waitingCount } }
+  package var waitingCount: Int { nodes.reduce(0) { $0 + $1.station.waitingCount } }
   /// Hints that were ever stored.
-  public var hintsStored: Int64 { nodes.reduce(0) { $0 + $1.hints.stored } }
+  var hintsStored: Int64 { nodes.reduce(0) { $0 + $1.hints.stored } }
   /// Hints that have reached their node.
-  public var hintsReplayed: Int64 { nodes.reduce(0) { $0 + $1.hints.replayed } }
+  package var hintsReplayed: Int64 { nodes.reduce(0) { $0 + $1.hints.replayed } }
   /// Hints that wait, or are on their way.
-  public var hintsPending: Int64 { nodes.reduce(0) { $0 + $1.hints.pending + $1.hints.replaying } }
+  package var hintsPending: Int64 { nodes.reduce(0) { $0 + $1.hints.pending + $1.hints.replaying } }
   /// Writes that a node lacks and nobody kept: the node was away for longer than the hint window.
-  public var writesMissed: Int64 { nodes.reduce(0) { $0 + $1.hints.missed } }
+  var writesMissed: Int64 { nodes.reduce(0) { $0 + $1.hints.missed } }
 
   /// Forgets the distributions at the end of the warm-up; totals go on.
-  public mutating func resetLatencies() {
+  package mutating func resetLatencies() {
     reads.resetLatencies()
     writes.resetLatencies()
   }
 
   /// What does not hold at `now`, or `nil`.
-  public func invariantViolation(at now: SimTime) -> String? {
+  package func invariantViolation(at now: SimTime) -> String? {
     if let violation = growth.invariantViolation { return violation }
     var atNodes = 0
     for (number, node) in nodes.enumerated() {

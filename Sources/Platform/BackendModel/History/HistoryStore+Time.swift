@@ -1,10 +1,10 @@
-public import SimEngine
+package import SimEngine
 
 // What happens at the nodes, and what happens to them.
 
 extension HistoryStore {
   /// Handles a timer of the store.
-  public mutating func handle(_ timer: Timer, _ queue: inout BackendQueue, _ replies: inout [BackendReply]) {
+  package mutating func handle(_ timer: Timer, _ queue: inout BackendQueue, _ replies: inout [BackendReply]) {
     switch timer {
     case .node(let node, let timer):
       let departure = nodes[Int(node)].station.handle(timer, &queue) { .history(.node(node, $0)) }
@@ -47,7 +47,7 @@ extension HistoryStore {
   }
 
   /// Whether every read meets a replica that took part in every acknowledged write: R + W > N.
-  public var readsSeeWrites: Bool {
+  var readsSeeWrites: Bool {
     let replication = settings.replication
     return settings.readConsistency.replicas(of: replication) + settings.writeConsistency.replicas(of: replication)
       > replication
@@ -58,7 +58,7 @@ extension HistoryStore {
   /// A node dies: what it was working on is lost, and so is what is sent to it until its death is noticed.
   ///
   /// Writes leave hints; a read that was there goes to another replica.
-  public mutating func failNode(_ node: Int, _ queue: inout BackendQueue, _ replies: inout [BackendReply]) {
+  package mutating func failNode(_ node: Int, _ queue: inout BackendQueue, _ replies: inout [BackendReply]) {
     guard nodes[node].state == .up else { return }
     nodes[node].state = .failed
     nodes[node].failedAt = queue.now
@@ -84,7 +84,7 @@ extension HistoryStore {
   }
 
   /// A node comes back and gets the hints that were kept for it.
-  public mutating func returnNode(_ node: Int, _ queue: inout BackendQueue) {
+  package mutating func returnNode(_ node: Int, _ queue: inout BackendQueue) {
     guard nodes[node].state != .up else { return }
     nodes[node].state = .up
     nodes[node].epoch &+= 1
@@ -92,7 +92,7 @@ extension HistoryStore {
   }
 
   /// Makes a node `factor` times slower, over a ramp; 1 is normal.
-  public mutating func slowDown(node: Int, to factor: Double, at now: SimTime, ramp: SimDuration = .zero) {
+  package mutating func slowDown(node: Int, to factor: Double, at now: SimTime, ramp: SimDuration = .zero) {
     nodes[node].slowness.move(to: factor, at: now, ramp: ramp)
   }
 

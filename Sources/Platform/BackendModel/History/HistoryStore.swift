@@ -1,4 +1,4 @@
-public import SimEngine
+package import SimEngine
 
 /// A wide-column store: rows lie on `replication` nodes of a ring, and a call waits for as many of them as its
 /// consistency says.
@@ -8,9 +8,9 @@ public import SimEngine
 ///     a replica that is down gets a hint, replayed when it is back
 ///
 /// A call takes the round trip plus the order statistic of the replicas' times.
-public struct HistoryStore: Sendable {
+package struct HistoryStore: Sendable {
   /// What the store asks to be told at a later time.
-  public enum Timer: BitwiseCopyable, Hashable, Sendable {
+  package enum Timer: BitwiseCopyable, Hashable, Sendable {
     /// A thread of a node.
     case node(UInt16, StationTimer)
     /// A read has taken so long that another replica is asked.
@@ -68,11 +68,11 @@ public struct HistoryStore: Sendable {
   static let rollUpTag: UInt64 = 1 << 62
 
   /// The settings.
-  public let settings: HistorySettings
+  package let settings: HistorySettings
   let ring: ReplicaRing
   var nodes: [Node]
   /// The rows of all members.
-  public internal(set) var growth: HistoryGrowth
+  package internal(set) var growth: HistoryGrowth
   var calls: [Call] = []
   var freeCalls: [UInt32] = []
   var reads = CallRecord()
@@ -82,12 +82,12 @@ public struct HistoryStore: Sendable {
   private var rotation: UInt8 = 0
   var speculation: SpeculationDelay
   /// Reads answered by a replica that lacked rows at that time, where reads and writes need not overlap.
-  public internal(set) var readsAtRisk: Int64 = 0
+  var readsAtRisk: Int64 = 0
   /// Time that reads did not take because rows were rolled up, summed over replicas [s].
-  public private(set) var readSecondsSaved = 0.0
+  package private(set) var readSecondsSaved = 0.0
 
   /// A store at time zero, with the histories of so many members.
-  public init(_ settings: HistorySettings, members: Int, streams: (_ purpose: String) -> RandomStream) {
+  package init(_ settings: HistorySettings, members: Int, streams: (_ purpose: String) -> RandomStream) {
     self.settings = settings
     ring = ReplicaRing(nodes: settings.nodes, replication: settings.replication)
     let station = QueueingStation(
@@ -104,7 +104,7 @@ public struct HistoryStore: Sendable {
   // MARK: - Calls
 
   /// Reads the history of a member.
-  public mutating func read(
+  package mutating func read(
     _ ticket: UInt64, member: Int, _ queue: inout BackendQueue, _ replies: inout [BackendReply]
   ) {
     reads.arrive()
@@ -127,7 +127,7 @@ public struct HistoryStore: Sendable {
   }
 
   /// Writes a member's row: a new one, or over the row that holds a position.
-  public mutating func write(
+  package mutating func write(
     _ ticket: UInt64, member: Int, appendsRow: Bool, _ queue: inout BackendQueue,
     _ replies: inout [BackendReply]
   ) {
@@ -278,7 +278,7 @@ public struct HistoryStore: Sendable {
   }
 
   /// Random draws so far.
-  public var draws: UInt64 { readTime.stream.draws &+ writeTime.stream.draws }
+  var draws: UInt64 { readTime.stream.draws &+ writeTime.stream.draws }
 
   /// The same; mutating, so that a caller in another module does not copy the whole value for it.
   package mutating func countDraws() -> UInt64 { draws }

@@ -1,28 +1,28 @@
 import SimEngine
-public import TextFormats
+package import TextFormats
 
 /// The object store that holds every segment.
-public struct ObjectStoreSettings: SettingsGroup, Hashable {
+package struct ObjectStoreSettings: SettingsGroup, Hashable {
   /// Prefixes that objects are spread over; each has its own limits.
-  public var prefixes = 64
+  var prefixes = 64
   /// Requests a second that a prefix answers, more are told to slow down; 0 for no limit.
-  public var requestsPerPrefix = 5_500.0
+  var requestsPerPrefix = 5_500.0
   /// Requests that may come at once above that rate.
-  public var requestBurst = 5_500.0
+  var requestBurst = 5_500.0
   /// Bytes a second that a prefix sends, as a bit rate.
-  public var prefixBitsPerSecond: Int64 = 100_000_000_000
+  var prefixBitsPerSecond: Int64 = 100_000_000_000
   /// Rate of one transfer.
-  public var transferBitsPerSecond: Int64 = 1_000_000_000
+  package var transferBitsPerSecond: Int64 = 1_000_000_000
   /// Time to the first byte.
-  public var firstByte = ServiceTime(mean: .milliseconds(20), cv: 1)
+  package var firstByte = ServiceTime(mean: .milliseconds(20), cv: 1)
   /// How objects are kept.
-  public var durability = DurabilitySettings()
+  var durability = DurabilitySettings()
 
   /// 64 prefixes.
-  public init() {}
+  package init() {}
 
   /// The table of `services.object_store`.
-  public static var settings: SettingsTable<ObjectStoreSettings> {
+  package static var settings: SettingsTable<ObjectStoreSettings> {
     SettingsTable<ObjectStoreSettings>("The object store that holds every segment.")
       .integer("prefixes", \.prefixes, 1...1_000_000, "Prefixes that objects are spread over, each with its limits.")
       .rate("requests_per_prefix", \.requestsPerPrefix, 0...1e9, "Request rate limit of a prefix; 0 for none.")
@@ -34,7 +34,7 @@ public struct ObjectStoreSettings: SettingsGroup, Hashable {
   }
 
   /// The part of the store that serves `share` of the platform: prefixes in proportion, then their limits.
-  public func scaled(by share: Double) -> ObjectStoreSettings {
+  package func scaled(by share: Double) -> ObjectStoreSettings {
     var scaled = self
     scaled.prefixes = ScaledCount.of(prefixes, share: share)
     let kept = Double(prefixes) * share / Double(scaled.prefixes)
@@ -48,27 +48,27 @@ public struct ObjectStoreSettings: SettingsGroup, Hashable {
 /// How objects survive the loss of devices: `data + parity` shards on different devices, any `data` of which suffice.
 ///
 /// Three replicas are one data and two parity shards.
-public struct DurabilitySettings: SettingsGroup, Hashable {
+struct DurabilitySettings: SettingsGroup, Hashable {
   /// Shards that suffice to read an object.
-  public var dataShards = 8
+  var dataShards = 8
   /// Further shards.
-  public var parityShards = 4
+  var parityShards = 4
   /// Devices.
-  public var devices = 240
+  var devices = 240
   /// Groups of objects whose shards lie on the same devices.
-  public var groups = 4_096
+  var groups = 4_096
   /// Objects in the store.
-  public var objects: Int64 = 10_000_000
+  var objects: Int64 = 10_000_000
   /// Share of the devices that fail in a year.
-  public var annualFailureShare = 0.02
+  var annualFailureShare = 0.02
   /// Time to rebuild what a device held, from its failure on.
-  public var repair = ServiceTime(mean: .seconds(21_600), cv: 0.3)
+  var repair = ServiceTime(mean: .seconds(21_600), cv: 0.3)
 
   /// Eight of twelve.
-  public init() {}
+  init() {}
 
   /// The table of `services.object_store.durability`.
-  public static var settings: SettingsTable<DurabilitySettings> {
+  static var settings: SettingsTable<DurabilitySettings> {
     SettingsTable<DurabilitySettings>("Erasure coding: each object is stored as shards on different devices.")
       .integer("data_shards", \.dataShards, 1...255, "Shards that suffice to read an object; 1 for plain replicas.")
       .integer("parity_shards", \.parityShards, 0...255, "Parity shards.")

@@ -1,10 +1,10 @@
-public import SimEngine
-public import TextFormats
+package import SimEngine
+package import TextFormats
 
 /// The relational store of accounts and billing.
-public struct RelationalSettings: SettingsGroup, Hashable {
+package struct RelationalSettings: SettingsGroup, Hashable {
   /// When a commit is acknowledged.
-  public enum Replication: String, CaseIterable, Sendable {
+  enum Replication: String, CaseIterable, Sendable {
     /// When the primary and the standby have it on disk: nothing acknowledged is ever lost.
     case synchronous
     /// When the primary has it on disk; the standby follows.
@@ -12,47 +12,47 @@ public struct RelationalSettings: SettingsGroup, Hashable {
   }
 
   /// Connections that the primary, and each read replica, executes at once.
-  public var connections = 16
+  var connections = 16
   /// Connections that the whole has beside those of a part; see `scaled(by:)`.
   var spareConnections = 0
   /// Transactions that may wait for a connection.
-  public var queueLimit = 1_000
+  var queueLimit = 1_000
   /// Read replicas; without any the primary answers reads.
-  public var readReplicas = 2
+  var readReplicas = 2
   /// Whether there is a standby that can take over.
-  public var hasStandby = true
+  var hasStandby = true
   /// Share of the reads that a cache answers.
-  public var cacheHitShare = 0.95
+  package var cacheHitShare = 0.95
   /// Time of a read that the cache answers.
-  public var cachedRead = ServiceTime(mean: .microseconds(500), cv: 0.5)
+  package var cachedRead = ServiceTime(mean: .microseconds(500), cv: 0.5)
   /// Time on a connection for a read.
-  public var read = ServiceTime(mean: .milliseconds(2), cv: 1.5)
+  package var read = ServiceTime(mean: .milliseconds(2), cv: 1.5)
   /// Time on a connection for a transaction, before its commit.
-  public var write = ServiceTime(mean: .milliseconds(3), cv: 1.0)
+  var write = ServiceTime(mean: .milliseconds(3), cv: 1.0)
   /// Time to flush the log of the primary.
-  public var flush = ServiceTime(mean: .milliseconds(2), cv: 0.5)
+  var flush = ServiceTime(mean: .milliseconds(2), cv: 0.5)
   /// Time to flush the log of the standby.
-  public var remoteFlush = ServiceTime(mean: .milliseconds(2), cv: 0.5)
+  var remoteFlush = ServiceTime(mean: .milliseconds(2), cv: 0.5)
   /// Round trip between primary and standby.
-  public var standbyRoundTrip = SimDuration.milliseconds(2)
+  var standbyRoundTrip = SimDuration.milliseconds(2)
   /// When a commit is acknowledged.
-  public var replication = Replication.synchronous
+  var replication = Replication.synchronous
   /// How long a flush waits for more commits to share it.
-  public var commitDelay = SimDuration.zero
+  var commitDelay = SimDuration.zero
   /// Commits that share one flush, at most.
-  public var groupSize = 1_000
+  var groupSize = 1_000
   /// Round trip between gateway and store.
-  public var roundTrip = SimDuration.microseconds(500)
+  package var roundTrip = SimDuration.microseconds(500)
   /// Until a dead primary is noticed.
-  public var detection = SimDuration.milliseconds(10_000)
+  var detection = SimDuration.milliseconds(10_000)
   /// Until the standby has become the primary, from then on.
-  public var promotion = SimDuration.milliseconds(20_000)
+  var promotion = SimDuration.milliseconds(20_000)
 
   /// A primary, a synchronous standby and two read replicas.
-  public init() {}
+  package init() {}
 
   /// The table of `services.relational`.
-  public static var settings: SettingsTable<RelationalSettings> {
+  package static var settings: SettingsTable<RelationalSettings> {
     SettingsTable<RelationalSettings>("The relational store of accounts and billing.")
       .integer(
         "connections", \.connections, 1...1_000_000, "Concurrent connections of the primary and of each replica."
@@ -86,7 +86,7 @@ public struct RelationalSettings: SettingsGroup, Hashable {
   /// The part of the store that serves `share` of the platform.
   ///
   /// Replicas go down to one at least, then connections.
-  public func scaled(by share: Double) -> RelationalSettings {
+  package func scaled(by share: Double) -> RelationalSettings {
     var scaled = self
     scaled.connections = ScaledCount.of(connections, share: share)
     scaled.spareConnections = max(0, connections - scaled.connections)

@@ -1,4 +1,4 @@
-public import SimEngine
+package import SimEngine
 
 // The death of a primary, its succession, and what must hold across it.
 
@@ -6,7 +6,7 @@ extension RelationalStore {
   /// The primary dies: its transactions fail, and writes are refused until the standby has taken over.
   ///
   /// Without a standby there is no primary until ``returnNode(at:)``.
-  public mutating func failPrimary(_ queue: inout BackendQueue, _ replies: inout [BackendReply]) {
+  package mutating func failPrimary(_ queue: inout BackendQueue, _ replies: inout [BackendReply]) {
     guard hasPrimary else { return }
     let now = queue.now
     hasPrimary = false
@@ -28,7 +28,7 @@ extension RelationalStore {
   /// The node that died comes back: as the standby, or as the primary if there was nobody to succeed it.
   ///
   /// A node that returns before its successor is promoted still becomes the standby: the decision has been made.
-  public mutating func returnNode(at now: SimTime) {
+  package mutating func returnNode(at now: SimTime) {
     if hasPrimary && !settings.hasStandby { return }
     if hasPrimary || isPromoting {
       hasStandby = true
@@ -41,7 +41,7 @@ extension RelationalStore {
   // MARK: - Observation
 
   /// What the store did up to `now`, reads and writes together.
-  public func totals(at now: SimTime) -> CallTotals {
+  package func totals(at now: SimTime) -> CallTotals {
     var totals = readTotals
     totals.add(writeTotals)
     totals.read(primary, at: now)
@@ -50,26 +50,26 @@ extension RelationalStore {
   }
 
   /// Reads so far.
-  public var readTotals: CallTotals { reads.totals }
+  package var readTotals: CallTotals { reads.totals }
   /// Transactions so far.
-  public var writeTotals: CallTotals { writes.totals }
+  var writeTotals: CallTotals { writes.totals }
   /// Times of reads [s] since the last reset.
-  public var readLatencies: LogLinearHistogram { reads.latencies }
+  package var readLatencies: LogLinearHistogram { reads.latencies }
   /// Times of transactions [s] since the last reset.
-  public var writeLatencies: LogLinearHistogram { writes.latencies }
+  package var writeLatencies: LogLinearHistogram { writes.latencies }
   /// Transactions that wait for a connection.
-  public var waitingCount: Int { replicas.reduce(primary.waitingCount) { $0 + $1.waitingCount } }
+  package var waitingCount: Int { replicas.reduce(primary.waitingCount) { $0 + $1.waitingCount } }
   /// Flushes of the log.
-  public var flushes: Int64 { log.flushes }
+  var flushes: Int64 { log.flushes }
 
   /// Forgets the distributions at the end of the warm-up; totals go on.
-  public mutating func resetLatencies() {
+  package mutating func resetLatencies() {
     reads.resetLatencies()
     writes.resetLatencies()
   }
 
   /// What does not hold at `now`, or `nil`.
-  public func invariantViolation(at now: SimTime) -> String? {
+  package func invariantViolation(at now: SimTime) -> String? {
     for station in [primary] + replicas {
       if let violation = station.invariantViolation(at: now) { return "relational store: \(violation)" }
     }

@@ -1,4 +1,4 @@
-public import SimEngine
+package import SimEngine
 
 /// A relational store: one primary with a standby, read replicas, and a cache of rows before them.
 ///
@@ -7,9 +7,9 @@ public import SimEngine
 ///     write --> the primary's connections --> commit log --> reply
 ///
 /// Writes are ACID transactions. Isolation is not simulated: what conflicts cost belongs into the time of `write`.
-public struct RelationalStore: Sendable {
+package struct RelationalStore: Sendable {
   /// What the store asks to be told at a later time; the epoch tells timers of a primary that has died since.
-  public enum Timer: BitwiseCopyable, Hashable, Sendable {
+  package enum Timer: BitwiseCopyable, Hashable, Sendable {
     /// A connection of the primary.
     case primary(StationTimer)
     /// A connection of a replica.
@@ -31,7 +31,7 @@ public struct RelationalStore: Sendable {
   }
 
   /// The settings.
-  public let settings: RelationalSettings
+  let settings: RelationalSettings
   var primary: QueueingStation
   var replicas: [QueueingStation]
   var log: CommitLog
@@ -51,22 +51,22 @@ public struct RelationalStore: Sendable {
   var epoch: UInt32 = 0
   var isPromoting = false
   /// Whether there is a primary that takes writes.
-  public internal(set) var hasPrimary = true
+  var hasPrimary = true
   /// Whether there is a standby that can take over.
-  public internal(set) var hasStandby: Bool
+  var hasStandby: Bool
   /// Reads that the cache answered.
-  public private(set) var cacheHits: Int64 = 0
+  package private(set) var cacheHits: Int64 = 0
   /// Times that a standby took over.
-  public internal(set) var failovers: Int64 = 0
+  package internal(set) var failovers: Int64 = 0
   /// Acknowledged transactions that a failover lost; always 0 with synchronous replication.
-  public internal(set) var lostCommits: Int64 = 0
+  package internal(set) var lostCommits: Int64 = 0
   /// Transactions whose callers got an error although they were kept.
-  public internal(set) var inDoubtCommits: Int64 = 0
+  var inDoubtCommits: Int64 = 0
   /// Transactions that were acknowledged without a standby.
-  public private(set) var unprotectedCommits: Int64 = 0
+  private(set) var unprotectedCommits: Int64 = 0
 
   /// A store at time zero.
-  public init(_ settings: RelationalSettings, streams: (_ purpose: String) -> RandomStream) {
+  package init(_ settings: RelationalSettings, streams: (_ purpose: String) -> RandomStream) {
     self.settings = settings
     hasStandby = settings.hasStandby
     let station = QueueingStation(
@@ -86,7 +86,7 @@ public struct RelationalStore: Sendable {
   // MARK: - Calls
 
   /// Reads an account.
-  public mutating func read(_ ticket: UInt64, _ queue: inout BackendQueue, _ replies: inout [BackendReply]) {
+  package mutating func read(_ ticket: UInt64, _ queue: inout BackendQueue, _ replies: inout [BackendReply]) {
     let now = queue.now
     reads.arrive()
     if cache.chance(settings.cacheHitShare) {
@@ -106,7 +106,7 @@ public struct RelationalStore: Sendable {
   }
 
   /// Runs a transaction that writes.
-  public mutating func write(_ ticket: UInt64, _ queue: inout BackendQueue, _ replies: inout [BackendReply]) {
+  package mutating func write(_ ticket: UInt64, _ queue: inout BackendQueue, _ replies: inout [BackendReply]) {
     let now = queue.now
     writes.arrive()
     let job = enter(ticket, at: now, isWrite: true, work: write.draw(slowness: slowness.value(at: now)))
@@ -144,7 +144,7 @@ public struct RelationalStore: Sendable {
   // MARK: - Time
 
   /// Handles a timer of the store.
-  public mutating func handle(_ timer: Timer, _ queue: inout BackendQueue, _ replies: inout [BackendReply]) {
+  package mutating func handle(_ timer: Timer, _ queue: inout BackendQueue, _ replies: inout [BackendReply]) {
     let now = queue.now
     switch timer {
     case .primary(let timer):
@@ -225,14 +225,14 @@ public struct RelationalStore: Sendable {
   // MARK: - Degradation
 
   /// Makes every statement `factor` times slower, over a ramp; 1 is normal.
-  public mutating func slowDown(to factor: Double, at now: SimTime, ramp: SimDuration = .zero) {
+  package mutating func slowDown(to factor: Double, at now: SimTime, ramp: SimDuration = .zero) {
     slowness.move(to: factor, at: now, ramp: ramp)
   }
 
   mutating func forgetGathering() { isGathering = false }
 
   /// Random draws so far.
-  public var draws: UInt64 {
+  var draws: UInt64 {
     cache.draws &+ cachedRead.stream.draws &+ read.stream.draws &+ write.stream.draws &+ log.draws
   }
 

@@ -1,4 +1,4 @@
-public import SimEngine
+package import SimEngine
 
 /// A search cluster: a query fans out to one replica of every shard and waits for the slowest.
 ///
@@ -8,9 +8,9 @@ public import SimEngine
 ///
 /// The tail grows with the fan-out: all k shards are fast with probability F(t)^k (Dean and Barroso, "The tail at
 /// scale", CACM 56, 2013). A hedge asks a second replica and takes what comes first; what comes second was in vain.
-public struct SearchCluster: Sendable {
+package struct SearchCluster: Sendable {
   /// What the cluster asks to be told at a later time.
-  public enum Timer: BitwiseCopyable, Hashable, Sendable {
+  package enum Timer: BitwiseCopyable, Hashable, Sendable {
     /// A thread of a replica.
     case replica(UInt16, StationTimer)
     /// Some shards have not answered a query.
@@ -37,7 +37,7 @@ public struct SearchCluster: Sendable {
   }
 
   /// The settings.
-  public let settings: SearchSettings
+  package let settings: SearchSettings
   /// Replicas by shard, `settings.replicas` in a row.
   var replicas: [Replica]
   private var turns: [UInt8]
@@ -48,10 +48,10 @@ public struct SearchCluster: Sendable {
   private var service: ServiceSampler
   private var merge: ServiceSampler
   /// Queries that were answered without some shard.
-  public private(set) var partialAnswers: Int64 = 0
+  package private(set) var partialAnswers: Int64 = 0
 
   /// A cluster at time zero.
-  public init(_ settings: SearchSettings, streams: (_ purpose: String) -> RandomStream) {
+  package init(_ settings: SearchSettings, streams: (_ purpose: String) -> RandomStream) {
     self.settings = settings
     let station = QueueingStation(
       .init(
@@ -66,7 +66,7 @@ public struct SearchCluster: Sendable {
   // MARK: - Calls
 
   /// Runs a query.
-  public mutating func query(_ ticket: UInt64, _ queue: inout BackendQueue, _ replies: inout [BackendReply]) {
+  package mutating func query(_ ticket: UInt64, _ queue: inout BackendQueue, _ replies: inout [BackendReply]) {
     record.arrive()
     let all = settings.shards == 64 ? UInt64.max : (1 << UInt64(settings.shards)) - 1
     let query = Query(
@@ -159,7 +159,7 @@ public struct SearchCluster: Sendable {
   // MARK: - Time
 
   /// Handles a timer of the cluster.
-  public mutating func handle(_ timer: Timer, _ queue: inout BackendQueue, _ replies: inout [BackendReply]) {
+  package mutating func handle(_ timer: Timer, _ queue: inout BackendQueue, _ replies: inout [BackendReply]) {
     switch timer {
     case .replica(let replica, let timer):
       let departure = replicas[Int(replica)].station.handle(timer, &queue) { .search(.replica(replica, $0)) }
@@ -180,7 +180,7 @@ public struct SearchCluster: Sendable {
   // MARK: - Failures
 
   /// A replica dies: its queries go to another replica of its shard at once, if one is up.
-  public mutating func failReplica(
+  package mutating func failReplica(
     shard: Int, replica: Int, _ queue: inout BackendQueue, _ replies: inout [BackendReply]
   ) {
     let index = shard * settings.replicas + replica
@@ -199,19 +199,19 @@ public struct SearchCluster: Sendable {
   }
 
   /// A replica comes back, empty.
-  public mutating func returnReplica(shard: Int, replica: Int) {
+  package mutating func returnReplica(shard: Int, replica: Int) {
     replicas[shard * settings.replicas + replica].isUp = true
   }
 
   /// Makes all replicas of a shard `factor` times slower, over a ramp; 1 is normal.
-  public mutating func slowDown(shard: Int, to factor: Double, at now: SimTime, ramp: SimDuration = .zero) {
+  package mutating func slowDown(shard: Int, to factor: Double, at now: SimTime, ramp: SimDuration = .zero) {
     for replica in 0..<settings.replicas {
       replicas[shard * settings.replicas + replica].slowness.move(to: factor, at: now, ramp: ramp)
     }
   }
 
   /// Random draws so far.
-  public var draws: UInt64 { service.stream.draws &+ merge.stream.draws }
+  var draws: UInt64 { service.stream.draws &+ merge.stream.draws }
 
   /// The same; mutating, so that a caller in another module does not copy the whole value for it.
   package mutating func countDraws() -> UInt64 { draws }

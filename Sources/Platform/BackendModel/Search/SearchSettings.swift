@@ -1,38 +1,38 @@
-public import SimEngine
-public import TextFormats
+package import SimEngine
+package import TextFormats
 
 /// The search cluster: every query asks all shards of the index.
-public struct SearchSettings: SettingsGroup, Hashable {
+package struct SearchSettings: SettingsGroup, Hashable {
   /// Parts of the index.
-  public var shards = 5
+  package var shards = 5
   /// Copies of each part.
-  public var replicas = 2
+  package var replicas = 2
   /// Queries that a replica works on at once.
-  public var threads = 8
+  var threads = 8
   /// Threads that the whole has beside those of a part; see `scaled(by:)`.
   var spareThreads = 0
   /// Queries that may wait at a replica.
-  public var queueLimit = 1_000
+  var queueLimit = 1_000
   /// Work of one shard for one query.
-  public var service = ServiceTime(mean: .milliseconds(12), cv: 1)
+  package var service = ServiceTime(mean: .milliseconds(12), cv: 1)
   /// Time to merge the shards' answers.
-  public var merge = ServiceTime(mean: .milliseconds(2), cv: 0.5)
+  package var merge = ServiceTime(mean: .milliseconds(2), cv: 0.5)
   /// Round trip between gateway and shards.
-  public var roundTrip = SimDuration.milliseconds(1)
+  package var roundTrip = SimDuration.milliseconds(1)
   /// After how long an unanswered shard is asked once more at another replica; 0 for never.
-  public var hedgeAfter = SimDuration.zero
+  var hedgeAfter = SimDuration.zero
   /// Whether an answer without a shard that is down counts.
-  public var allowsPartial = true
+  var allowsPartial = true
   /// How often new titles become visible.
-  public var refreshInterval = SimDuration.milliseconds(30_000)
+  var refreshInterval = SimDuration.milliseconds(30_000)
   /// Time from publication until a title is in the next refresh.
-  public var indexing = SimDuration.milliseconds(10_000)
+  var indexing = SimDuration.milliseconds(10_000)
 
   /// Five shards, two copies.
-  public init() {}
+  package init() {}
 
   /// The table of `services.search`.
-  public static var settings: SettingsTable<SearchSettings> {
+  package static var settings: SettingsTable<SearchSettings> {
     SettingsTable<SearchSettings>("The search cluster: every query goes to all shards.")
       .integer("shards", \.shards, 1...64, "Shards of the index.")
       .integer("replicas", \.replicas, 1...255, "Replicas of each shard.")
@@ -62,7 +62,7 @@ public struct SearchSettings: SettingsGroup, Hashable {
   /// The part of the cluster that serves `share` of the platform.
   ///
   /// Shards stay, because the fan-out decides the tail; replicas go down to two at least, then threads.
-  public func scaled(by share: Double) -> SearchSettings {
+  package func scaled(by share: Double) -> SearchSettings {
     var scaled = self
     scaled.replicas = min(replicas, ScaledCount.of(replicas, share: share, minimum: 2))
     let kept = Double(replicas) * share / Double(scaled.replicas)

@@ -1,10 +1,10 @@
-public import SimEngine
-public import TextFormats
+package import SimEngine
+package import TextFormats
 
 /// How long a piece of work takes: a mean, a spread and a shape.
-public struct ServiceTime: SettingsGroup, Hashable {
+package struct ServiceTime: SettingsGroup, Hashable {
   /// Shape of the distribution.
-  public enum Shape: String, CaseIterable, Sendable {
+  package enum Shape: String, CaseIterable, Sendable {
     /// Skewed to the right, by mean and coefficient of variation.
     case lognormal
     /// Memoryless; the coefficient of variation is 1.
@@ -14,24 +14,24 @@ public struct ServiceTime: SettingsGroup, Hashable {
   }
 
   /// Mean.
-  public var mean = SimDuration.milliseconds(5)
+  package var mean = SimDuration.milliseconds(5)
   /// Coefficient of variation of the lognormal shape.
-  public var cv = 1.0
+  package var cv = 1.0
   /// Shape.
-  public var shape = Shape.lognormal
+  package var shape = Shape.lognormal
 
   /// 5 ms on average, lognormal.
-  public init() {}
+  package init() {}
 
   /// A service time.
-  public init(mean: SimDuration, cv: Double = 1, shape: Shape = .lognormal) {
+  init(mean: SimDuration, cv: Double = 1, shape: Shape = .lognormal) {
     self.mean = mean
     self.cv = cv
     self.shape = shape
   }
 
   /// The table of a service time.
-  public static var settings: SettingsTable<ServiceTime> {
+  package static var settings: SettingsTable<ServiceTime> {
     SettingsTable<ServiceTime>("A service time distribution.")
       .duration("mean", \.mean.nanoseconds, 0...2_592_000_000_000_000, "Mean.")
       .number("cv", \.cv, 0...10, "Coefficient of variation (lognormal only).")

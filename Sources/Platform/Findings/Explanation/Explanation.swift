@@ -1,6 +1,6 @@
 import CDNModel
-public import PlatformCore
-public import Scenarios
+package import PlatformCore
+package import Scenarios
 import SimEngine
 import ViewingData
 
@@ -10,15 +10,15 @@ import ViewingData
 /// Figures are those of the whole platform, on average over the time after the warm-up, without failures and waiting.
 /// Where a run differs by much, either the envelope leaves out what matters (each row says what), or the simulator is
 /// wrong.
-public struct Explanation: Sendable {
+package struct Explanation: Sendable {
   /// The rows, from users to hardware.
-  public let rows: [ExplanationRow]
+  package let rows: [ExplanationRow]
 
   /// Memory that a run takes, in GB.
-  public let runMemory: Double
+  let runMemory: Double
 
   /// Explains a scenario with the segment sizes of its ladder.
-  public init(scenario: Scenario, pattern: SegmentPattern) {
+  init(scenario: Scenario, pattern: SegmentPattern) {
     let sample = ViewerSample(scenario: scenario, pattern: pattern, edgeTrace: nil, seed: UInt64(scenario.seed))
     self.init(scenario: scenario, pattern: pattern, sample: sample)
   }

@@ -1,9 +1,9 @@
 /// One quantity of the back of the envelope: what it is, the formula, the value, and where a run has it.
-public struct ExplanationRow: Sendable, Equatable {
+package struct ExplanationRow: Sendable, Equatable {
   /// Where summary.csv has the simulated value.
-  public struct Source: Sendable, Equatable {
+  package struct Source: Sendable, Equatable {
     /// How the value of a slice becomes that of the platform.
-    public enum Scaling: Sendable, Equatable {
+    enum Scaling: Sendable, Equatable {
       /// It is the same: ratios, times.
       case none
       /// Divided by the kept share: rates and levels.
@@ -16,27 +16,27 @@ public struct ExplanationRow: Sendable, Equatable {
       case shareAndTime
     }
     /// Component, entity and metrics of the rows, whose values are added up.
-    public var component: String
+    var component: String
     /// `all`, or a part.
-    public var entity: String
+    var entity: String
     /// Metrics to add up.
-    public var metrics: [String]
+    var metrics: [String]
     /// How they are scaled.
-    public var scaling: Scaling
+    var scaling: Scaling
   }
 
   /// The quantity, for example `concurrency`.
-  public var quantity: String
+  package var quantity: String
   /// Unit; empty for ratios and counts.
-  public var unit: String
+  package var unit: String
   /// The value for the whole platform.
-  public var value: Double
+  package var value: Double
   /// How it was worked out.
-  public var formula: String
+  package var formula: String
   /// Where a run has it, if it does.
-  public var source: Source?
+  package var source: Source?
   /// Why a run may differ.
-  public var caution: String = ""
+  package var caution: String = ""
 
   init(
     _ quantity: String, _ unit: String, _ value: Double, _ formula: String, source: Source? = nil, caution: String = ""
@@ -62,7 +62,7 @@ extension ExplanationRow.Source {
   ///   - keptShare: the share of the platform that was simulated.
   ///   - toldShare: the share that services were simulated for.
   ///   - observedSeconds: simulated time after the warm-up.
-  public func simulated(
+  package func simulated(
     keptShare: Double, toldShare: Double, observedSeconds: Double,
     value: (_ component: String, _ entity: String, String) -> Double?
   ) -> Double? {

@@ -14,7 +14,7 @@ public struct MetricRow: Sendable, Equatable {
   public var timeS: Double?
 
   /// A row.
-  public init(
+  package init(
     component: String, entity: String = "all", metric: String, unit: String = "", value: Double, timeS: Double? = nil
   ) {
     self.component = component

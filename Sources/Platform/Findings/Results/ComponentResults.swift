@@ -26,16 +26,16 @@ extension ComponentRecord {
 }
 
 /// A table that one component leaves beside the common ones, for example cluster_events.csv.
-public struct ComponentTable: Sendable, Equatable {
+package struct ComponentTable: Sendable, Equatable {
   /// Name of the file without `.csv`.
-  public var name: String
+  package var name: String
   /// Names of the columns, units included.
-  public var columns: [String]
+  package var columns: [String]
   /// The rows; each has a field for every column.
-  public var rows: [[Field]]
+  package var rows: [[Field]]
 
   /// A field of a row.
-  public enum Field: Sendable, Equatable {
+  package enum Field: Sendable, Equatable {
     /// Words.
     case text(String)
     /// A whole number.
@@ -45,7 +45,7 @@ public struct ComponentTable: Sendable, Equatable {
   }
 
   /// A table.
-  public init(name: String, columns: [String], rows: [[Field]] = []) {
+  package init(name: String, columns: [String], rows: [[Field]] = []) {
     self.name = name
     self.columns = columns
     self.rows = rows

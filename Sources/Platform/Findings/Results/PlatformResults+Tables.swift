@@ -96,7 +96,7 @@ extension PlatformResults {
   }
 
   /// Tables of single components, in the order of the partitions.
-  public var componentTables: [ComponentTable] {
+  package var componentTables: [ComponentTable] {
     Array(
       [
         siteTables, audienceTables, incidentTables, frameTables, components.flatMap(\.tables), subsampleTables,

@@ -11,39 +11,39 @@ import Synchronization
 /// counters are kilobytes, which every function that handles a struct would have code to copy.
 public final class PlatformResults: Sendable {
   /// Name of the scenario.
-  public let scenarioName: String
+  let scenarioName: String
   /// The slice of the platform that was simulated.
-  public let scale: PlatformScale
+  let scale: PlatformScale
   /// What made the run that run.
-  public let identity: RunIdentity
+  package let identity: RunIdentity
   /// Simulated time that was reached.
-  public let reached: SimTime
+  package let reached: SimTime
   /// Whether the run reached the scenario's end.
   public let isComplete: Bool
   /// What an earlier run of the scenario came upon, and when, so that this one began again, event by event.
-  public let beganAgain: (because: AheadObstacle, at: SimTime)?
+  let beganAgain: (because: AheadObstacle, at: SimTime)?
   /// Events handled by all partitions; a cache run has none.
-  public let events: UInt64
+  package let events: UInt64
   /// Digest of every event of every partition, or of the traffic of a cache run.
   public let digest: RunDigest
   /// Digests of the partitions, sites first, with their checkpoints if the run kept them.
-  public let partitionDigests: [RunDigest]
+  package let partitionDigests: [RunDigest]
   /// The events that the run was asked to keep in full.
-  public let tracedEvents: [TracedEvent]
+  package let tracedEvents: [TracedEvent]
   /// Events and processor time by kind of event, the costliest first; empty unless the run was asked for it.
-  public let eventProfile: [EventKindProfile]
+  package let eventProfile: [EventKindProfile]
   /// What tables call the simulated sites, by number.
-  public let siteNames: [String]
+  package let siteNames: [String]
   /// The listed sessions, by site and in the order in which they ended.
-  public let sessions: [SessionRecord]
+  package let sessions: [SessionRecord]
   /// The listed requests, by site and in the order in which they came; `nil` unless `player.cmcd_sample` asks for some.
-  public let requests: [RequestRecord]?
+  package let requests: [RequestRecord]?
   /// Start-up delays since the warm-up, in seconds.
-  public let startupDelays: LogLinearHistogram
+  let startupDelays: LogLinearHistogram
   /// Times from segment request to first byte at the player since the warm-up, in seconds.
-  public let firstByteTimes: LogLinearHistogram
+  let firstByteTimes: LogLinearHistogram
   /// Times from segment request to last byte since the warm-up, in seconds.
-  public let downloadTimes: LogLinearHistogram
+  let downloadTimes: LogLinearHistogram
 
   let scenario: Scenario
   let purpose: RunPurpose
@@ -257,13 +257,13 @@ public final class PlatformResults: Sendable {
   var providerNames: ArraySlice<String> { siteNames.dropFirst(sites.count) }
 
   /// What viewers who ran ahead came upon; the run ended with that stretch, which may have been its last anyway.
-  public var obstacle: AheadObstacle? { ahead?.obstacle }
+  var obstacle: AheadObstacle? { ahead?.obstacle }
 }
 
 /// A run that contradicts itself: an error in the simulator, never in the scenario.
 public struct BrokenInvariants: Error, CustomStringConvertible {
   /// What did not hold, where and when.
-  public let claims: [String]
+  let claims: [String]
 
   /// The first few claims, and how many there are.
   public var description: String {

@@ -1,4 +1,4 @@
-public import SimEngine
+import SimEngine
 
 /// Cuts a title into chunks at its keyframes.
 ///
@@ -9,16 +9,16 @@ public import SimEngine
 /// at the last keyframe before, provided the chunk then has at least half of `shortest`; else it runs over, up to
 /// `limit`. Where no keyframe comes before `limit`, a keyframe is forced at `longest`. What remains at the end joins
 /// the chunk before, if both together stay within `limit`.
-public struct ChunkCutter: Sendable, Equatable {
+struct ChunkCutter: Sendable, Equatable {
   /// Length from which on the next keyframe ends a chunk.
-  public let shortest: SimDuration
+  let shortest: SimDuration
   /// Length that a chunk should not exceed.
-  public let longest: SimDuration
+  let longest: SimDuration
   /// Length that no chunk exceeds.
-  public let limit: SimDuration
+  let limit: SimDuration
 
   /// - Precondition: 0 < `shortest` <= `longest` <= `limit`.
-  public init(shortest: SimDuration, longest: SimDuration, limit: SimDuration = ChunkSettings.limit) {
+  init(shortest: SimDuration, longest: SimDuration, limit: SimDuration = ChunkSettings.limit) {
     precondition(.zero < shortest && shortest <= longest && longest <= limit, "chunk lengths ascend from above zero")
     self.shortest = shortest
     self.longest = longest
@@ -31,7 +31,7 @@ public struct ChunkCutter: Sendable, Equatable {
   ///   - length: Length of the title, above zero.
   ///   - nextKeyframe: Distance to the next keyframe, above zero, asked for again and again.
   /// - Complexity: O(keyframes).
-  public func cut(length: SimDuration, nextKeyframe: () -> SimDuration) -> ChunkPlan {
+  func cut(length: SimDuration, nextKeyframe: () -> SimDuration) -> ChunkPlan {
     var plan = ChunkPlan()
     var start = SimDuration.zero
     /// The last keyframe after `start` that did not end a chunk, or `start`.
@@ -73,11 +73,11 @@ public struct ChunkCutter: Sendable, Equatable {
 }
 
 /// The chunks of a title.
-public struct ChunkPlan: Sendable, Equatable {
+struct ChunkPlan: Sendable, Equatable {
   /// Media time at which each chunk ends, ascending.
-  public internal(set) var ends: [SimDuration] = []
+  var ends: [SimDuration] = []
   /// Chunks over `longest`, because keyframes were far apart.
-  public internal(set) var overlong = 0
+  var overlong = 0
   /// Cuts where there was no keyframe, so that one has to be made.
-  public internal(set) var forced = 0
+  var forced = 0
 }

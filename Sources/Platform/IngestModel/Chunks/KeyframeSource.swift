@@ -1,8 +1,8 @@
-public import MediaFormats
-public import SimEngine
+package import MediaFormats
+package import SimEngine
 
 /// Where the keyframes of a title are: drawn, or those of a real file again and again.
-public enum KeyframeSource: Sendable, Equatable {
+package enum KeyframeSource: Sendable, Equatable {
   /// Distances drawn from a lognormal distribution: an encoder that sets keyframes at scene cuts.
   case drawn(mean: SimDuration, cv: Double)
   /// Distances of the keyframes of a real file, in order, repeated.
@@ -11,7 +11,7 @@ public enum KeyframeSource: Sendable, Equatable {
   /// The keyframe distances of a real file.
   ///
   /// Keyframes at the same nanosecond count once; a file whose video lasts no time gives `nil`.
-  public init?(_ keyframes: KeyframeTimes) {
+  package init?(_ keyframes: KeyframeTimes) {
     guard let end = keyframes.duration.nanoseconds, end > 0 else { return nil }
     var distances: [SimDuration] = []
     var last: Int64 = 0

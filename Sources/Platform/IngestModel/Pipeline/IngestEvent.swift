@@ -1,10 +1,10 @@
-public import SimEngine
+package import SimEngine
 
 /// What happens in ingest: timers that the pipeline asks its owner for.
 ///
 /// Timers are never cancelled. Each names the visit or the attempt that it belongs to, and does nothing once that is
 /// over.
-public enum IngestEvent: BitwiseCopyable, Hashable, Sendable {
+package enum IngestEvent: BitwiseCopyable, Hashable, Sendable {
   /// The next title that nobody planned begins to be uploaded.
   case uploadArrives
   /// A planned title or a release begins to be uploaded.
@@ -64,14 +64,14 @@ public enum IngestEvent: BitwiseCopyable, Hashable, Sendable {
   }
 
   /// Kinds of events.
-  public static let kindCount: UInt8 = 13
+  package static let kindCount: UInt8 = 13
   /// Number of the kind, from 1 to `kindCount`.
-  public var kind: UInt8 { kindAndName.0 }
+  package var kind: UInt8 { kindAndName.0 }
   /// Name of the kind.
-  public var name: StaticString { kindAndName.1 }
+  package var name: StaticString { kindAndName.1 }
 
   /// The title or worker that it is about.
-  public var target: UInt32 {
+  package var target: UInt32 {
     switch self {
     case .uploadArrives: 0
     case .plannedUploadArrives(let planned): planned
@@ -90,18 +90,18 @@ public enum IngestEvent: BitwiseCopyable, Hashable, Sendable {
 }
 
 /// A share of the workers that is lost for a while.
-public struct WorkerOutage: Sendable, Equatable {
+package struct WorkerOutage: Sendable, Equatable {
   /// When the first one goes.
-  public var at: SimTime
+  package var at: SimTime
   /// Share of the workers.
-  public var share: Double
+  var share: Double
   /// How long each of them is away.
-  public var duration: SimDuration
+  var duration: SimDuration
   /// Time from the first one that goes to the last.
-  public var ramp: SimDuration
+  var ramp: SimDuration
 
   /// An outage.
-  public init(at: SimTime, share: Double, duration: SimDuration, ramp: SimDuration = .zero) {
+  package init(at: SimTime, share: Double, duration: SimDuration, ramp: SimDuration = .zero) {
     self.at = at
     self.share = share
     self.duration = duration
@@ -110,11 +110,11 @@ public struct WorkerOutage: Sendable, Equatable {
 }
 
 /// A title that viewers can watch from now on.
-public struct Publication: Sendable, Equatable {
+package struct Publication: Sendable, Equatable {
   /// Number of the title.
-  public var title: Int
+  var title: Int
   /// Position in `ingest.planned`, or `nil`.
-  public var planned: Int?
+  var planned: Int?
   /// Since when.
-  public var at: SimTime
+  var at: SimTime
 }

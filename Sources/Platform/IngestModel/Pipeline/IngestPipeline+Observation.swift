@@ -1,10 +1,10 @@
 // What can be seen of the pipeline at any moment, and what must always be true of it.
 
-public import SimEngine
+package import SimEngine
 
 extension IngestPipeline {
   /// Everything counted since the start of the run.
-  public mutating func totals(at now: SimTime) -> IngestTotals {
+  package mutating func totals(at now: SimTime) -> IngestTotals {
     integrateLevels(until: now)
     let spent = pool.spent(at: now)
     counted.busyNs = spent.busyNs
@@ -28,7 +28,7 @@ extension IngestPipeline {
   /// How much of everything there is.
   ///
   /// O(1).
-  public var levels: IngestLevels {
+  package var levels: IngestLevels {
     IngestLevels(
       waitingUploads: frontEnd.waiting, heldSlots: frontEnd.held, waitingInspections: inspection.waiting,
       titlesInProgress: titlesInProgress, titlesEncoding: titlesEncoding, readyTasks: readyTasks, readyNs: readyNs,
@@ -38,7 +38,7 @@ extension IngestPipeline {
   /// What contradicts itself, if anything does: conservation of titles, places, tasks, attempts and time.
   ///
   /// O(titles + workers).
-  public mutating func contradictions(at now: SimTime) -> [String] {
+  package mutating func contradictions(at now: SimTime) -> [String] {
     let totals = totals(at: now)
     var claims = violations + pool.contradictions()
     func equal<Value: Equatable>(_ left: Value, _ right: Value, _ claim: String) {

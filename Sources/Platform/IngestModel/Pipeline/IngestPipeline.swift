@@ -1,4 +1,4 @@
-public import SimEngine
+package import SimEngine
 
 /// From uploads to published titles.
 ///
@@ -17,13 +17,13 @@ public import SimEngine
 ///
 /// Every draw belongs to a title, a task's attempt or a worker by name, so that another order of work, another mode of
 /// upload or an outage moves no draw.
-public struct IngestPipeline: Sendable {
+package struct IngestPipeline: Sendable {
   /// What is modelled.
-  public let settings: IngestSettings
+  let settings: IngestSettings
   /// Every title, in order of arrival.
-  public internal(set) var titles: [TitleRecord] = []
+  package internal(set) var titles: [TitleRecord] = []
   /// Draws from random streams so far, for the run digest.
-  public internal(set) var draws: UInt64 = 0
+  package internal(set) var draws: UInt64 = 0
 
   /// The real tasks that a simulated one has stood for, on average.
   package var tasksPerSimulated: Double { taskCounts.simulated > 0 ? taskCounts.real / taskCounts.simulated : 1 }
@@ -76,7 +76,7 @@ public struct IngestPipeline: Sendable {
   ///   - outages: Workers that are lost for a while.
   ///   - seed: Root of every random stream.
   ///   - replication: Number of the replication.
-  public init(
+  init(
     _ settings: IngestSettings, start: SimDuration, duration: SimDuration, keyframes: KeyframeSource? = nil,
     outages: [WorkerOutage] = [], seed: UInt64, replication: UInt64
   ) {
@@ -128,13 +128,13 @@ public struct IngestPipeline: Sendable {
   }
 
   /// Hands over the timers that were asked for since the last call, in order.
-  public mutating func takeTimers(_ body: (IngestEvent, SimTime) -> Void) {
+  package mutating func takeTimers(_ body: (IngestEvent, SimTime) -> Void) {
     for timer in timers { body(timer.event, timer.at) }
     timers.removeAll(keepingCapacity: true)
   }
 
   /// Hands over the titles that were published since the last call, in order.
-  public mutating func takePublications(_ body: (Publication) -> Void) {
+  package mutating func takePublications(_ body: (Publication) -> Void) {
     for publication in publications { body(publication) }
     publications.removeAll(keepingCapacity: true)
   }
@@ -145,7 +145,7 @@ public struct IngestPipeline: Sendable {
   ///
   /// - Complexity: O(log(titles in work)) for the end of an attempt; O(chunks) when a title is cut; O(workers) when one
   ///   fails.
-  public mutating func handle(_ event: IngestEvent, at now: SimTime) {
+  package mutating func handle(_ event: IngestEvent, at now: SimTime) {
     integrateLevels(until: now)
     switch event {
     case .uploadArrives: uploadArrives(at: now)

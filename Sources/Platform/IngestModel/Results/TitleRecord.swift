@@ -1,7 +1,7 @@
-public import SimEngine
+package import SimEngine
 
 /// How far a title has come.
-public enum TitleStage: UInt8, CaseIterable, Sendable {
+package enum TitleStage: UInt8, CaseIterable, Sendable {
   /// Its uploader waits for a connection.
   case waiting
   /// Its uploader was refused or ran out of patience, and comes back later.
@@ -24,13 +24,13 @@ public enum TitleStage: UInt8, CaseIterable, Sendable {
   case failed
 
   /// Whether nothing more happens to it.
-  public var isFinal: Bool { self == .published || self == .failed }
+  var isFinal: Bool { self == .published || self == .failed }
   /// Whether it has been accepted and work is being done on it.
-  public var isInWork: Bool { rawValue >= TitleStage.queued.rawValue && !isFinal }
+  var isInWork: Bool { rawValue >= TitleStage.queued.rawValue && !isFinal }
 }
 
 /// Why a title is not published.
-public enum TitleFailure: UInt8, CaseIterable, Sendable {
+package enum TitleFailure: UInt8, CaseIterable, Sendable {
   /// The uploader was refused or timed out too often.
   case gaveUp = 0
   /// A part of the upload failed too often.
@@ -41,7 +41,7 @@ public enum TitleFailure: UInt8, CaseIterable, Sendable {
   case taskFailed = 3
 
   /// Name in tables.
-  public var name: String {
+  package var name: String {
     switch self {
     case .gaveUp: "gave_up"
     case .uploadBroke: "upload_broke"
@@ -52,25 +52,25 @@ public enum TitleFailure: UInt8, CaseIterable, Sendable {
 }
 
 /// What happened to one title; times are `nil` until they come.
-public struct TitleRecord: Sendable {
+package struct TitleRecord: Sendable {
   /// Number in order of arrival, from 0.
-  public let number: Int
+  package let number: Int
   /// Position in `ingest.planned`, or `nil`.
-  public let planned: Int?
+  package let planned: Int?
   /// How urgent it is.
-  public let priority: TitlePriority
+  package let priority: TitlePriority
   /// Length of the title.
-  public let length: SimDuration
+  package let length: SimDuration
   /// Size of the source.
-  public let sourceBytes: Int64
+  package let sourceBytes: Int64
   /// Factor on the work of its tasks.
-  public let complexity: Double
+  let complexity: Double
   /// Rate at which it is sent.
-  public let bitsPerSecond: Double
+  let bitsPerSecond: Double
   /// When its uploader first came.
-  public let arrived: SimTime
+  package let arrived: SimTime
   /// When it must be published.
-  public let deadline: SimTime
+  package let deadline: SimTime
   let isUnusable: Bool
   /// Names its random streams: planned titles and others count for themselves, so that one more moves no other.
   let identity: UInt64
@@ -78,45 +78,45 @@ public struct TitleRecord: Sendable {
   /// Its number in the catalog, if viewers watch it.
   package internal(set) var catalogTitle: Int?
   /// How far it has come.
-  public internal(set) var stage = TitleStage.waiting
+  package internal(set) var stage = TitleStage.waiting
   /// Why it failed.
-  public internal(set) var failure: TitleFailure?
+  package internal(set) var failure: TitleFailure?
   /// When its last part was there.
-  public internal(set) var uploaded: SimTime?
+  package internal(set) var uploaded: SimTime?
   /// When its inspection ended.
-  public internal(set) var inspected: SimTime?
+  package internal(set) var inspected: SimTime?
   /// When its tasks could begin.
-  public internal(set) var cut: SimTime?
+  package internal(set) var cut: SimTime?
   /// When the first stretch was there in all variants.
-  public internal(set) var firstChunk: SimTime?
+  package internal(set) var firstChunk: SimTime?
   /// When the first stretch with highlights was there in all variants.
-  public internal(set) var firstHighlight: SimTime?
+  package internal(set) var firstHighlight: SimTime?
   /// When all highlights were there in all variants.
-  public internal(set) var highlights: SimTime?
+  package internal(set) var highlights: SimTime?
   /// When viewers could watch it.
-  public internal(set) var published: SimTime?
+  package internal(set) var published: SimTime?
   /// When it was published or failed.
-  public internal(set) var ended: SimTime?
+  package internal(set) var ended: SimTime?
   /// How often its uploader came.
-  public internal(set) var visits: UInt32 = 0
+  package internal(set) var visits: UInt32 = 0
   /// Chunks.
-  public internal(set) var chunks = 0
+  package internal(set) var chunks = 0
   /// Tasks of all kinds.
-  public internal(set) var tasks = 0
+  package internal(set) var tasks = 0
   /// Worker time that was spent on it, useful or not, in nanoseconds.
-  public internal(set) var workerNs: Int128 = 0
+  package internal(set) var workerNs: Int128 = 0
   /// Where its task graph is, while it has one.
   var graph: Int32 = -1
   /// Whether it has a connection of the front end.
   var holdsSlot = false
 
   /// Time from the first attempt to upload to publication.
-  public var timeToPublish: SimDuration? { published.map { $0 - arrived } }
+  package var timeToPublish: SimDuration? { published.map { $0 - arrived } }
   /// Time from the first attempt to upload until the first highlight can be watched.
-  public var timeToHighlight: SimDuration? { firstHighlight.map { $0 - arrived } }
+  package var timeToHighlight: SimDuration? { firstHighlight.map { $0 - arrived } }
 
   /// Whether the deadline was missed, as far as it is known at `time`; `nil` while it can still be met.
-  public func missed(at time: SimTime) -> Bool? {
+  package func missed(at time: SimTime) -> Bool? {
     if let published { return published > deadline }
     if failure != nil { return true }
     return time > deadline ? true : nil

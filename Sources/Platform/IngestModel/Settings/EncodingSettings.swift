@@ -1,31 +1,31 @@
-public import SimEngine
-public import TextFormats
+import SimEngine
+package import TextFormats
 
 /// How a source is cut into chunks, and how many chunks one task takes.
-public struct ChunkSettings: SettingsGroup, Equatable {
+package struct ChunkSettings: SettingsGroup, Equatable {
   /// No chunk may be longer than this, whatever the keyframes say.
-  public static let limit = SimDuration.milliseconds(10_000)
+  static let limit = SimDuration.milliseconds(10_000)
 
   /// Length from which on the next keyframe ends a chunk.
-  public var shortest = SimDuration.milliseconds(4_000)
+  var shortest = SimDuration.milliseconds(4_000)
   /// Length that a chunk should not exceed.
-  public var longest = SimDuration.milliseconds(7_000)
+  var longest = SimDuration.milliseconds(7_000)
   /// Mean distance of keyframes, where they are drawn.
-  public var keyframeDistance = SimDuration.milliseconds(2_000)
+  var keyframeDistance = SimDuration.milliseconds(2_000)
   /// Coefficient of variation of that distance (lognormal).
-  public var keyframeDistanceCV = 0.5
+  var keyframeDistanceCV = 0.5
   /// A real media file or manifest whose keyframes all titles have; empty where they are drawn.
-  public var media = ""
+  package var media = ""
   /// Chunks that one task encodes.
-  public var perTask = 15
+  var perTask = 15
   /// Share of the tasks that hold the highlights of a title, which go first.
-  public var highlights = 0.05
+  package var highlights = 0.05
 
   /// Chunks of 4 to 7 s.
-  public init() {}
+  package init() {}
 
   /// The table of `ingest.chunks`.
-  public static var settings: SettingsTable<ChunkSettings> {
+  package static var settings: SettingsTable<ChunkSettings> {
     SettingsTable<ChunkSettings>("How a source is cut into chunks, and how many chunks one task takes.")
       .duration(
         "shortest", \.shortest.nanoseconds, 500_000_000...3_600_000_000_000,
@@ -63,25 +63,25 @@ public struct ChunkSettings: SettingsGroup, Equatable {
 }
 
 /// What is made of every chunk: each rendition in each codec.
-public struct EncodingSettings: SettingsGroup, Equatable {
+package struct EncodingSettings: SettingsGroup, Equatable {
   /// Renditions.
-  public var renditions: [RenditionSettings] = [RenditionSettings()]
+  package var renditions: [RenditionSettings] = [RenditionSettings()]
   /// Codecs, each with all renditions.
-  public var codecs: [CodecSettings] = [CodecSettings()]
+  package var codecs: [CodecSettings] = [CodecSettings()]
   /// Processor time to join the chunks of one rendition, over the length of the title.
-  public var assembleCPU = 0.01
+  var assembleCPU = 0.01
   /// Processor time to package all renditions, over the length of the title.
-  public var packageCPU = 0.02
+  var packageCPU = 0.02
   /// Time from a write to the object store to its first byte.
-  public var storeLatency = SimDuration.milliseconds(30)
+  var storeLatency = SimDuration.milliseconds(30)
   /// Rate at which one worker writes to the object store.
-  public var storeBitsPerSecond: Int64 = 1_000_000_000
+  var storeBitsPerSecond: Int64 = 1_000_000_000
 
   /// One rendition, one codec.
-  public init() {}
+  package init() {}
 
   /// The table of `ingest.encoding`.
-  public static var settings: SettingsTable<EncodingSettings> {
+  package static var settings: SettingsTable<EncodingSettings> {
     SettingsTable<EncodingSettings>("Encoding outputs: each rendition in each codec.")
       .list("renditions", \.renditions, 1...32, "Renditions.")
       .list("codecs", \.codecs, 1...16, "Codecs, each with all renditions.")
@@ -103,17 +103,17 @@ public struct EncodingSettings: SettingsGroup, Equatable {
 }
 
 /// One rendition: its rate and what it takes to make it.
-public struct RenditionSettings: SettingsGroup, Equatable {
+package struct RenditionSettings: SettingsGroup, Equatable {
   /// Mean bit rate.
-  public var bitsPerSecond: Int64 = 3_000_000
+  var bitsPerSecond: Int64 = 3_000_000
   /// Processor seconds of one core for a second of media, with a codec of cost 1.
-  public var cpu = 6.0
+  package var cpu = 6.0
 
   /// 3 Mbit/s.
-  public init() {}
+  package init() {}
 
   /// The table of an element of `ingest.encoding.renditions`.
-  public static var settings: SettingsTable<RenditionSettings> {
+  package static var settings: SettingsTable<RenditionSettings> {
     SettingsTable<RenditionSettings>("One rendition: its bit rate and encoding cost.")
       .bitRate("rate", \.bitsPerSecond, 1_000...1_000_000_000, "Mean bit rate with a codec of rate 1.")
       .number("cpu", \.cpu, 0.001...1_000, "CPU seconds per second of media, with a codec of cost 1.")
@@ -122,19 +122,19 @@ public struct RenditionSettings: SettingsGroup, Equatable {
 }
 
 /// One codec, compared with the one that the renditions are described with.
-public struct CodecSettings: SettingsGroup, Equatable {
+package struct CodecSettings: SettingsGroup, Equatable {
   /// Name.
-  public var name = "h264"
+  var name = "h264"
   /// Factor on the processor time.
-  public var cost = 1.0
+  package var cost = 1.0
   /// Factor on the bit rate.
-  public var rate = 1.0
+  var rate = 1.0
 
   /// The codec that others are compared with.
-  public init() {}
+  package init() {}
 
   /// The table of an element of `ingest.encoding.codecs`.
-  public static var settings: SettingsTable<CodecSettings> {
+  package static var settings: SettingsTable<CodecSettings> {
     SettingsTable<CodecSettings>("One codec, relative to the reference codec of the renditions.")
       .text("name", \.name, "Name.")
       .number("cost", \.cost, 0.001...1_000, "Factor on the processor time.")
@@ -144,17 +144,17 @@ public struct CodecSettings: SettingsGroup, Equatable {
 }
 
 /// From the last task to the catalog.
-public struct PublishingSettings: SettingsGroup, Equatable {
+package struct PublishingSettings: SettingsGroup, Equatable {
   /// Checks and the entry into catalog and search.
-  public var delay = SimDuration.milliseconds(30_000)
+  var delay = SimDuration.milliseconds(30_000)
   /// Share of the viewers of an unpublished title who watch its highlights instead.
   package var watchHighlights = 0.0
 
   /// Half a minute.
-  public init() {}
+  package init() {}
 
   /// The table of `ingest.publishing`.
-  public static var settings: SettingsTable<PublishingSettings> {
+  package static var settings: SettingsTable<PublishingSettings> {
     SettingsTable<PublishingSettings>("Publication after the last task.")
       .duration(
         "delay", \.delay.nanoseconds, 0...86_400_000_000_000,

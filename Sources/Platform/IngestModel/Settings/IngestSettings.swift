@@ -1,46 +1,46 @@
-public import SimEngine
+package import SimEngine
 public import TextFormats
 
 /// How titles come into the platform: uploads, inspection, chunks, encoding tasks, workers, deadlines.
-public struct IngestSettings: SettingsGroup, Equatable {
+@usableFromInline package struct IngestSettings: SettingsGroup, Equatable {
   /// Uploads of the whole platform a second, at all times.
-  public var uploadsPerSecond = 40.0 / 3_600
+  package var uploadsPerSecond = 40.0 / 3_600
   /// Stretches of time with further uploads.
-  public var bursts: [UploadBurstSettings] = []
+  package var bursts: [UploadBurstSettings] = []
   /// Titles that are known beforehand, each with its own deadline.
-  public var planned: [PlannedTitleSettings] = []
+  package var planned: [PlannedTitleSettings] = []
   /// `nil` if the releases of the catalog do not go through ingest.
   package var releases: ReleaseUploadSettings?
   /// Mixture of the urgencies of the other titles.
-  public var classes: [TitleClassSettings] = [TitleClassSettings()]
+  var classes: [TitleClassSettings] = [TitleClassSettings()]
   /// Length, size and complexity of what is uploaded.
-  public var source = SourceSettings()
+  package var source = SourceSettings()
   /// Whether an uploader waits for the processing.
-  public var upload = UploadMode.asynchronous
+  var upload = UploadMode.asynchronous
   /// The servers that uploads arrive at.
-  public var frontEnd = FrontEndSettings()
+  var frontEnd = FrontEndSettings()
   /// Uploaders' links, and the parts that an upload is sent in.
-  public var transfer = TransferSettings()
+  package var transfer = TransferSettings()
   /// The look at a source before work is spent on it.
-  public var inspection = InspectionSettings()
+  package var inspection = InspectionSettings()
   /// How a source is cut.
-  public var chunks = ChunkSettings()
+  package var chunks = ChunkSettings()
   /// What is made of every chunk.
-  public var encoding = EncodingSettings()
+  package var encoding = EncodingSettings()
   /// The machines that do it.
-  public var workers = WorkerSettings()
+  package var workers = WorkerSettings()
   /// Which task goes first, and what becomes of slow and failed ones.
-  public var scheduler = SchedulerSettings()
+  package var scheduler = SchedulerSettings()
   /// From the last task to the catalog.
-  public var publishing = PublishingSettings()
+  package var publishing = PublishingSettings()
   /// In a cache run, the tasks and workers that one simulated task and worker stand for; 0 chooses a number.
   package var taskWeight = 0
 
   /// 40 uploads an hour on 2000 workers.
-  public init() {}
+  @usableFromInline package init() {}
 
   /// The table of `ingest`.
-  public static var settings: SettingsTable<IngestSettings> {
+  @usableFromInline package static var settings: SettingsTable<IngestSettings> {
     SettingsTable<IngestSettings>("Upload, encoding and publication of titles.")
       .rate("uploads", \.uploadsPerSecond, 0...1_000, "Base upload rate of the whole platform (Poisson).")
       .marked(.assumption)
@@ -89,7 +89,7 @@ public struct IngestSettings: SettingsGroup, Equatable {
 }
 
 /// Whether an uploader waits for the processing.
-public enum UploadMode: String, CaseIterable, Sendable {
+enum UploadMode: String, CaseIterable, Sendable {
   /// The connection stays open until the title is published, and holds its place at the front end for so long.
   case synchronous
   /// The upload is accepted as soon as its last part is there; the rest happens from a queue.
@@ -97,7 +97,7 @@ public enum UploadMode: String, CaseIterable, Sendable {
 }
 
 /// How urgent a title is.
-public enum TitlePriority: String, CaseIterable, Sendable {
+package enum TitlePriority: String, CaseIterable, Sendable {
   /// Everybody waits for it.
   case premiere
   /// It is to be there tomorrow.
@@ -106,23 +106,23 @@ public enum TitlePriority: String, CaseIterable, Sendable {
   case catalog
 
   /// Position in order of urgency, 0 first.
-  public var rank: Int { TitlePriority.allCases.firstIndex(of: self) ?? 0 }
+  var rank: Int { TitlePriority.allCases.firstIndex(of: self) ?? 0 }
 }
 
 /// A stretch of time with further uploads.
-public struct UploadBurstSettings: SettingsGroup, Equatable {
+package struct UploadBurstSettings: SettingsGroup, Equatable {
   /// Time of day at which it begins.
-  public var at = SimDuration.zero
+  package var at = SimDuration.zero
   /// How long it lasts.
-  public var lasts = SimDuration.milliseconds(1_800_000)
+  package var lasts = SimDuration.milliseconds(1_800_000)
   /// Uploads a second beside the usual ones.
-  public var uploadsPerSecond = 0.0
+  package var uploadsPerSecond = 0.0
 
   /// Half an hour of nothing.
-  public init() {}
+  package init() {}
 
   /// The table of an element of `ingest.bursts`.
-  public static var settings: SettingsTable<UploadBurstSettings> {
+  package static var settings: SettingsTable<UploadBurstSettings> {
     SettingsTable<UploadBurstSettings>("A period with extra uploads.")
       .clock("at", \.at.nanoseconds, "Time of day at which it begins.")
       .duration("for", \.lasts.nanoseconds, 1_000_000_000...2_592_000_000_000_000, "Duration.")
@@ -132,25 +132,25 @@ public struct UploadBurstSettings: SettingsGroup, Equatable {
 }
 
 /// A title that is known beforehand.
-public struct PlannedTitleSettings: SettingsGroup, Equatable {
+package struct PlannedTitleSettings: SettingsGroup, Equatable {
   /// Name in ingest.csv.
-  public var name = ""
+  package var name = ""
   /// Time of day at which its upload begins.
-  public var at = SimDuration.zero
+  package var at = SimDuration.zero
   /// Time of day by which it must be published.
-  public var deadline = SimDuration.zero
+  package var deadline = SimDuration.zero
   /// Length of the title.
-  public var length = SimDuration.milliseconds(3_000_000)
+  package var length = SimDuration.milliseconds(3_000_000)
   /// How urgent it is.
-  public var priority = TitlePriority.premiere
+  var priority = TitlePriority.premiere
   /// Whether it is the title of `viewers.premiere`.
-  public var isPremiere = false
+  package var isPremiere = false
 
   /// A nameless title of 50 minutes.
-  public init() {}
+  package init() {}
 
   /// The table of an element of `ingest.planned`.
-  public static var settings: SettingsTable<PlannedTitleSettings> {
+  package static var settings: SettingsTable<PlannedTitleSettings> {
     SettingsTable<PlannedTitleSettings>("A scheduled title.")
       .text("name", \.name, "Name in ingest.csv.")
       .clock("at", \.at.nanoseconds, "Time of day at which its upload begins.")
@@ -163,19 +163,19 @@ public struct PlannedTitleSettings: SettingsGroup, Equatable {
 }
 
 /// A share of the titles that are not planned, and how urgent they are.
-public struct TitleClassSettings: SettingsGroup, Equatable {
+struct TitleClassSettings: SettingsGroup, Equatable {
   /// How urgent they are.
-  public var priority = TitlePriority.catalog
+  var priority = TitlePriority.catalog
   /// Weight of the class.
-  public var share = 1.0
+  var share = 1.0
   /// Time from the begin of the upload by which they must be published.
-  public var deadline = SimDuration.milliseconds(86_400_000)
+  var deadline = SimDuration.milliseconds(86_400_000)
 
   /// Catalog titles with a day's time.
-  public init() {}
+  init() {}
 
   /// The table of an element of `ingest.classes`.
-  public static var settings: SettingsTable<TitleClassSettings> {
+  static var settings: SettingsTable<TitleClassSettings> {
     SettingsTable<TitleClassSettings>("A priority class of titles.")
       .choice("priority", \.priority, "Priority.")
       .number("share", \.share, 0...1_000_000, "Weight of the class; the weights need not add up to 1.")

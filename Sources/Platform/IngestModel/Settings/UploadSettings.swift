@@ -1,22 +1,22 @@
-public import SimEngine
-public import TextFormats
+package import SimEngine
+package import TextFormats
 
 /// Length, size and complexity of what is uploaded.
-public struct SourceSettings: SettingsGroup, Equatable {
+package struct SourceSettings: SettingsGroup, Equatable {
   /// Mixture of title lengths.
-  public var lengths: [SourceLengthSettings] = [SourceLengthSettings()]
+  package var lengths: [SourceLengthSettings] = [SourceLengthSettings()]
   /// Mean bit rate of a source.
-  public var bitsPerSecond: Int64 = 90_000_000
+  package var bitsPerSecond: Int64 = 90_000_000
   /// Coefficient of variation of that rate between titles (lognormal).
-  public var rateCV = 0.5
+  var rateCV = 0.5
   /// Coefficient of variation of the work that a second of media takes between titles (lognormal, mean 1).
-  public var complexityCV = 0.3
+  var complexityCV = 0.3
 
   /// Titles of 75 minutes at 90 Mbit/s.
-  public init() {}
+  package init() {}
 
   /// The table of `ingest.source`.
-  public static var settings: SettingsTable<SourceSettings> {
+  package static var settings: SettingsTable<SourceSettings> {
     SettingsTable<SourceSettings>("Length, size and complexity of what is uploaded.")
       .list("lengths", \.lengths, 1...16, "Mixture of title lengths.")
       .bitRate("rate", \.bitsPerSecond, 100_000...10_000_000_000, "Mean bit rate of a source.")
@@ -28,19 +28,19 @@ public struct SourceSettings: SettingsGroup, Equatable {
 }
 
 /// One component of the mixture of lengths: lognormal with a mean and a coefficient of variation.
-public struct SourceLengthSettings: SettingsGroup, Equatable {
+package struct SourceLengthSettings: SettingsGroup, Equatable {
   /// Weight of the component.
-  public var share = 1.0
+  package var share = 1.0
   /// Mean length.
-  public var mean = SimDuration.milliseconds(4_500_000)
+  package var mean = SimDuration.milliseconds(4_500_000)
   /// Coefficient of variation.
-  public var cv = 0.3
+  var cv = 0.3
 
   /// 75 minutes on average.
-  public init() {}
+  package init() {}
 
   /// The table of an element of `ingest.source.lengths`.
-  public static var settings: SettingsTable<SourceLengthSettings> {
+  package static var settings: SettingsTable<SourceLengthSettings> {
     SettingsTable<SourceLengthSettings>("One component of the mixture of lengths (lognormal).")
       .number("share", \.share, 0...1_000_000, "Weight of the component; the weights need not add up to 1.")
       .duration("mean", \.mean.nanoseconds, 60_000_000_000...86_400_000_000_000, "Mean length.")
@@ -50,25 +50,25 @@ public struct SourceLengthSettings: SettingsGroup, Equatable {
 }
 
 /// The servers that uploads arrive at.
-public struct FrontEndSettings: SettingsGroup, Equatable {
+struct FrontEndSettings: SettingsGroup, Equatable {
   /// Connections that may be open at once.
-  public var slots = 48
+  var slots = 48
   /// Uploaders that may wait for one; others are refused at once.
-  public var queueLimit = 60
+  var queueLimit = 60
   /// How long an uploader waits for a connection.
-  public var patience = SimDuration.milliseconds(600_000)
+  var patience = SimDuration.milliseconds(600_000)
   /// How long an uploader waits for the answer to a synchronous upload, from its last part on.
-  public var responseTimeout = SimDuration.milliseconds(10_800_000)
+  var responseTimeout = SimDuration.milliseconds(10_800_000)
   /// How often an uploader comes back after a refusal or a timeout.
-  public var retries = 3
+  var retries = 3
   /// Time until it comes back for the first time; it doubles each time, up to an hour, half of it at random.
-  public var retryDelay = SimDuration.milliseconds(300_000)
+  var retryDelay = SimDuration.milliseconds(300_000)
 
   /// 48 connections.
-  public init() {}
+  init() {}
 
   /// The table of `ingest.front_end`.
-  public static var settings: SettingsTable<FrontEndSettings> {
+  static var settings: SettingsTable<FrontEndSettings> {
     SettingsTable<FrontEndSettings>("The upload servers.")
       .integer("slots", \.slots, 1...1_000_000, "Connections that may be open at once.")
       .integer("queue", \.queueLimit, 0...1_000_000, "Uploaders that may wait for one; others are refused at once.")
@@ -93,25 +93,25 @@ public struct FrontEndSettings: SettingsGroup, Equatable {
 }
 
 /// Uploaders' links, and the parts that an upload is sent in.
-public struct TransferSettings: SettingsGroup, Equatable {
+package struct TransferSettings: SettingsGroup, Equatable {
   /// Mean rate of an uploader's link.
-  public var bitsPerSecond: Int64 = 500_000_000
+  package var bitsPerSecond: Int64 = 500_000_000
   /// Coefficient of variation of that rate between titles (lognormal).
-  public var rateCV = 0.6
+  package var rateCV = 0.6
   /// The most that one connection of the front end takes.
-  public var slotBitsPerSecond: Int64 = 1_000_000_000
+  var slotBitsPerSecond: Int64 = 1_000_000_000
   /// Size of a part.
-  public var partBytes: Int64 = 64_000_000
+  var partBytes: Int64 = 64_000_000
   /// Probability that a part has to be sent again.
-  public var partFailure = 0.002
+  var partFailure = 0.002
   /// How often one part is sent again before the upload is given up.
-  public var partRetries = 5
+  var partRetries = 5
 
   /// Parts of 64 MB over 500 Mbit/s.
-  public init() {}
+  package init() {}
 
   /// The table of `ingest.transfer`.
-  public static var settings: SettingsTable<TransferSettings> {
+  package static var settings: SettingsTable<TransferSettings> {
     SettingsTable<TransferSettings>("Uploaders' links and multipart uploads.")
       .bitRate("rate", \.bitsPerSecond, 10_000...1_000_000_000_000, "Mean rate of an uploader's link.")
       .number("rate_cv", \.rateCV, 0...3, "Spread of that rate between titles (lognormal).")
@@ -126,21 +126,21 @@ public struct TransferSettings: SettingsGroup, Equatable {
 }
 
 /// The look at a source before work is spent on it.
-public struct InspectionSettings: SettingsGroup, Equatable {
+package struct InspectionSettings: SettingsGroup, Equatable {
   /// Titles that are inspected and cut at once.
-  public var servers = 24
+  var servers = 24
   /// Time of an inspection over the length of the title.
-  public var timePerMedia = 0.17
+  package var timePerMedia = 0.17
   /// Time of cutting over the length of the title.
-  public var cutTimePerMedia = 0.01
+  package var cutTimePerMedia = 0.01
   /// Share of the sources that are found unusable.
-  public var rejected = 0.01
+  package var rejected = 0.01
 
   /// 5 minutes for a title of half an hour.
-  public init() {}
+  package init() {}
 
   /// The table of `ingest.inspection`.
-  public static var settings: SettingsTable<InspectionSettings> {
+  package static var settings: SettingsTable<InspectionSettings> {
     SettingsTable<InspectionSettings>("Inspection of a source before encoding.")
       .integer("servers", \.servers, 1...1_000_000, "Titles that are inspected and cut at once.")
       .number("time_per_media", \.timePerMedia, 0...10, "Inspection time relative to the title's length.")

@@ -1,30 +1,30 @@
-public import SimEngine
-public import TextFormats
+package import SimEngine
+package import TextFormats
 
 /// The machines that encode.
-public struct WorkerSettings: SettingsGroup, Equatable {
+package struct WorkerSettings: SettingsGroup, Equatable {
   /// Machines; each works on one task at a time.
-  public var count = 2_000
+  package var count = 2_000
   /// Cores of a machine, all used by its task.
-  public var cores = 4
+  package var cores = 4
   /// Share of the machines that may be taken away at any time.
-  public var preemptible = 0.5
+  package var preemptible = 0.5
   /// Mean time that a preemptible machine stays (exponential).
-  public var preemptedAfter = SimDuration.milliseconds(14_400_000)
+  package var preemptedAfter = SimDuration.milliseconds(14_400_000)
   /// Mean time until a preempted machine is back (exponential).
-  public var backAfter = SimDuration.milliseconds(600_000)
+  package var backAfter = SimDuration.milliseconds(600_000)
   /// Mean time between failures of a machine (exponential).
-  public var failsAfter = SimDuration.milliseconds(2_592_000_000)
+  var failsAfter = SimDuration.milliseconds(2_592_000_000)
   /// Mean time until a failed machine is back (exponential).
-  public var repairedAfter = SimDuration.milliseconds(1_800_000)
+  var repairedAfter = SimDuration.milliseconds(1_800_000)
   /// Time until the scheduler notices that a machine is silent.
-  public var noticedAfter = SimDuration.milliseconds(30_000)
+  var noticedAfter = SimDuration.milliseconds(30_000)
 
   /// 2000 machines of four cores, half of them preemptible.
-  public init() {}
+  package init() {}
 
   /// The table of `ingest.workers`.
-  public static var settings: SettingsTable<WorkerSettings> {
+  package static var settings: SettingsTable<WorkerSettings> {
     let span: ClosedRange<Int64> = 1_000_000_000...31_536_000_000_000_000
     return SettingsTable<WorkerSettings>("The encoding workers.")
       .integer("count", \.count, 1...1_000_000, "Machines; each works on one task at a time.")
@@ -50,9 +50,9 @@ public struct WorkerSettings: SettingsGroup, Equatable {
 }
 
 /// Which task goes first, and what becomes of slow and failed ones.
-public struct SchedulerSettings: SettingsGroup, Equatable {
+package struct SchedulerSettings: SettingsGroup, Equatable {
   /// In which order ready tasks are given out.
-  public enum Order: String, CaseIterable, Sendable {
+  enum Order: String, CaseIterable, Sendable {
     /// By urgency of the title, highlights before the rest, then first come first served.
     case priority
     /// By urgency as well, then by deadline.
@@ -62,25 +62,25 @@ public struct SchedulerSettings: SettingsGroup, Equatable {
   }
 
   /// In which order ready tasks are given out.
-  public var order = Order.priority
+  var order = Order.priority
   /// A task that takes this many times its expected time is given to a second machine that is free; 0: never.
-  public var speculateAfter = 2.0
+  var speculateAfter = 2.0
   /// Probability that a task fails.
-  public var failure = 0.002
+  package var failure = 0.002
   /// How often a failed task is tried again before the title is given up.
-  public var retries = 4
+  var retries = 4
   /// Coefficient of variation of a task's time around its expectation (lognormal, mean 1).
-  public var timeCV = 0.2
+  var timeCV = 0.2
   /// Share of the attempts that are stragglers.
-  public var stragglers = 0.01
+  package var stragglers = 0.01
   /// How many times longer a straggler takes.
-  public var slowdown = 4.0
+  package var slowdown = 4.0
 
   /// Priorities, and copies of tasks that take twice as long as expected.
-  public init() {}
+  package init() {}
 
   /// The table of `ingest.scheduler`.
-  public static var settings: SettingsTable<SchedulerSettings> {
+  package static var settings: SettingsTable<SchedulerSettings> {
     SettingsTable<SchedulerSettings>("Task order, retries and speculative execution.")
       .choice("order", \.order, "Order in which ready tasks are scheduled.")
       .number(

@@ -1,4 +1,4 @@
-public import Scenarios
+package import Scenarios
 public import SimEngine
 
 /// What makes one run of a scenario that run: the root of its random streams, and the queue that orders its events.
@@ -8,17 +8,17 @@ public struct RunIdentity: Sendable {
   /// Number of the replication, from 0.
   public var replication: UInt64
   /// Backing of every event queue; it never changes a result.
-  public var queue: QueueBacking
+  var queue: QueueBacking
   /// Every partition keeps its digest after each 2^k events, so that two runs can be compared event by event.
-  public var checkpointExponent: Int?
+  package var checkpointExponent: Int?
   /// Whether partitions count events and processor time by kind of event.
-  public var profilesEvents = false
+  package var profilesEvents = false
   /// Whether partitions check their invariants after events of every kind, not only when they are observed.
-  public var checksEveryEventKind = false
+  package var checksEveryEventKind = false
   /// Whether fast mode rolls every predicted window back once and repeats it; that never changes a result.
   package var checksRollback = false
   /// Events that one partition keeps in full.
-  public var tracedEvents: TracedEvents?
+  package var tracedEvents: TracedEvents?
 
   /// The identity of a run.
   public init(seed: UInt64, replication: UInt64 = 0, queue: QueueBacking = .radix) {
@@ -35,26 +35,26 @@ public struct RunIdentity: Sendable {
 
 /// The slice of the platform that is simulated: edge sites, with all their viewers or with a share of them and of their
 /// link, shared links and servers in proportion, and disks whole, because what a cache hits depends on its room for the titles and not on how often it is asked.
-public struct PlatformScale: Sendable, Equatable {
+package struct PlatformScale: Sendable, Equatable {
   /// Edge sites that are simulated.
-  public let keptSites: Int
+  package let keptSites: Int
   /// Edge sites of the whole platform.
-  public let allSites: Int
+  package let allSites: Int
 
   /// The back end gets the calls of so many average sites: of all simulated ones, or in fast mode of at most eight.
   ///
   /// Every site contributes the same share of its sessions.
-  public let toldSites: Int
+  package let toldSites: Int
 
   /// Share of the platform's viewers who are simulated: the factor on the rates of every shared tier.
-  public let keptShare: Double
+  package let keptShare: Double
   /// Share of the viewers for whom services and cluster are simulated, with servers in proportion.
-  public let toldShare: Double
+  package let toldShare: Double
 
   private static let mostToldAhead = 8
 
   /// At least one site is kept.
-  public init(scenario: Scenario) {
+  package init(scenario: Scenario) {
     allSites = scenario.cdn.edge.sites
     keptSites = scenario.simulatedEdgeSites
     toldSites = scenario.runsFast && scenario.hasBackEnd ? min(keptSites, Self.mostToldAhead) : keptSites
@@ -72,14 +72,14 @@ public struct PlatformScale: Sendable, Equatable {
 }
 
 /// Which events of a run are to be kept in full.
-public struct TracedEvents: Sendable, Equatable {
+package struct TracedEvents: Sendable, Equatable {
   /// Number of the partition: sites in order, then what they share.
-  public var partition: Int
+  package var partition: Int
   /// Numbers of the events within the partition, from 0.
-  public var events: Range<UInt64>
+  package var events: Range<UInt64>
 
   /// A selection of events.
-  public init(partition: Int, events: Range<UInt64>) {
+  package init(partition: Int, events: Range<UInt64>) {
     self.partition = partition
     self.events = events
   }

@@ -48,7 +48,7 @@ public final class World {
   }
 
   /// A share of mispredicted requests from which on the summary of a run mentions them.
-  public static let unnoticedShare = 0.001
+  package static let unnoticedShare = 0.001
 
   /// Runs the scenario to its end.
   ///

@@ -1,11 +1,11 @@
 package import ClusterModel
-public import SimEngine
+package import SimEngine
 public import TextFormats
 
 /// The cluster that keeps sessions and resume offsets; a property a key of the file.
-public struct ClusterTable: SettingsGroup, Equatable {
+@usableFromInline package struct ClusterTable: SettingsGroup, Equatable {
   /// Rules that the nodes follow.
-  public enum Rules: String, CaseIterable, Sendable {
+  enum Rules: String, CaseIterable, Sendable {
     /// Redis 7.0.15, its stale election included.
     case version7_0 = "7.0"
     /// Without the stale election and without chains of replicas.
@@ -13,7 +13,7 @@ public struct ClusterTable: SettingsGroup, Equatable {
   }
 
   /// When quiet stretches are skipped over.
-  public enum Aggregation: String, CaseIterable, Sendable {
+  enum Aggregation: String, CaseIterable, Sendable {
     /// In clusters of more than 60 nodes.
     case automatic = "auto"
     /// Always.
@@ -31,60 +31,60 @@ public struct ClusterTable: SettingsGroup, Equatable {
   }
 
   /// Masters at the start.
-  public var masters = 6
+  var masters = 6
   /// Replicas of each master.
-  public var replicas = 1
+  var replicas = 1
   /// `cluster-node-timeout`.
-  public var nodeTimeout = SimDuration.milliseconds(15_000)
+  var nodeTimeout = SimDuration.milliseconds(15_000)
   /// Rules that the nodes follow.
-  public var rules = Rules.version7_0
+  var rules = Rules.version7_0
   /// `cluster-require-full-coverage`.
-  public var requiresFullCoverage = true
+  var requiresFullCoverage = true
   /// `cluster-allow-reads-when-down`.
-  public var allowsReadsWhenDown = false
+  var allowsReadsWhenDown = false
   /// `cluster-replica-validity-factor`.
   package var replicaValidityFactor = ClusterSettings().replicaValidityFactor
   /// Whether quiet stretches are skipped over.
-  public var aggregation = Aggregation.automatic
+  var aggregation = Aggregation.automatic
   /// One way between two nodes.
-  public var latency = SimDuration.microseconds(100)
+  var latency = SimDuration.microseconds(100)
   /// Mean of an exponential addition to it.
-  public var jitter = SimDuration.microseconds(400)
+  var jitter = SimDuration.microseconds(400)
   /// Chance that a message between nodes is lost and sent again.
-  public var loss = 0.0
+  var loss = 0.0
   /// Instances of the gateway, each with a slot map of its own.
-  public var instances = 24
+  var instances = 24
   /// One way between an instance and a node.
-  public var clientLatency = SimDuration.microseconds(250)
+  var clientLatency = SimDuration.microseconds(250)
   /// How long an instance waits for an answer, and how often it then retries.
   package var clientTimeout = SlotMapClient.defaultTimeout
   package var clientRetries = SlotMapClient.defaultRetries
   /// How long a node works on one command.
-  public var service = SimDuration.microseconds(20)
+  var service = SimDuration.microseconds(20)
   /// Keys of the whole store; 0 for one a membership.
-  public var keys = 0
+  var keys = 0
   /// Replicas that must have a write before it is acknowledged.
-  public var waitReplicas = 0
+  var waitReplicas = 0
   /// Keys of a MIGRATE.
-  public var pipeline = 10
+  var pipeline = 10
   /// Bytes of a key with its value.
-  public var keyBytes: Int64 = 100
+  var keyBytes: Int64 = 100
   package var persistence = Persistence.everyWrite
   package var migration = Migration.keyByKey
   /// Bits a second between two nodes.
   package var bandwidth: Int64 = 10_000_000_000
   /// Resume offsets.
-  public var resume = ResumeSettings()
+  package var resume = ResumeSettings()
   /// Commands that do not come from viewers.
-  public var load = ClusterLoadSettings()
+  package var load = ClusterLoadSettings()
   /// What happens to the cluster.
-  public var events: [ClusterHappening] = []
+  package var events: [ClusterHappening] = []
 
   /// Six masters with a replica each.
-  public init() {}
+  @usableFromInline package init() {}
 
   /// The table of `cluster`.
-  public static var settings: SettingsTable<ClusterTable> {
+  @usableFromInline package static var settings: SettingsTable<ClusterTable> {
     let second: Int64 = 1_000_000_000
     let nodes = SettingsTable<ClusterTable>("The Redis-like cluster that stores sessions and resume positions.")
       .integer("masters", \.masters, 3...2_000, "Masters at the start.")
@@ -172,15 +172,15 @@ public struct ClusterTable: SettingsGroup, Equatable {
 }
 
 /// Resume offsets: where viewers stand in their titles.
-public struct ResumeSettings: SettingsGroup, Equatable {
+package struct ResumeSettings: SettingsGroup, Equatable {
   /// How often an active session writes its offset.
-  public var writeInterval = SimDuration.milliseconds(60_000)
+  package var writeInterval = SimDuration.milliseconds(60_000)
 
   /// Once a minute.
-  public init() {}
+  package init() {}
 
   /// The table of `cluster.resume`.
-  public static var settings: SettingsTable<ResumeSettings> {
+  package static var settings: SettingsTable<ResumeSettings> {
     SettingsTable<ResumeSettings>("Resume positions: read at session start and written periodically.")
       .duration(
         "write_interval", \.writeInterval.nanoseconds, 1_000_000_000...86_400_000_000_000,
@@ -189,17 +189,17 @@ public struct ResumeSettings: SettingsGroup, Equatable {
 }
 
 /// Commands that do not come from viewers.
-public struct ClusterLoadSettings: SettingsGroup, Equatable {
+package struct ClusterLoadSettings: SettingsGroup, Equatable {
   /// Commands a second of the whole platform.
-  public var commandsPerSecond = 0.0
+  package var commandsPerSecond = 0.0
   /// Share of reads among them.
-  public var reads = 0.1
+  package var reads = 0.1
 
   /// None.
-  public init() {}
+  package init() {}
 
   /// The table of `cluster.load`.
-  public static var settings: SettingsTable<ClusterLoadSettings> {
+  package static var settings: SettingsTable<ClusterLoadSettings> {
     SettingsTable<ClusterLoadSettings>("Commands that do not come from viewers: a Poisson process over all keys.")
       .rate("commands", \.commandsPerSecond, 0...1_000_000, "Command rate of the whole platform.")
       .fraction("reads", \.reads, "Share of reads among them.")
@@ -207,9 +207,9 @@ public struct ClusterLoadSettings: SettingsGroup, Equatable {
 }
 
 /// Something that happens to the cluster.
-public struct ClusterHappening: SettingsGroup, Equatable {
+package struct ClusterHappening: SettingsGroup, Equatable {
   /// Kinds of happenings.
-  public enum Action: String, CaseIterable, Sendable {
+  package enum Action: String, CaseIterable, Sendable {
     /// Processes die, and are started again after `for` if that is given.
     case kill
     /// Processes stop for `for`, connections stay open.
@@ -241,33 +241,33 @@ public struct ClusterHappening: SettingsGroup, Equatable {
   }
 
   /// Local time of day.
-  public var at = SimDuration.zero
+  var at = SimDuration.zero
   /// What.
-  public var action = Action.kill
+  var action = Action.kill
   /// How many masters, drawn at random, where `nodes` names none.
-  public var masters = 1
+  var masters = 1
   /// Nodes by number, masters first.
-  public var nodes: [Int] = []
+  var nodes: [Int] = []
   /// How long it lasts; zero for ever, where that is possible.
-  public var lasting = SimDuration.zero
+  var lasting = SimDuration.zero
   /// How far restarts are apart.
-  public var every = SimDuration.milliseconds(60_000)
+  var every = SimDuration.milliseconds(60_000)
   /// How much longer ways take.
-  public var delay = SimDuration.milliseconds(0)
+  var delay = SimDuration.milliseconds(0)
   /// Share of the gateway on the nodes' side of a partition.
-  public var clients = 0.0
+  var clients = 0.0
   /// Whether a partition lets the nodes hear the others.
-  public var isOneWay = false
+  var isOneWay = false
   /// Whether masters hand over before they are restarted.
-  public var handsOver = false
+  var handsOver = false
   /// The option of `CLUSTER FAILOVER`.
   package var mode = HandoverMode.handshake
 
   /// A master dies at midnight.
-  public init() {}
+  package init() {}
 
   /// The table of one of `cluster.events`.
-  public static var settings: SettingsTable<ClusterHappening> {
+  package static var settings: SettingsTable<ClusterHappening> {
     let day: Int64 = 86_400_000_000_000
     return SettingsTable<ClusterHappening>("A fault or operation on the cluster.")
       .clock("at", \.at.nanoseconds, "Local time of day.")

@@ -1,28 +1,28 @@
-public import SimEngine
-public import TextFormats
+package import SimEngine
+package import TextFormats
 
 /// What viewers ask of the services, and what they do when these fail.
-public struct ServiceUseSettings: SettingsGroup, Equatable {
+package struct ServiceUseSettings: SettingsGroup, Equatable {
   /// Share of the sessions that search for their title; the others take it from the home page.
-  public var searchShare = 0.6
+  package var searchShare = 0.6
   /// Share of the sessions that pay for something before they watch.
-  public var paymentShare = 0.01
+  package var paymentShare = 0.01
   /// Time between two writes of the position while a session plays.
-  public var resumeWriteInterval = SimDuration.milliseconds(60_000)
+  package var resumeWriteInterval = SimDuration.milliseconds(60_000)
   /// How long the player waits for the services before it tries again.
-  public var timeout = SimDuration.milliseconds(4_000)
+  package var timeout = SimDuration.milliseconds(4_000)
   /// Further attempts after a failed one.
-  public var retries = 3
+  package var retries = 3
   /// Delay before the first further attempt; it doubles each time.
-  public var backoff = SimDuration.milliseconds(500)
+  package var backoff = SimDuration.milliseconds(500)
   /// Share of each delay that is random.
-  public var jitter = 0.5
+  package var jitter = 0.5
 
   /// Three retries.
-  public init() {}
+  package init() {}
 
   /// The table of `viewers.services`.
-  public static var settings: SettingsTable<ServiceUseSettings> {
+  package static var settings: SettingsTable<ServiceUseSettings> {
     SettingsTable<ServiceUseSettings>("Service calls of viewers, and their retry policy.")
       .fraction("search_share", \.searchShare, "Share of the sessions that search; the others use the home page.")
       .fraction("payment_share", \.paymentShare, "Share of the sessions that pay for something before they watch.")

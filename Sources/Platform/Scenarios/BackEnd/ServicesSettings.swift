@@ -1,24 +1,24 @@
-public import BackendModel
+package import BackendModel
 public import TextFormats
 
 /// The services behind a play button.
-public struct ServicesSettings: SettingsGroup, Equatable {
+@usableFromInline package struct ServicesSettings: SettingsGroup, Equatable {
   /// The API gateway.
-  public var gateway = GatewaySettings()
+  package var gateway = GatewaySettings()
   /// The relational store of accounts and billing.
-  public var relational = RelationalSettings()
+  package var relational = RelationalSettings()
   /// The wide-column store of what was watched.
-  public var history = HistorySettings()
+  package var history = HistorySettings()
   /// The search cluster.
-  public var search = SearchSettings()
+  package var search = SearchSettings()
   /// The object store behind the origin; left out, `cdn.origin` says how long it takes.
-  public var objectStore: ObjectStoreSettings?
+  package var objectStore: ObjectStoreSettings?
 
   /// A small back end.
-  public init() {}
+  @usableFromInline package init() {}
 
   /// The table of `services`.
-  public static var settings: SettingsTable<ServicesSettings> {
+  @usableFromInline package static var settings: SettingsTable<ServicesSettings> {
     SettingsTable<ServicesSettings>("Back-end services.")
       .group("gateway", \.gateway, "The API gateway.")
       .group("relational", \.relational, "The relational store of accounts and billing.")

@@ -1,19 +1,19 @@
-public import SimEngine
+package import SimEngine
 public import TextFormats
 
 /// The content delivery network.
-public struct CDNSettings: SettingsGroup, Equatable {
+@usableFromInline package struct CDNSettings: SettingsGroup, Equatable {
   /// Edge sites.
-  public var edge = EdgeSettings()
+  package var edge = EdgeSettings()
   /// Caches between edge and origin; `nil` where there are none, as on any platform without own sites.
-  public var regional: RegionalSettings? {
+  package var regional: RegionalSettings? {
     get { edge.ownsSites ? givenRegional : nil }
     set { givenRegional = newValue }
   }
   /// The key `regional`, as it was written.
   package var givenRegional: RegionalSettings?
   /// One cache in front of the origin; `nil` where there is none.
-  public var shield: MidTierSettings?
+  package var shield: MidTierSettings?
   private var shieldKeys: ShieldKeys? {
     get { shield.map { ShieldKeys(tier: $0) } }
     set { shield = newValue?.tier }
@@ -21,11 +21,11 @@ public struct CDNSettings: SettingsGroup, Equatable {
   /// Whether providers fetch their misses from the shield.
   package var shieldsProviders: Bool { !providers.isEmpty && shield.map { $0.forProviders ?? !edge.ownsSites } == true }
   /// Where viewers go whose edge site is lost or too full; `nil` where they have no other site.
-  public var steering: SteeringSettings?
+  package var steering: SteeringSettings?
   /// Networks of others that carry viewers for money.
-  public var providers: [ProviderSettings] = []
+  package var providers: [ProviderSettings] = []
   /// Which viewers go there; `nil` where none do.
-  public var overflow: OverflowSettings? {
+  package var overflow: OverflowSettings? {
     get {
       guard !edge.ownsSites, !providers.isEmpty else { return givenOverflow }
       var everyone = OverflowSettings()
@@ -40,22 +40,22 @@ public struct CDNSettings: SettingsGroup, Equatable {
   /// `nil` if the title does not decide where a viewer is served.
   package var hotTitles: HotTitleSettings?
   /// The origin that holds every title.
-  public var origin = OriginSettings()
+  package var origin = OriginSettings()
   /// Time before the run whose viewers have left their titles in the caches, on top of what these are filled with.
-  public var history = SimDuration.zero
+  package var history = SimDuration.zero
   /// In fast mode, caches see one in so many segments; `nil` for the highest rate that the smallest disk allows.
   package var sampleRate: Int? { chosenSampleRate > 0 ? chosenSampleRate : nil }
   package var chosenSampleRate = 0
   package var lastFill = SimDuration.seconds(4 * 3_600)
   /// What moving and keeping bytes costs.
-  public var prices = PriceSettings()
+  package var prices = PriceSettings()
   package var capacity = CapacitySettings()
 
   /// One edge tier over one origin.
-  public init() {}
+  @usableFromInline package init() {}
 
   /// The table of `cdn`.
-  public static var settings: SettingsTable<CDNSettings> {
+  @usableFromInline package static var settings: SettingsTable<CDNSettings> {
     SettingsTable<CDNSettings>("The content delivery network.")
       .group("edge", \.edge, "Edge sites.")
       .optionalGroup(
@@ -126,7 +126,7 @@ extension CDNSettings {
 }
 
 /// The origin: an object store that holds every segment.
-public struct OriginSettings: SettingsGroup, Equatable {
+package struct OriginSettings: SettingsGroup, Equatable {
   /// What an edge cache does when the origin fails a request.
   package enum ErrorHandling: String, CaseIterable, Sendable {
     /// It passes the error on to the player, as nginx does.
@@ -137,11 +137,11 @@ public struct OriginSettings: SettingsGroup, Equatable {
 
   package var onError = ErrorHandling.pass
   /// Mean time from a request to the first byte.
-  public var service = SimDuration.milliseconds(20)
+  package var service = SimDuration.milliseconds(20)
   /// Coefficient of variation of that time (lognormal).
-  public var serviceCV = 1.0
+  package var serviceCV = 1.0
   /// How long an edge site waits before it asks again for what the origin failed to give.
-  public var retryAfter = SimDuration.seconds(1)
+  package var retryAfter = SimDuration.seconds(1)
   /// How long a cache waits for an origin that does not respond; the default of nginx's `proxy_read_timeout`.
   package var timeout = SimDuration.seconds(60)
   /// These two apply to the viewers whom `cdn.hot_titles` sends to the origin.
@@ -149,10 +149,10 @@ public struct OriginSettings: SettingsGroup, Equatable {
   package var contract: ContractSettings?
 
   /// 20 ms on average.
-  public init() {}
+  package init() {}
 
   /// The table of `cdn.origin`.
-  public static var settings: SettingsTable<OriginSettings> {
+  package static var settings: SettingsTable<OriginSettings> {
     SettingsTable<OriginSettings>("The origin: an object store that holds every segment.")
       .duration(
         "service", \.service.nanoseconds, 0...60_000_000_000, "Mean time to first byte (TTFB)."

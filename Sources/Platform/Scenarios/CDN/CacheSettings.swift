@@ -1,13 +1,13 @@
 package import CDNModel
-public import SimEngine
-public import TextFormats
+package import SimEngine
+package import TextFormats
 
 /// One cache of any tier: an edge site, a regional cache, or the origin shield.
 ///
 /// Every tier has these keys among its own, with defaults of its own.
-public struct CacheSettings: SettingsGroup, Equatable {
+package struct CacheSettings: SettingsGroup, Equatable {
   /// What a reactive cache holds when the run starts.
-  public enum Prefill: String, CaseIterable, Sendable {
+  package enum Prefill: String, CaseIterable, Sendable {
     /// Nothing.
     case empty
     /// The files that placement would choose, the most popular ones most recently used; above the edge without those
@@ -16,7 +16,7 @@ public struct CacheSettings: SettingsGroup, Equatable {
   }
 
   /// What is spread over the servers of a cache.
-  public enum Spread: String, CaseIterable, Sendable {
+  package enum Spread: String, CaseIterable, Sendable {
     /// Each segment for itself.
     case segment
     /// All segments of a rendition together.
@@ -35,29 +35,29 @@ public struct CacheSettings: SettingsGroup, Equatable {
   }
 
   /// Disk of the whole cache.
-  public var diskBytes: Int64 = 2_000_000_000_000
+  package var diskBytes: Int64 = 2_000_000_000_000
   /// What it keeps: `hot-title-placement`, or any eviction policy with its parameters.
-  public var policy = "lru"
+  package var policy = "lru"
   /// Which missed segments a reactive cache takes in.
-  public var admission = "none"
+  package var admission = "none"
   /// What a reactive cache holds when the run starts.
-  public var prefill = Prefill.popular
+  package var prefill = Prefill.popular
   /// Servers that share disk and memory equally.
-  public var servers = 1
+  package var servers = 1
   /// Requests in flight at one server over the mean, at most.
-  public var loadFactor = 1.25
+  package var loadFactor = 1.25
   /// What is spread over the servers.
-  public var spread = Spread.file
+  package var spread = Spread.file
   /// Share of the placed bytes for further copies of the most popular files.
-  public var replicaShare = 0.0
+  package var replicaShare = 0.0
   /// Memory of the whole cache in front of its disk.
-  public var memoryBytes: Int64 = 0
+  package var memoryBytes: Int64 = 0
   /// Hits on disk that bring a segment into memory.
-  public var promotionHits = 1
+  var promotionHits = 1
   /// Time to the first byte of a segment that is read from disk.
-  public var diskLatency = SimDuration.zero
+  package var diskLatency = SimDuration.zero
   /// How long a stored segment is served without asking the next tier; zero: always.
-  public var timeToLive = SimDuration.zero
+  package var timeToLive = SimDuration.zero
   /// For how long after that it is still served: during a revalidation, and when the origin fails.
   package var staleWhileRevalidate = SimDuration.zero
   package var staleIfError = SimDuration.zero
@@ -70,21 +70,21 @@ public struct CacheSettings: SettingsGroup, Equatable {
   /// How long they wait for it before they go upstream themselves, in nanoseconds.
   package var lockTimeout: Int64?
   /// Segments at the beginning of each file that are kept for good.
-  public var prefixSegments = 0
+  package var prefixSegments = 0
   /// Share of the disk for these prefixes.
-  public var prefixShare = 0.1
+  var prefixShare = 0.1
   /// The rated limits of the hardware; `nil` where there is none.
   package var serverBitsPerSecond: Int64?
   package var driveWritesPerDay: Double?
 
   /// One LRU server with a disk of 2 TB.
-  public init() {}
+  package init() {}
 
   /// One LRU server.
   package init(diskBytes: Int64) { self.diskBytes = diskBytes }
 
   /// The keys that every tier has.
-  public static var settings: SettingsTable<CacheSettings> {
+  package static var settings: SettingsTable<CacheSettings> {
     SettingsTable<CacheSettings>("One cache of any tier.")
       .bytes("disk", \.diskBytes, 0...1_000_000_000_000_000_000, "Disk size of one cache, summed over its servers.")
       .assumed("disks of {}", under: .any)

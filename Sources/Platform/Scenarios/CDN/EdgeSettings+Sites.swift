@@ -40,7 +40,7 @@ extension EdgeSettings {
   static func name(ofSite site: Int) -> String { "edge-\(site)" }
 
   /// What tables, failures and charts call a site.
-  public func name(ofSite site: Int) -> String {
+  package func name(ofSite site: Int) -> String {
     guard listed.indices.contains(site), !listed[site].name.isEmpty else { return Self.name(ofSite: site) }
     return listed[site].name
   }

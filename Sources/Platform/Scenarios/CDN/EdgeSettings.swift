@@ -1,11 +1,11 @@
 package import CDNModel
-public import SimEngine
-public import TextFormats
+package import SimEngine
+package import TextFormats
 
 /// Edge sites: each serves its share of the viewers from its own cache; a property a key of the file.
-public struct EdgeSettings: SettingsGroup, Equatable {
+package struct EdgeSettings: SettingsGroup, Equatable {
   /// Edge sites of the whole platform.
-  public var sites = 1
+  package var sites = 1
   /// Without sites of its own, a platform has placeholders that cost nothing and send all viewers to providers.
   package var ownsSites: Bool { hasSites && isOwned }
   /// Whether the key `sites` is above 0, and the key `owned`.
@@ -20,43 +20,43 @@ public struct EdgeSettings: SettingsGroup, Equatable {
     }
   }
   /// Table of the sites, relative to the scenario file; empty for equal ones.
-  public var siteTable = ""
+  package var siteTable = ""
   /// The sites one by one, from the table or from a list in the scenario; empty for equal ones.
-  public var listed: [SiteSettings] = []
+  package var listed: [SiteSettings] = []
   /// Table of what the caches hold when the run begins, relative to the scenario file; empty where nobody looked.
-  public var contentTable = ""
+  package var contentTable = ""
   /// What stands in the table.
-  public var content: [ListedContent] = []
+  package var content: [ListedContent] = []
   /// The share of a log's hits and misses that the policy does not reproduce, where no known cache agrees with the log.
   package var logMismatch = 0.0
   /// The parts of requests that carry a signature, an expiry time or a token.
   package var signedLinks: [String] = []
   /// The cache of one site.
-  public var cache = CacheSettings()
+  package var cache = CacheSettings()
   /// Factor on the disk of every site.
-  public var diskFactor = 1.0
+  package var diskFactor = 1.0
   /// How hot-title placement foretells the demand.
-  public var forecaster = "demand"
+  package var forecaster = "demand"
   /// How often a forecaster has a site filled anew.
-  public var refillInterval = SimDuration.seconds(3_600)
+  package var refillInterval = SimDuration.seconds(3_600)
   /// Time that a learned forecaster takes for a title.
-  public var inference = InferenceSettings()
+  var inference = InferenceSettings()
   /// Rate at which a site is filled.
-  public var fillBitsPerSecond: Int64 = 1_200_000_000
+  package var fillBitsPerSecond: Int64 = 1_200_000_000
   /// When the fill window of nightly placement opens, how long it is, and the time in which a fill has to pay off.
   package var fillStart = SimDuration.seconds(2 * 3_600)
   package var fillWindow = SimDuration.seconds(12 * 3_600)
   package var fillPayback = SimDuration.day * 7
   /// Segments that are fetched ahead of a viewer.
-  public var prefetch = 0
+  package var prefetch = 0
   /// What it does with live segments and playlists.
-  public var live = LiveEdgeSettings()
+  package var live = LiveEdgeSettings()
 
   /// One site.
-  public init() {}
+  package init() {}
 
   /// The table of `cdn.edge`: what only those who serve viewers can do, beside a cache.
-  public static var settings: SettingsTable<EdgeSettings> {
+  package static var settings: SettingsTable<EdgeSettings> {
     SettingsTable<EdgeSettings>("Edge sites: each serves its share of the viewers from its own cache.")
       .countTableOrList(
         "sites", \.ownedSites, \.siteTable, \.listed, 0...1_000_000,

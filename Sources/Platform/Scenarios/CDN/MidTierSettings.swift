@@ -1,23 +1,23 @@
-public import SimEngine
-public import TextFormats
+package import SimEngine
+package import TextFormats
 
 /// A cache between edge sites and origin: what the tier below asks before the origin is.
-public struct MidTierSettings: SettingsGroup, Equatable {
+package struct MidTierSettings: SettingsGroup, Equatable {
   /// The cache.
-  public var cache = CacheSettings(diskBytes: 100_000_000_000_000)
+  package var cache = CacheSettings(diskBytes: 100_000_000_000_000)
   /// Egress of one to the tier below; that of the shield is the whole platform's.
-  public var linkBitsPerSecond: Int64 = 100_000_000_000
+  package var linkBitsPerSecond: Int64 = 100_000_000_000
   /// One-way latency to the tier above.
-  public var originLatency = SimDuration.milliseconds(30)
+  package var originLatency = SimDuration.milliseconds(30)
 
   /// The key `for_providers` of the shield; `nil` where it is not given.
   package var forProviders: Bool?
 
   /// A regional cache of 100 TB.
-  public init() {}
+  package init() {}
 
   /// The origin shield: 400 TB near the origin.
-  public static var shield: MidTierSettings {
+  static var shield: MidTierSettings {
     var shield = MidTierSettings()
     shield.cache.diskBytes = 400_000_000_000_000
     shield.linkBitsPerSecond = 400_000_000_000
@@ -26,7 +26,7 @@ public struct MidTierSettings: SettingsGroup, Equatable {
   }
 
   /// The keys that regional caches and the shield have.
-  public static var settings: SettingsTable<MidTierSettings> {
+  package static var settings: SettingsTable<MidTierSettings> {
     SettingsTable<MidTierSettings>("A cache between edge sites and origin.")
       .including(\.cache)
       .bitRate("link", \.linkBitsPerSecond, 1_000...1_000_000_000_000_000, "Egress capacity of one cache.")
@@ -53,17 +53,17 @@ struct ShieldKeys: SettingsGroup, Equatable {
 }
 
 /// Regional caches: each serves a block of neighbouring edge sites.
-public struct RegionalSettings: SettingsGroup, Equatable {
+package struct RegionalSettings: SettingsGroup, Equatable {
   /// Regional caches of the whole platform.
-  public var count = 4
+  var count = 4
   /// One of them.
-  public var tier = MidTierSettings()
+  package var tier = MidTierSettings()
 
   /// Four of 100 TB.
-  public init() {}
+  package init() {}
 
   /// The table of `cdn.regional`.
-  public static var settings: SettingsTable<RegionalSettings> {
+  package static var settings: SettingsTable<RegionalSettings> {
     SettingsTable<RegionalSettings>("Regional caches between edge sites and origin: each serves neighbouring sites.")
       .integer("count", \.count, 1...100_000, "Regional caches of the whole platform.")
       .assumed("{} regional caches", under: .any)

@@ -1,20 +1,20 @@
 package import CDNModel
-public import TextFormats
+package import TextFormats
 
 /// What moving and keeping bytes costs.
-public struct PriceSettings: SettingsGroup, Equatable {
+package struct PriceSettings: SettingsGroup, Equatable {
   /// Edge to viewers, per GB.
-  public var egressPerGB: Double {
+  package var egressPerGB: Double {
     get { statedEgress ?? standard(\.egressPerGB) }
     set { statedEgress = newValue }
   }
   /// Between tiers on misses, per GB.
-  public var midgressPerGB: Double {
+  var midgressPerGB: Double {
     get { statedMidgress ?? standard(\.midgressPerGB) }
     set { statedMidgress = newValue }
   }
   /// Filling sites ahead of demand, per GB.
-  public var fillPerGB: Double {
+  var fillPerGB: Double {
     get { statedFill ?? standard(\.fillPerGB) }
     set { statedFill = newValue }
   }
@@ -22,9 +22,9 @@ public struct PriceSettings: SettingsGroup, Equatable {
   private var statedMidgress: Double?
   private var statedFill: Double?
   /// Keeping bytes on a disk of the CDN, per GB and month of 30 days.
-  public var storagePerGBMonth = DeliveryPrices().storagePerGBMonth
+  package var storagePerGBMonth = DeliveryPrices().storagePerGBMonth
   /// Wear of disks by writing, per GB.
-  public var diskWritePerGB = DeliveryPrices().diskWritePerGB
+  var diskWritePerGB = DeliveryPrices().diskWritePerGB
   package var owned: OwnedCDNSettings?
   package var areAssumed = false
   package var currency = "$"
@@ -32,7 +32,7 @@ public struct PriceSettings: SettingsGroup, Equatable {
   package var isInDollars: Bool { ["$", "US$", "USD"].contains(currency.uppercased()) }
 
   /// Public prices of large clouds, as `DeliveryPrices` lists them.
-  public init() {}
+  package init() {}
 
   /// The default of a price per GB of traffic.
   private func standard(_ price: KeyPath<DeliveryPrices, Double>) -> Double {
@@ -46,7 +46,7 @@ public struct PriceSettings: SettingsGroup, Equatable {
   }
 
   /// Compares the prices in force, whether they are stated or not.
-  public static func == (one: PriceSettings, other: PriceSettings) -> Bool {
+  package static func == (one: PriceSettings, other: PriceSettings) -> Bool {
     let prices: [KeyPath<PriceSettings, Double>] = [
       \.egressPerGB, \.midgressPerGB, \.fillPerGB, \.storagePerGBMonth, \.diskWritePerGB,
     ]
@@ -55,7 +55,7 @@ public struct PriceSettings: SettingsGroup, Equatable {
   }
 
   /// The table of `cdn.prices`.
-  public static var settings: SettingsTable<PriceSettings> {
+  package static var settings: SettingsTable<PriceSettings> {
     SettingsTable<PriceSettings>(
       "Prices of traffic and storage. The three prices of traffic default to 0 if 'owned' has 'peering' or "
         + "the price of a server."

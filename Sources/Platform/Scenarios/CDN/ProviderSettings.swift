@@ -1,19 +1,19 @@
 package import CDNModel
-public import SimEngine
-public import TextFormats
+package import SimEngine
+package import TextFormats
 
 /// A content delivery network of somebody else, which carries viewers for money.
-public struct ProviderSettings: SettingsGroup, Equatable {
+package struct ProviderSettings: SettingsGroup, Equatable {
   /// Its name in results.
-  public var name = ""
+  package var name = ""
   /// Share of the traffic that its caches have; the rest it fetches from the origin.
-  public var hitRatio = 0.95
+  package var hitRatio = 0.95
   /// How much longer the round trip to it is than that to the viewer's own site.
-  public var extraRoundTrip = SimDuration.milliseconds(5)
+  package var extraRoundTrip = SimDuration.milliseconds(5)
   /// One way between it and the origin.
-  public var originLatency = SimDuration.milliseconds(30)
+  package var originLatency = SimDuration.milliseconds(30)
   /// What it is paid; regions without a contract of their own have the first.
-  public var contracts: [ContractSettings] = []
+  package var contracts: [ContractSettings] = []
   /// Share of the viewers that it serves at all times; `nil` where none is given.
   package var share: Double?
   package var regionShares: [RegionShare] = []
@@ -28,10 +28,10 @@ public struct ProviderSettings: SettingsGroup, Equatable {
   package var takesShare: Bool { share ?? 0 > 0 || regionShares.contains { $0.share > 0 } }
 
   /// One that hits 95 % and asks for nothing.
-  public init() {}
+  package init() {}
 
   /// The table of one of `cdn.providers`.
-  public static var settings: SettingsTable<ProviderSettings> {
+  package static var settings: SettingsTable<ProviderSettings> {
     SettingsTable<ProviderSettings>("A third-party CDN, or vendor.")
       .text("name", \.name, "Name in the results.")
       .fraction(
@@ -81,32 +81,32 @@ public struct ProviderSettings: SettingsGroup, Equatable {
 }
 
 /// What a provider is paid for a month.
-public struct ContractSettings: SettingsGroup, Equatable {
+package struct ContractSettings: SettingsGroup, Equatable {
   /// Regions whose viewers it is for; empty for all others.
-  public var regions: [String] = []
+  package var regions: [String] = []
   /// Prices by volume.
-  public var perGB: [PriceStepSettings] = []
+  var perGB: [PriceStepSettings] = []
   /// Volume of a month that is paid for whether it is used or not.
-  public var committedBytes: Int64 = 0
+  var committedBytes: Int64 = 0
   /// $ a month for each Mbit/s of the billed rate.
-  public var perMbps: Double {
+  var perMbps: Double {
     get { statedPerMbps ?? 0 }
     set { statedPerMbps = newValue }
   }
   private var statedPerMbps: Double?
   /// Rate that is paid for whether it is used or not.
-  public var committedBitsPerSecond: Int64 = 0
+  var committedBitsPerSecond: Int64 = 0
   /// Share of the five-minute samples that the billed rate is not below.
-  public var percentile = 0.95
+  package var percentile = 0.95
   /// Days of a month that are like the run.
-  public var days = 30
+  package var days = 30
   package var perMillionRequests = 0.0
 
   /// Nothing costs anything.
-  public init() {}
+  package init() {}
 
   /// Compares the terms in force, whether they are stated or not.
-  public static func == (one: ContractSettings, other: ContractSettings) -> Bool {
+  package static func == (one: ContractSettings, other: ContractSettings) -> Bool {
     one.regions == other.regions && one.perGB == other.perGB && one.perMbps == other.perMbps
       && one.perMillionRequests == other.perMillionRequests && one.committedBytes == other.committedBytes
       && one.committedBitsPerSecond == other.committedBitsPerSecond && one.percentile == other.percentile
@@ -114,7 +114,7 @@ public struct ContractSettings: SettingsGroup, Equatable {
   }
 
   /// The table of one of `cdn.providers[].contracts`.
-  public static var settings: SettingsTable<ContractSettings> {
+  package static var settings: SettingsTable<ContractSettings> {
     SettingsTable<ContractSettings>("Monthly contract; all prices are in cdn.prices.currency.")
       .texts("regions", \.regions, 0...1_000, "Regions that it covers; if omitted, all that no other contract covers.")
       .list("per_gb", \.perGB, 0...100, "Tiered prices by volume: each GB is billed at the price of its tier.")
@@ -173,17 +173,17 @@ public struct ContractSettings: SettingsGroup, Equatable {
 }
 
 /// A price for what goes beyond a volume.
-public struct PriceStepSettings: SettingsGroup, Equatable {
+struct PriceStepSettings: SettingsGroup, Equatable {
   /// Volume of a month from which on it holds.
-  public var aboveBytes: Int64 = 0
+  var aboveBytes: Int64 = 0
   /// $ per GB.
-  public var price = 0.0
+  var price = 0.0
 
   /// From the first byte on.
-  public init() {}
+  init() {}
 
   /// The table of a step of `per_gb`.
-  public static var settings: SettingsTable<PriceStepSettings> {
+  static var settings: SettingsTable<PriceStepSettings> {
     SettingsTable<PriceStepSettings>("A price tier, which applies up to the volume of the next one.")
       .bytes("above", \.aboveBytes, 0...Int64.max, "Monthly volume at which the tier begins.")
       .number("price", \.price, 0...1_000, "Price per GB.")
@@ -193,9 +193,9 @@ public struct PriceStepSettings: SettingsGroup, Equatable {
 }
 
 /// Who goes to another provider, and when.
-public struct OverflowSettings: SettingsGroup, Equatable {
+package struct OverflowSettings: SettingsGroup, Equatable {
   /// Whose load decides.
-  public enum Measure: String, CaseIterable, Sendable {
+  package enum Measure: String, CaseIterable, Sendable {
     /// That of the viewer's own site.
     case site
     /// That of all sites together.
@@ -203,21 +203,21 @@ public struct OverflowSettings: SettingsGroup, Equatable {
   }
 
   /// Name of the provider; empty for the first one.
-  public var to = ""
+  package var to = ""
   /// Use of the links from which on viewers go there.
-  public var above = 0.9
+  package var above = 0.9
   /// Whose load decides.
-  public var of = Measure.site
+  package var of = Measure.site
   /// Share of the viewers who go there at all times.
-  public var share = 0.0
+  package var share = 0.0
   /// Regions whose viewers may go there; empty for all.
-  public var regions: [String] = []
+  package var regions: [String] = []
 
   /// What a site cannot carry.
-  public init() {}
+  package init() {}
 
   /// The table of `cdn.overflow`.
-  public static var settings: SettingsTable<OverflowSettings> {
+  package static var settings: SettingsTable<OverflowSettings> {
     SettingsTable<OverflowSettings>("Overflow to a vendor; 'cdn.steering' sets the reaction time.")
       .text("to", \.to, "Name of the vendor; if omitted, the first of 'cdn.providers'.")
       .fraction("above", \.above, 0...10, "Edge link utilisation above which new viewers overflow.")

@@ -1,47 +1,47 @@
-public import SimEngine
-public import TextFormats
+package import SimEngine
+package import TextFormats
 
 /// An edge site that is described by itself, in a list or a table (`cdn.edge.sites`): a property a key, or a column.
 ///
 /// What is left out is as `cdn.edge` and `network` have it for all sites.
-public struct SiteSettings: SettingsGroup, Equatable {
+package struct SiteSettings: SettingsGroup, Equatable {
   /// Its name in results, failures and other tables; empty for `edge-` and its number.
-  public var name = ""
+  package var name = ""
   /// The region that it lies in; empty where regions make no difference.
-  public var region = ""
+  package var region = ""
   /// Its share of the viewers; `nil` where all sites have as many.
-  public var share: Double?
+  package var share: Double?
   /// Disk of its cache.
-  public var diskBytes: Int64?
+  package var diskBytes: Int64?
   /// Servers of its cache.
-  public var servers: Int?
+  package var servers: Int?
   /// Capacity of the link that its viewers share.
-  public var linkBitsPerSecond: Int64?
+  var linkBitsPerSecond: Int64?
   /// Capacity of the link over which it fetches and fills.
   package var backhaulBitsPerSecond: Int64?
   /// One way between the site and what stands above it.
-  public var latency: SimDuration?
+  package var latency: SimDuration?
   /// Where it lies, in degrees.
-  public var latitude: Double?
+  package var latitude: Double?
   /// See `latitude`.
-  public var longitude: Double?
+  package var longitude: Double?
   /// Name of the regional cache that it asks; empty where caches serve blocks of sites by number.
-  public var regional = ""
+  package var regional = ""
   /// Names of the sites where its viewers are best off without it, the best first; empty for the nearest ones.
-  public var neighbours: [String] = []
+  package var neighbours: [String] = []
 
   /// One of equal sites.
-  public init() {}
+  package init() {}
 
   /// A site with a name.
-  public init(name: String, share: Double? = nil, diskBytes: Int64? = nil) {
+  init(name: String, share: Double? = nil, diskBytes: Int64? = nil) {
     self.name = name
     self.share = share
     self.diskBytes = diskBytes
   }
 
   /// The keys of an item of `cdn.edge.sites`, and the columns of its table.
-  public static var settings: SettingsTable<SiteSettings> {
+  package static var settings: SettingsTable<SiteSettings> {
     SettingsTable<SiteSettings>("An edge site; omitted keys come from 'cdn.edge' and 'network'.")
       .text("name", \.name, "Name in results, failures and tables; if omitted, edge- and its number.")
       .text("region", \.region, "Its region.")

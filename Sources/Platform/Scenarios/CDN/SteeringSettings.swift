@@ -1,10 +1,10 @@
-public import SimEngine
-public import TextFormats
+package import SimEngine
+package import TextFormats
 
 /// Where viewers go whose edge site is lost or too full.
-public struct SteeringSettings: SettingsGroup, Equatable {
+package struct SteeringSettings: SettingsGroup, Equatable {
   /// Who tells viewers where to go.
-  public enum Method: String, CaseIterable, Sendable {
+  package enum Method: String, CaseIterable, Sendable {
     /// Names are resolved when a viewer comes, and after a timeout; answers are kept for a while.
     case dns
     /// Players load a steering manifest again and again (HLS and DASH content steering), and move while they watch.
@@ -12,7 +12,7 @@ public struct SteeringSettings: SettingsGroup, Equatable {
   }
 
   /// What makes one place better than another.
-  public enum Preference: String, CaseIterable, Sendable {
+  package enum Preference: String, CaseIterable, Sendable {
     /// The nearest site that has room, and another provider only when none has.
     case distance
     /// Whatever a GB costs less at.
@@ -20,27 +20,27 @@ public struct SteeringSettings: SettingsGroup, Equatable {
   }
 
   /// Time until the steering service knows that a site has failed or recovered.
-  public var detection = SimDuration.seconds(3)
+  package var detection = SimDuration.seconds(3)
   /// How much longer the round trip to the other site is, where sites have no place.
-  public var extraRoundTrip = SimDuration.milliseconds(20)
+  package var extraRoundTrip = SimDuration.milliseconds(20)
   /// Nearest working sites over which the viewers are spread.
-  public var candidates = 2
+  package var candidates = 2
   /// Use of a site's link from which on viewers go to sites that are below it; `nil` where only a loss moves them.
-  public var above: Double?
+  package var above: Double?
   /// Who tells viewers where to go.
-  public var by = Method.dns
+  package var by = Method.dns
   /// How long a name's answer is kept, or between two loads of the steering manifest.
-  public var timeToLive = SimDuration.seconds(60)
+  package var timeToLive = SimDuration.seconds(60)
   /// How often loads are measured.
-  public var interval = SimDuration.seconds(60)
+  package var interval = SimDuration.seconds(60)
   /// What makes one place better than another.
-  public var prefer = Preference.distance
+  package var prefer = Preference.distance
 
   /// After three seconds, to the two nearest sites.
-  public init() {}
+  package init() {}
 
   /// The table of `cdn.steering`.
-  public static var settings: SettingsTable<SteeringSettings> {
+  package static var settings: SettingsTable<SteeringSettings> {
     SettingsTable<SteeringSettings>("Steering of viewers from failed or overloaded edge sites to the nearest ones.")
       .duration(
         "detection", \.detection.nanoseconds, 0...600_000_000_000,

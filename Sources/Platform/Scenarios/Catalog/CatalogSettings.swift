@@ -1,29 +1,29 @@
-public import SimEngine
+package import SimEngine
 public import TextFormats
 
 /// Titles, their popularity and their media.
-public struct CatalogSettings: SettingsGroup, Equatable {
+@usableFromInline package struct CatalogSettings: SettingsGroup, Equatable {
   /// DASH manifest of the real ladder whose segment sizes every title scales, relative to the scenario file.
-  public var manifest = "media/manifest.mpd"
+  package var manifest = "media/manifest.mpd"
   /// The manifests of packaged titles, in place of `manifest`.
   package var manifests: [String] = []
   /// Whether short samples take their variation from the scene model.
   package var hasScenes = false
   package var audio = AudioSettings()
   /// Number of titles, besides a premiere.
-  public var titles = 1_000
+  package var titles = 1_000
   /// Table of the titles, relative to the scenario file; empty for drawn ones.
-  public var titleTable = ""
+  package var titleTable = ""
   /// What stands in the table.
-  public var listed: [ListedTitle] = []
+  package var listed: [ListedTitle] = []
   /// How requests spread over titles.
-  public var popularity = PopularitySettings()
+  package var popularity = PopularitySettings()
   /// Mixture of title lengths.
-  public var lengths: [TitleLengthSettings] = []
+  package var lengths: [TitleLengthSettings] = []
   /// The video renditions, lowest first; empty keeps the files' own rates.
-  public var rungs: [RungSettings] = []
+  package var rungs: [RungSettings] = []
   /// Lines of each video rendition, lowest first; empty keeps the files' own resolutions.
-  public var heights: [Int] = []
+  package var heights: [Int] = []
   /// A factor on the video rates of every ladder.
   package var rateFactor = 1.0
   /// The rungs above this rate are dropped from every ladder.
@@ -31,16 +31,16 @@ public struct CatalogSettings: SettingsGroup, Equatable {
   /// What the placement plan calls the video renditions, lowest first, and then the audio languages.
   package var renditionNames: [String] = []
   /// Codecs that titles are encoded with; empty for H.264 alone.
-  public var codecs: [CodecSettings] = []
+  package var codecs: [CodecSettings] = []
   /// Coefficient of variation of the titles' complexity, which scales a title's bit rates (lognormal, mean 1).
-  public var complexityCV = 0.35
+  package var complexityCV = 0.35
   /// Whether each replication draws titles of its own.
-  public var isRedrawn = false
+  package var isRedrawn = false
   package var releases: ReleaseSettings?
   package var drift = 0.0
 
   /// Mean bit rate of each video rendition, lowest first; empty where the files keep their own.
-  public var rungsBitsPerSecond: [Int64] {
+  package var rungsBitsPerSecond: [Int64] {
     get { rungs.map(\.bitsPerSecond) }
     set {
       rungs = newValue.map { rate in
@@ -61,7 +61,7 @@ public struct CatalogSettings: SettingsGroup, Equatable {
   }
 
   /// 1000 titles with the ladder's own rates.
-  public init() {}
+  @usableFromInline package init() {}
 
   /// One title: what a run without viewers has.
   package static var single: CatalogSettings {
@@ -72,7 +72,7 @@ public struct CatalogSettings: SettingsGroup, Equatable {
   }
 
   /// The table of `catalog`.
-  public static var settings: SettingsTable<CatalogSettings> {
+  @usableFromInline package static var settings: SettingsTable<CatalogSettings> {
     SettingsTable<CatalogSettings>("Titles, their popularity and their media.")
       .textOrList(
         "manifest", \.manifest, \.manifests, 1...100_000,
@@ -158,19 +158,19 @@ public struct CatalogSettings: SettingsGroup, Equatable {
 }
 
 /// One video rendition of the ladder.
-public struct RungSettings: SettingsGroup, Equatable {
+package struct RungSettings: SettingsGroup, Equatable {
   /// Mean bit rate in H.264; other codecs need less or more for the same picture, as `catalog.codecs` says.
-  public var bitsPerSecond: Int64 = 1_000_000
+  var bitsPerSecond: Int64 = 1_000_000
   /// How good it looks, from 0 to 100 as VMAF has it; `nil` for an estimate from bit rate and resolution.
-  public var quality: Double?
+  package var quality: Double?
 
   /// 1 Mbit/s.
-  public init() {}
+  package init() {}
 
   static let rate = SettingsCodec<Int64>.quantity(.bitRate, 1_000...1_000_000_000)
 
   /// The table of an element of `catalog.rungs`.
-  public static var settings: SettingsTable<RungSettings> {
+  package static var settings: SettingsTable<RungSettings> {
     SettingsTable<RungSettings>("One video rendition of the ladder.")
       .value("rate", \.bitsPerSecond, rate, "Mean bit rate in H.264.")
       .value(
@@ -184,19 +184,19 @@ public struct RungSettings: SettingsGroup, Equatable {
 }
 
 /// Zipf-Mandelbrot popularity: the title of rank k is asked for in proportion to 1 / (k + shift)^exponent.
-public struct PopularitySettings: SettingsGroup, Equatable {
+package struct PopularitySettings: SettingsGroup, Equatable {
   /// Exponent of the power law.
-  public var exponent = 0.9
+  package var exponent = 0.9
   /// Rank shift that flattens the head.
-  public var shift = 10.0
+  package var shift = 10.0
   /// A measured curve that replaces the power law.
   package var curve: [PopularityPoint] = []
 
   /// Exponent 0.9, head flattened over the first ten ranks.
-  public init() {}
+  package init() {}
 
   /// The table of `catalog.popularity`.
-  public static var settings: SettingsTable<PopularitySettings> {
+  package static var settings: SettingsTable<PopularitySettings> {
     SettingsTable<PopularitySettings>("Zipf-Mandelbrot: rank k has weight 1 / (k + shift)^exponent.")
       .number("exponent", \.exponent, 0...5, "Exponent of the power law.")
       .assumed("a Zipf exponent of {}", under: .misses, .cacheChoice, if: .drawnTitles, unless: "curve")
@@ -242,20 +242,20 @@ package struct PopularityPoint: SettingsGroup, Equatable {
 }
 
 /// One component of the mixture of title lengths: lognormal with a mean and a coefficient of variation.
-public struct TitleLengthSettings: SettingsGroup, Equatable {
+package struct TitleLengthSettings: SettingsGroup, Equatable {
   /// Weight of the component.
-  public var share = 1.0
+  package var share = 1.0
   /// Mean length.
-  public var mean = SimDuration.milliseconds(2_520_000)
+  package var mean = SimDuration.milliseconds(2_520_000)
   /// Coefficient of variation.
-  public var cv = 0.35
+  package var cv = 0.35
   package var episodes = 1
 
   /// 42 minutes on average.
-  public init() {}
+  package init() {}
 
   /// The table of an element of `catalog.lengths`.
-  public static var settings: SettingsTable<TitleLengthSettings> {
+  package static var settings: SettingsTable<TitleLengthSettings> {
     SettingsTable<TitleLengthSettings>("One component of the mixture of title lengths (lognormal).")
       .number("share", \.share, 0...1_000_000, "Weight of the component; the weights need not add up to 1.")
       .duration("mean", \.mean.nanoseconds, 4_000_000_000...86_400_000_000_000, "Mean length.")

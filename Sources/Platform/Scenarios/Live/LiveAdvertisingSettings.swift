@@ -1,20 +1,20 @@
-public import SimEngine
-public import TextFormats
+package import SimEngine
+package import TextFormats
 
 /// Advertising that the server puts into a live channel, chosen for each viewer; a property a key of the file.
-public struct LiveAdvertisingSettings: SettingsGroup, Equatable {
+package struct LiveAdvertisingSettings: SettingsGroup, Equatable {
   /// When there is advertising.
-  public var breaks: [LiveBreakSettings] = []
+  package var breaks: [LiveBreakSettings] = []
   /// Playing time of a film.
-  public var film = SimDuration.seconds(20)
+  package var film = SimDuration.seconds(20)
   /// Films among which each viewer's are drawn.
-  public var films = 20
+  package var films = 20
 
   /// No break.
-  public init() {}
+  package init() {}
 
   /// The table of `live[].advertising`.
-  public static var settings: SettingsTable<LiveAdvertisingSettings> {
+  package static var settings: SettingsTable<LiveAdvertisingSettings> {
     SettingsTable<LiveAdvertisingSettings>(
       "Server-side ad insertion: each viewer gets their own ads, so viewers request different objects at once."
     )
@@ -26,17 +26,17 @@ public struct LiveAdvertisingSettings: SettingsGroup, Equatable {
 }
 
 /// An advertising break; a property a key of the file.
-public struct LiveBreakSettings: SettingsGroup, Equatable {
+package struct LiveBreakSettings: SettingsGroup, Equatable {
   /// Time of day at which it begins.
-  public var at = SimDuration.zero
+  package var at = SimDuration.zero
   /// How long it lasts.
-  public var length = SimDuration.seconds(120)
+  package var length = SimDuration.seconds(120)
 
   /// Two minutes.
-  public init() {}
+  package init() {}
 
   /// The table of an element of `live[].advertising.breaks`.
-  public static var settings: SettingsTable<LiveBreakSettings> {
+  package static var settings: SettingsTable<LiveBreakSettings> {
     SettingsTable<LiveBreakSettings>("An ad break.")
       .clock("at", \.at.nanoseconds, "Time of day at which it begins.")
       .duration("length", \.length.nanoseconds, 1_000_000_000...3_600_000_000_000, "Duration.")

@@ -1,8 +1,8 @@
-public import SimEngine
-public import TextFormats
+package import SimEngine
+package import TextFormats
 
 /// How an edge treats several requests for one live segment that it does not have yet.
-public enum LiveCoalescing: String, CaseIterable, Sendable {
+package enum LiveCoalescing: String, CaseIterable, Sendable {
   /// Who comes second gets what has come for the first, and the rest as it comes (Varnish).
   case streamed
   /// Who comes second waits until the answer to the first is complete (nginx with proxy_cache_lock).
@@ -12,19 +12,19 @@ public enum LiveCoalescing: String, CaseIterable, Sendable {
 }
 
 /// What edge sites do with live segments and playlists; a property a key of the file.
-public struct LiveEdgeSettings: SettingsGroup, Equatable {
+package struct LiveEdgeSettings: SettingsGroup, Equatable {
   /// What becomes of requests for a segment that is on its way.
-  public var coalescing = LiveCoalescing.streamed
+  package var coalescing = LiveCoalescing.streamed
   /// For how long a playlist is kept before it is asked for again.
-  public var playlistLife = SimDuration.zero
+  package var playlistLife = SimDuration.zero
   /// For how long the answer is kept that a segment does not exist.
-  public var notFoundLife = SimDuration.zero
+  package var notFoundLife = SimDuration.zero
 
   /// Varnish as it comes.
-  public init() {}
+  package init() {}
 
   /// The table of `cdn.edge.live`.
-  public static var settings: SettingsTable<LiveEdgeSettings> {
+  package static var settings: SettingsTable<LiveEdgeSettings> {
     SettingsTable<LiveEdgeSettings>("Handling of live segments and playlists at the edge.")
       .choice(
         "coalescing", \.coalescing,

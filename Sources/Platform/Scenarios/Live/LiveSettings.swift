@@ -1,14 +1,14 @@
 import CDNModel
 package import PlayerModel
-public import SimEngine
-public import TextFormats
+package import SimEngine
+package import TextFormats
 
 /// A live channel, or an event that is streamed while it happens; a property a key of the file.
 ///
 /// Times of day that may be left out are held in nanoseconds since midnight.
-public struct LiveChannelSettings: SettingsGroup, Equatable {
+package struct LiveChannelSettings: SettingsGroup, Equatable {
   /// Whether the segment under production can be had as well.
-  public enum Delivery: String, CaseIterable, Sendable {
+  enum Delivery: String, CaseIterable, Sendable {
     /// If the target is shorter than three segments.
     case auto
     /// Whole segments only.
@@ -28,7 +28,7 @@ public struct LiveChannelSettings: SettingsGroup, Equatable {
   }
 
   /// What the parts are that HLS players ask for at low latency.
-  public enum Parts: String, CaseIterable, Sendable {
+  package enum Parts: String, CaseIterable, Sendable {
     /// Objects with addresses of their own, beside the whole segment.
     case objects
     /// Byte ranges of the segment, which caches fetch once.
@@ -36,7 +36,7 @@ public struct LiveChannelSettings: SettingsGroup, Equatable {
   }
 
   /// What the origin does with a request for what does not exist yet.
-  public enum EarlyRequests: String, CaseIterable, Sendable {
+  package enum EarlyRequests: String, CaseIterable, Sendable {
     /// It answers as soon as there is something.
     case held
     /// It answers that there is nothing (404).
@@ -44,47 +44,47 @@ public struct LiveChannelSettings: SettingsGroup, Equatable {
   }
 
   /// What tables call it.
-  public var name = ""
+  package var name = ""
   /// When the first picture is taken; `nil` for a channel that has been on for long when the run starts.
-  public var start: Int64?
+  package var start: Int64?
   package var day: NumberOrName?
   /// How long it lasts, in nanoseconds; `nil` for longer than the run.
-  public var length: Int64?
+  package var length: Int64?
   /// The time between the occurrences of an event, in nanoseconds; `nil` for once a month.
   package var every: Int64?
   /// Playing time of a segment.
-  public var segment = SimDuration.seconds(2)
+  package var segment = SimDuration.seconds(2)
   /// Playing time of a chunk, where chunks can be had.
-  public var chunk = SimDuration.milliseconds(500)
+  var chunk = SimDuration.milliseconds(500)
   /// From the last picture of a chunk or segment to its being ready at the origin.
-  public var delay = SimDuration.seconds(1)
+  package var delay = SimDuration.seconds(1)
   /// For how long segments can still be had.
-  public var window = SimDuration.seconds(60)
+  package var window = SimDuration.seconds(60)
   /// How far behind the pictures players try to be.
-  public var latency = SimDuration.seconds(6)
+  package var latency = SimDuration.seconds(6)
   /// How the newest media is handed out.
-  public var delivery = Delivery.auto
+  var delivery = Delivery.auto
   package var streamProtocol = StreamProtocol.auto
   /// What parts are.
-  public var parts = Parts.objects
+  package var parts = Parts.objects
   /// How far the clocks of players are from the origin's: the standard deviation.
-  public var clockError = SimDuration.zero
+  package var clockError = SimDuration.zero
   /// What becomes of requests that come too early.
-  public var tooEarly = EarlyRequests.held
+  package var tooEarly = EarlyRequests.held
   /// Size of a manifest or playlist with its header.
-  public var manifestBytes: Int64 = 1_500
+  package var manifestBytes: Int64 = 1_500
   /// How often players that go by the clock load the manifest again.
-  public var manifestUpdate = SimDuration.seconds(60)
+  package var manifestUpdate = SimDuration.seconds(60)
   /// Films that take the channel's place in breaks; `nil` without any.
-  public var advertising: LiveAdvertisingSettings?
+  package var advertising: LiveAdvertisingSettings?
   /// Who watches.
-  public var audience = LiveAudienceSettings()
+  package var audience = LiveAudienceSettings()
 
   /// A channel that nobody watches.
-  public init() {}
+  package init() {}
 
   /// The table of an element of `live`.
-  public static var settings: SettingsTable<LiveChannelSettings> {
+  package static var settings: SettingsTable<LiveChannelSettings> {
     SettingsTable<LiveChannelSettings>("A live channel or event.")
       .text("name", \.name, "Name in the results.")
       .value(
@@ -164,7 +164,7 @@ public struct LiveChannelSettings: SettingsGroup, Equatable {
   }
 
   /// Whether the segment under production can be had, chunk by chunk.
-  public var isLowLatency: Bool {
+  package var isLowLatency: Bool {
     switch delivery {
     case .auto: latency < segment * 3 && chunk < segment
     case .segments: false
@@ -213,9 +213,9 @@ public struct LiveChannelSettings: SettingsGroup, Equatable {
 }
 
 /// Who watches a live channel or event: they come at kick-off, and some leave at half-time; a property a key of the file.
-public struct LiveAudienceSettings: SettingsGroup, Equatable {
+package struct LiveAudienceSettings: SettingsGroup, Equatable {
   /// Viewers of the whole platform who come at kick-off, or the peak of the curve.
-  public var viewers: Int {
+  package var viewers: Int {
     get { size.viewers }
     set { size.stated = newValue }
   }
@@ -248,25 +248,25 @@ public struct LiveAudienceSettings: SettingsGroup, Equatable {
   /// The mean time for which a viewer of a curve stays while it does not fall, in nanoseconds; `nil` for ever.
   package var stay: Int64?
   /// When the first of them comes; `nil` for the start of the stream, or of the run.
-  public var at: Int64?
+  package var at: Int64?
   /// From the first arrivals to the highest rate.
-  public var rise = SimDuration.seconds(120)
+  package var rise = SimDuration.seconds(120)
   /// From the highest rate to the last arrival.
-  public var fall = SimDuration.seconds(180)
+  package var fall = SimDuration.seconds(180)
   /// Share of them who leave before the end, at any time.
-  public var dropOut = 0.1
+  package var dropOut = 0.1
   /// A break in which some leave; `nil` without one.
-  public var halfTime: HalfTimeSettings?
+  package var halfTime: HalfTimeSettings?
   /// Share of the viewers who begin at the beginning, or as far back as the window goes.
-  public var fromBeginning = 0.0
+  package var fromBeginning = 0.0
   /// How viewers go back to what they have missed, or want to see again; `nil` where nobody does.
-  public var rewinds: RewindSettings?
+  package var rewinds: RewindSettings?
 
   /// Nobody.
-  public init() {}
+  package init() {}
 
   /// The table of `live[].audience`.
-  public static var settings: SettingsTable<LiveAudienceSettings> {
+  package static var settings: SettingsTable<LiveAudienceSettings> {
     SettingsTable<LiveAudienceSettings>("Arrivals and departures of the audience.")
       .integer(
         "viewers", \.viewers, 0...1_000_000_000,
@@ -330,21 +330,21 @@ public struct LiveAudienceSettings: SettingsGroup, Equatable {
 }
 
 /// How viewers of a live channel go back in its time-shift window; a property a key of the file.
-public struct RewindSettings: SettingsGroup, Equatable {
+package struct RewindSettings: SettingsGroup, Equatable {
   /// How often, in an hour of viewing.
-  public var perHour = 1.0
+  package var perHour = 1.0
   /// Mean distance.
-  public var distance = SimDuration.seconds(30)
+  package var distance = SimDuration.seconds(30)
   /// Share of them who go to the beginning instead, or as far back as the window goes.
-  public var toBeginning = 0.1
+  package var toBeginning = 0.1
   /// Share of them who go on at the live edge once they have seen what they went back for.
-  public var comeBack = 0.8
+  package var comeBack = 0.8
 
   /// Once an hour, to see a scene again.
-  public init() {}
+  package init() {}
 
   /// The table of `live[].audience.rewinds`.
-  public static var settings: SettingsTable<RewindSettings> {
+  package static var settings: SettingsTable<RewindSettings> {
     SettingsTable<RewindSettings>("Rewinds within the time-shift window of a live channel.")
       .number("per_hour", \.perHour, 0.001...10_000, "Rewinds per viewing hour (Poisson).")
       .duration(
@@ -362,21 +362,21 @@ public struct RewindSettings: SettingsGroup, Equatable {
 }
 
 /// A break of an event; a property a key of the file.
-public struct HalfTimeSettings: SettingsGroup, Equatable {
+package struct HalfTimeSettings: SettingsGroup, Equatable {
   /// Time of day at which it begins.
-  public var at = SimDuration.zero
+  package var at = SimDuration.zero
   /// How long it lasts.
-  public var length = SimDuration.seconds(900)
+  package var length = SimDuration.seconds(900)
   /// Share of the viewers who leave within two minutes.
-  public var leave = 0.25
+  package var leave = 0.25
   /// Share of these who come back when it ends.
-  public var comeBack = 0.8
+  package var comeBack = 0.8
 
   /// A quarter of an hour.
-  public init() {}
+  package init() {}
 
   /// The table of `live[].audience.half_time`.
-  public static var settings: SettingsTable<HalfTimeSettings> {
+  package static var settings: SettingsTable<HalfTimeSettings> {
     SettingsTable<HalfTimeSettings>("A break of an event.")
       .clock("at", \.at.nanoseconds, "Time of day at which it begins.")
       .duration("length", \.length.nanoseconds, 60_000_000_000...86_400_000_000_000, "Duration.")

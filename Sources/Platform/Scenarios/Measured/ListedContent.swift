@@ -5,30 +5,30 @@ import ViewingData
 /// (`cdn.edge.content`).
 ///
 /// The first answers of a log tell what the cache held when the log began.
-public struct ListedContent: Sendable, Equatable {
+package struct ListedContent: Sendable, Equatable {
   /// Number of the site.
-  public var site: Int
+  package var site: Int
   /// Number of the title.
-  public var title: Int
+  package var title: Int
   /// Number of the rendition, lowest first.
-  public var rung: Int
+  package var rung: Int
   /// Where in the title the segments begin, in seconds.
-  public var fromS: Double
+  package var fromS: Double
   /// Where they end.
-  public var toS: Double
+  package var toS: Double
   /// When they were first asked for, in seconds after the start.
-  public var askedS: Double
+  package var askedS: Double
   /// The disk of the cache that was asked, in bytes.
-  public var diskBytes: Int64
+  package var diskBytes: Int64
   /// Whether it had them.
-  public var isHeld: Bool
+  package var isHeld: Bool
   /// Whether the segments are audio; `rung` is then the number of the language.
   package var isAudio = false
 
   /// Reads `site,title,rung,from_s,to_s,asked_s,disk,held`, and `audio` where it is there.
   ///
   /// - Throws: `InputError` with line and column.
-  public static func table(
+  package static func table(
     _ bytes: [UInt8], source: String, sites: [String], titles: [String]
   ) throws -> [ListedContent] {
     let names = ["site", "title", "rung", "from_s", "to_s", "asked_s", "disk", "held"]

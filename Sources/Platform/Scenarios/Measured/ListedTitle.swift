@@ -1,17 +1,17 @@
 package import TextFormats
 
 /// A title of a table (`catalog.titles`), in place of a drawn one.
-public struct ListedTitle: Sendable, Equatable {
+package struct ListedTitle: Sendable, Equatable {
   /// Its name in other tables.
-  public var name: String
+  package var name: String
   /// Its length, in seconds.
-  public var lengthS: Double
+  package var lengthS: Double
   /// Length of its segments, in seconds; `nil` for that of the ladder.
-  public var segmentS: Double?
+  package var segmentS: Double?
   /// How often it is chosen, relative to the others.
-  public var weight: Double
+  package var weight: Double
   /// Its bit rates relative to the ladder's.
-  public var rate = 1.0
+  package var rate = 1.0
   /// Its own manifest, relative to the table, and the cell that names it.
   package var manifest = ""
   package var manifestPlace: InputPlace?
@@ -28,7 +28,7 @@ public struct ListedTitle: Sendable, Equatable {
   /// The titles come out as a catalog wants them: the most popular first. A length that is left to the manifest is 0.
   ///
   /// - Throws: `InputError` with line and column.
-  public static func table(_ bytes: [UInt8], source: String) throws -> [ListedTitle] {
+  package static func table(_ bytes: [UInt8], source: String) throws -> [ListedTitle] {
     let required = ["name", "length_s", "weight"]
     let optional = ["segment_s", "rate", "manifest", "kind", "paths"]
     let reader = try TableReader(TextInput(bytes: bytes, source: source), columns: required + optional)

@@ -1,21 +1,21 @@
 import BackendModel
 package import NetModel
-public import SimEngine
+package import SimEngine
 public import TextFormats
 
 /// Links and latencies.
-public struct NetworkSettings: SettingsGroup, Equatable {
+@usableFromInline package struct NetworkSettings: SettingsGroup, Equatable {
   /// Capacity of the link that all viewers of one edge site share.
-  public var edgeBitsPerSecond: Int64 = 25_000_000_000
+  var edgeBitsPerSecond: Int64 = 25_000_000_000
   /// Factor on the link of every site.
-  public var edgeLinkFactor = 1.0
+  package var edgeLinkFactor = 1.0
   /// The longest wait in the queue in front of a full edge link.
   ///
   /// Routers are built to hold a bandwidth-delay product (Villamizar, Song, High Performance TCP in ANSNET, 1994), here at
   /// the round trip that CoDel assumes of the Internet (RFC 8289).
-  public var edgeBuffer = SimDuration.milliseconds(100)
+  package var edgeBuffer = SimDuration.milliseconds(100)
   /// Capacity of the origin's egress, of the whole platform.
-  public var originBitsPerSecond: Int64 {
+  package var originBitsPerSecond: Int64 {
     get { statedOriginBitsPerSecond ?? Self.ampleOriginBitsPerSecond }
     set { statedOriginBitsPerSecond = newValue }
   }
@@ -25,25 +25,25 @@ public struct NetworkSettings: SettingsGroup, Equatable {
   /// Capacity of the link over which a site fetches and fills; `nil` if it is unlimited.
   package var backhaulBitsPerSecond: Int64?
   /// Rate that one fetch from the origin reaches at most.
-  public var fetchBitsPerSecond: Int64 = 1_000_000_000
+  package var fetchBitsPerSecond: Int64 = 1_000_000_000
   /// One-way latency between an edge site and what stands above it; it is also the lookahead of the simulation.
-  public var backhaulLatency = SimDuration.milliseconds(15)
+  package var backhaulLatency = SimDuration.milliseconds(15)
   /// How connections between players and edge start.
-  public var tcp = TCPSettings()
+  package var tcp = TCPSettings()
   /// Capacity trace that every edge link follows, scaled to the mean `edge_link`; empty: constant.
-  public var edgeTrace = ""
+  package var edgeTrace = ""
   /// Units of that trace, like `ms,kbit/s`; empty for those that the file states or suggests.
-  public var edgeTraceUnits = ""
+  package var edgeTraceUnits = ""
   /// Links that several edge sites share, behind the link of each.
-  public var sharedLinks: [SharedLinkSettings] = []
+  package var sharedLinks: [SharedLinkSettings] = []
   /// Traffic of others that comes and goes on every edge link.
-  public var crossTraffic: CrossTrafficSettings?
+  package var crossTraffic: CrossTrafficSettings?
 
   /// 25 Gbit/s a site.
-  public init() {}
+  @usableFromInline package init() {}
 
   /// The table of `network`.
-  public static var settings: SettingsTable<NetworkSettings> {
+  @usableFromInline package static var settings: SettingsTable<NetworkSettings> {
     SettingsTable<NetworkSettings>("Links and latencies.")
       .bitRate(
         "edge_link", \.edgeBitsPerSecond, 1_000...1_000_000_000_000_000,
@@ -108,19 +108,19 @@ public struct NetworkSettings: SettingsGroup, Equatable {
 }
 
 /// TCP between players and edge: slow start in a fluid network (docs/models/network.md).
-public struct TCPSettings: SettingsGroup, Equatable {
+package struct TCPSettings: SettingsGroup, Equatable {
   /// Segments that a new connection may send before the first acknowledgement.
-  public var initialWindow: Int64 = 10
+  var initialWindow: Int64 = 10
   /// Headers that each full segment has on the wire, in bytes.
-  public var headerBytes: Int64 = 54
+  var headerBytes: Int64 = 54
   /// Idle time after which the window falls back to the initial one; zero: never.
-  public var restartAfterIdle = SimDuration.zero
+  var restartAfterIdle = SimDuration.zero
 
   /// Ten segments, windows kept while idle.
-  public init() {}
+  package init() {}
 
   /// The table of `network.tcp`.
-  public static var settings: SettingsTable<TCPSettings> {
+  package static var settings: SettingsTable<TCPSettings> {
     SettingsTable<TCPSettings>("TCP between players and edge: slow start in a fluid network.")
       .integer(
         "initial_window", \.initialWindow, 1...1_000,
@@ -146,19 +146,19 @@ public struct TCPSettings: SettingsGroup, Equatable {
 }
 
 /// Traffic of others on an edge link: on and off for exponential times.
-public struct CrossTrafficSettings: SettingsGroup, Equatable {
+package struct CrossTrafficSettings: SettingsGroup, Equatable {
   /// Share of the link that it takes while it is on.
-  public var share = 0.2
+  package var share = 0.2
   /// Mean time for which it is on.
-  public var meanOn = SimDuration.milliseconds(30_000)
+  package var meanOn = SimDuration.milliseconds(30_000)
   /// Mean time for which it is off.
-  public var meanOff = SimDuration.milliseconds(60_000)
+  package var meanOff = SimDuration.milliseconds(60_000)
 
   /// A fifth of the link, a third of the time.
-  public init() {}
+  package init() {}
 
   /// The table of `network.cross_traffic`.
-  public static var settings: SettingsTable<CrossTrafficSettings> {
+  package static var settings: SettingsTable<CrossTrafficSettings> {
     SettingsTable<CrossTrafficSettings>("Cross traffic on an edge link, with exponential on and off times.")
       .fraction("share", \.share, 0...1, "Share of the link that it takes while it is on.")
       .duration("mean_on", \.meanOn.nanoseconds, 1_000_000...86_400_000_000_000, "Mean on time.")

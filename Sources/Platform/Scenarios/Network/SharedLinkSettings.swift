@@ -1,23 +1,23 @@
-public import TextFormats
+package import TextFormats
 
 /// A link that the viewers of several edge sites share, behind the link of each: a metro ring, a transit port, a peering.
-public struct SharedLinkSettings: SettingsGroup, Equatable {
+package struct SharedLinkSettings: SettingsGroup, Equatable {
   /// Its name in results.
-  public var name = ""
+  package var name = ""
   /// What it carries.
-  public var bitsPerSecond: Int64 = 100_000_000_000
+  package var bitsPerSecond: Int64 = 100_000_000_000
   /// Names of the sites behind it.
-  public var sites: [String] = []
+  var sites: [String] = []
   /// Regions all of whose sites are behind it.
-  public var regions: [String] = []
+  var regions: [String] = []
   /// What it is paid for; `nil` where it costs nothing of its own.
-  public var contract: ContractSettings?
+  package var contract: ContractSettings?
 
   /// 100 Gbit/s for nobody.
-  public init() {}
+  package init() {}
 
   /// The table of one of `network.shared_links`.
-  public static var settings: SettingsTable<SharedLinkSettings> {
+  package static var settings: SettingsTable<SharedLinkSettings> {
     SettingsTable<SharedLinkSettings>("A link that several edge sites share: a metro ring, a transit port, a peering.")
       .text("name", \.name, "Name in the results.")
       .bitRate("capacity", \.bitsPerSecond, 1_000...1_000_000_000_000_000, "Capacity towards viewers.")

@@ -1,28 +1,28 @@
-public import SimEngine
-public import TextFormats
+package import SimEngine
+package import TextFormats
 
 /// One class of devices: what it can decode and show, and how fast.
 ///
 /// The decoding times are assumptions for hardware decoders of each class; measured ones belong in the scenario.
-public struct DeviceSettings: SettingsGroup, Equatable {
+package struct DeviceSettings: SettingsGroup, Equatable {
   /// Name, for tables.
-  public var name = ""
+  package var name = ""
   /// Weight of the class among the viewers.
-  public var share = 1.0
+  package var share = 1.0
   /// Codecs that it decodes, best liked first; by the names of `catalog.codecs`.
-  public var codecs = ["h264"]
+  package var codecs = ["h264"]
   /// Lines of the highest resolution that it asks for.
-  public var height = 4_320
+  package var height = 4_320
   /// Time to decode a picture, apart from its size.
-  public var pictureTime = SimDuration.milliseconds(1)
+  package var pictureTime = SimDuration.milliseconds(1)
   /// Time to decode a megapixel of H.264; other codecs cost more by their factors.
-  public var megapixelTime = SimDuration.milliseconds(3)
+  package var megapixelTime = SimDuration.milliseconds(3)
   /// Time to set a codec up, and to move it from one state to the next.
-  public var codecSetup = SimDuration.milliseconds(5)
+  package var codecSetup = SimDuration.milliseconds(5)
   package var startup: StartupSettings?
 
   /// A device that decodes H.264 at any resolution.
-  public init() {}
+  package init() {}
 
   /// The entry of `codecs` that stands for all those of the catalog.
   package static let everyCodec = "*"
@@ -36,7 +36,7 @@ public struct DeviceSettings: SettingsGroup, Equatable {
   }
 
   /// The table of an element of `viewers.devices`.
-  public static var settings: SettingsTable<DeviceSettings> {
+  package static var settings: SettingsTable<DeviceSettings> {
     SettingsTable<DeviceSettings>("One class of devices.")
       .text("name", \.name, "Name in the results.")
       .number("share", \.share, 0...1_000_000, "Weight of the class; the weights need not add up to 1.")
@@ -66,21 +66,21 @@ public struct DeviceSettings: SettingsGroup, Equatable {
 }
 
 /// One codec that titles are encoded with.
-public struct CodecSettings: SettingsGroup, Equatable {
+package struct CodecSettings: SettingsGroup, Equatable {
   /// Name that devices ask for.
-  public var name = "h264"
+  package var name = "h264"
   /// Its bit rate at the same quality, relative to the ladder's.
-  public var rate = 1.0
+  package var rate = 1.0
   /// Share of the titles that are there in this codec, the most popular first.
-  public var titles = 1.0
+  package var titles = 1.0
   /// Time to decode a megapixel relative to H.264; 0 for what is usual of a codec with that name.
-  public var decodeFactor = 0.0
+  package var decodeFactor = 0.0
 
   /// H.264 for every title.
-  public init() {}
+  package init() {}
 
   /// The table of an element of `catalog.codecs`.
-  public static var settings: SettingsTable<CodecSettings> {
+  package static var settings: SettingsTable<CodecSettings> {
     SettingsTable<CodecSettings>("One codec that titles are encoded with.")
       .text("name", \.name, "Name used by devices: h264, h265, vp9, av1, or any other.")
       .number("rate", \.rate, 0.05...10, "Bit rate at equal quality, relative to the ladder.")

@@ -1,18 +1,18 @@
-public import SimEngine
-public import TextFormats
+import SimEngine
+package import TextFormats
 
 /// Time that a trained network takes for a decision.
-public struct InferenceSettings: SettingsGroup, Equatable {
+package struct InferenceSettings: SettingsGroup, Equatable {
   /// Time of a decision where none of `cases` fits.
-  public var time = SimDuration.zero
+  var time = SimDuration.zero
   /// Times by precision and device class; the first that fits counts.
-  public var cases: [InferenceCase] = []
+  package var cases: [InferenceCase] = []
 
   /// A decision takes no time.
-  public init() {}
+  package init() {}
 
   /// The table of `player.inference` and `cdn.edge.inference`.
-  public static var settings: SettingsTable<InferenceSettings> {
+  package static var settings: SettingsTable<InferenceSettings> {
     SettingsTable<InferenceSettings>("Inference time of a neural network per decision.")
       .duration("time", \.time.nanoseconds, range, "Inference time when no case matches.")
       .list("cases", \.cases, 0...64, "Inference times by precision and device class; the first match applies.")
@@ -33,19 +33,19 @@ public struct InferenceSettings: SettingsGroup, Equatable {
 }
 
 /// Time of a decision at one precision, or on some devices.
-public struct InferenceCase: SettingsGroup, Equatable {
+package struct InferenceCase: SettingsGroup, Equatable {
   /// The precision; any if empty.
-  public var precision = ""
+  var precision = ""
   /// The device classes; all of them if empty.
-  public var devices: [String] = []
+  package var devices: [String] = []
   /// Time of a decision.
-  public var time = SimDuration.zero
+  var time = SimDuration.zero
 
   /// Any precision on every device.
-  public init() {}
+  package init() {}
 
   /// The table of an element of `cases`.
-  public static var settings: SettingsTable<InferenceCase> {
+  package static var settings: SettingsTable<InferenceCase> {
     SettingsTable<InferenceCase>("Inference time at one precision, or on some devices.")
       .text("precision", \.precision, "Precision as in the model option: fp32, w8a8, w4a8; if omitted, any.")
       .texts("devices", \.devices, 0...32, "Names from viewers.devices; if omitted, all of them.")

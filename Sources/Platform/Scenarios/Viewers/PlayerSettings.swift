@@ -1,5 +1,5 @@
-public import PlayerModel
-public import SimEngine
+package import PlayerModel
+package import SimEngine
 public import TextFormats
 
 /// The adaptive player of every viewer.
@@ -7,30 +7,30 @@ public struct PlayerSettings: SettingsGroup, Equatable {
   /// Rule that chooses the quality of each segment.
   public var abr = "bola"
   /// Players among the viewers; where there are any, `abr` is not used.
-  public var mix: [PlayerShare] = []
+  package var mix: [PlayerShare] = []
   /// Media that the player holds at most, in nanoseconds; `nil` for what the player has.
-  public var buffer: Int64?
+  package var buffer: Int64?
   /// Media that must be there before the first frame is shown, in nanoseconds; `nil` for what the player has.
-  public var startupBuffer: Int64?
+  package var startupBuffer: Int64?
   /// Media that must be there before playing goes on after a stall, in nanoseconds; `nil` for what the player has.
-  public var resumeBuffer: Int64?
+  package var resumeBuffer: Int64?
   /// Round trips between the press on play and the first segment request; `nil` for what the player needs.
-  public var setupRoundTrips: Double?
+  var setupRoundTrips: Double?
   /// Below this level, in nanoseconds, a download in flight is watched, and given up for a lower quality if the rule says
   /// so; `nil` for what the player does.
-  public var watchedLevel: Int64?
+  package var watchedLevel: Int64?
 
   /// Timeout, in nanoseconds, and retries of a request that gets no response; `nil` for what the player has.
   package var requestTimeout: Int64?
   package var requestRetries: Int?
   /// Time that a learned rule takes for a choice.
-  public var inference = InferenceSettings()
+  package var inference = InferenceSettings()
   /// What throughput is measured over.
-  public var throughputOver = ThroughputSpan.transfer
+  package var throughputOver = ThroughputSpan.transfer
   /// Share of the sessions that are played again frame by frame, up to their first jump.
-  public var frameSample = 0.0
+  package var frameSample = 0.0
   /// Share of the sessions whose requests cmcd.csv lists.
-  public var cmcdSample = 0.0
+  package var cmcdSample = 0.0
 
   /// BOLA with a 30 s buffer.
   public init() {}
@@ -164,7 +164,7 @@ extension PlayerSettings {
   }
 
   /// Media that players hold at most; the most of any.
-  public var bufferTarget: SimDuration {
+  package var bufferTarget: SimDuration {
     get { models.map(\.bufferCapacity).max() ?? .zero }
     set { buffer = newValue.nanoseconds }
   }

@@ -1,20 +1,20 @@
 import PlayerModel
-public import TextFormats
+package import TextFormats
 
 /// One player among those of the viewers.
-public struct PlayerShare: SettingsGroup, Equatable {
+package struct PlayerShare: SettingsGroup, Equatable {
   /// The product or rule.
-  public var player = ""
+  package var player = ""
   /// Its weight among the players of a device class.
-  public var share = 1.0
+  package var share = 1.0
   /// The device classes that it runs on; all of them if empty.
-  public var devices: [String] = []
+  package var devices: [String] = []
 
   /// A player on every device.
-  public init() {}
+  package init() {}
 
   /// The table of an element of `player.mix`.
-  public static var settings: SettingsTable<PlayerShare> {
+  package static var settings: SettingsTable<PlayerShare> {
     SettingsTable<PlayerShare>("One player of the mix.")
       .text(
         "player", \.player,

@@ -1,29 +1,29 @@
-public import TextFormats
+package import TextFormats
 
 /// A region whose viewers live by their own clock, and watch in their own way; sites say in which they lie.
 ///
 /// What is left out is as `viewers` has it.
-public struct RegionSettings: SettingsGroup, Equatable {
+package struct RegionSettings: SettingsGroup, Equatable {
   /// Its name, as sites have it.
-  public var name = ""
+  package var name = ""
   /// Hours by which its clocks are ahead of the scenario's.
-  public var timeZone = 0.0
+  package var timeZone = 0.0
   /// Relative arrival rate at each full hour of its own clock; empty for that of all viewers.
-  public var diurnal: [Double] = []
+  package var diurnal: [Double] = []
   /// Weights of the classes of `viewers.access`; empty for theirs.
-  public var access: [Double] = []
+  package var access: [Double] = []
   /// Weights of the classes of `viewers.devices`; empty for theirs.
-  public var devices: [Double] = []
+  package var devices: [Double] = []
   /// Share of the titles that only its viewers watch.
-  public var ownTitles = 0.0
+  package var ownTitles = 0.0
   /// A new title that only its viewers want; its time is that of the region's clock.
-  public var premiere: PremiereSettings?
+  package var premiere: PremiereSettings?
 
   /// One like all others.
-  public init() {}
+  package init() {}
 
   /// The table of one of `regions`.
-  public static var settings: SettingsTable<RegionSettings> {
+  package static var settings: SettingsTable<RegionSettings> {
     SettingsTable<RegionSettings>("A region with its own viewing habits; omitted keys come from 'viewers'.")
       .text("name", \.name, "Name, as used by the sites in 'cdn.edge.sites'.")
       .number("time_zone", \.timeZone, -24...24, "Offset of its local time from the scenario's, in hours.")

@@ -1,50 +1,50 @@
 package import NetModel
 
-public import SimEngine
+package import SimEngine
 public import TextFormats
 import ViewingData
 
 /// Who watches, when and for how long; a property a key of the file.
-public struct ViewerSettings: SettingsGroup, Equatable {
+@usableFromInline package struct ViewerSettings: SettingsGroup, Equatable {
   /// Memberships of the whole platform.
-  public var memberships = 100_000
+  package var memberships = 100_000
   /// Sessions that a membership starts in a day, on average.
-  public var sessionsPerDay = 1.5
+  package var sessionsPerDay = 1.5
   /// Relative arrival rate at each full hour, midnight first; only the ratios to the mean count.
-  public var diurnal: [Double] = DailyCurve.flat
+  package var diurnal: [Double] = DailyCurve.flat
   /// Share of the sessions that watch to the end of the title.
-  public var completeShare = 0.2
+  package var completeShare = 0.2
   /// Shape parameters of the beta distribution of the watched share of what remains, for the other sessions.
-  public var partial = PartialViewSettings()
+  package var partial = PartialViewSettings()
   /// Share of the sessions that resume somewhere inside the title.
-  public var resumeShare = 0.35
+  package var resumeShare = 0.35
   /// When a viewer gives up.
-  public var patience = PatienceSettings()
+  package var patience = PatienceSettings()
   /// Mixture of access classes.
-  public var access: [AccessSettings] = []
+  package var access: [AccessSettings] = []
   /// Mixture of device classes, drawn apart from the access class; empty for one that plays everything.
-  public var devices: [DeviceSettings] = []
+  package var devices: [DeviceSettings] = []
   /// How viewers jump within a title; `nil` where nobody does.
-  public var seeks: SeekSettings?
+  package var seeks: SeekSettings?
   /// Round-trip time between viewer and edge site.
-  public var roundTrip = RoundTripSettings()
+  package var roundTrip = RoundTripSettings()
   /// A title that everybody wants at one moment.
-  public var premiere: PremiereSettings?
+  package var premiere: PremiereSettings?
   /// Table of sessions that arrive as they did, relative to the scenario file; empty for drawn viewers.
-  public var sessions = ""
+  package var sessions = ""
   /// Table of sessions like which each replication draws its own; empty for viewers by the distributions here.
-  public var like = ""
+  package var like = ""
   /// The rows of that table, where a program supplies them.
-  public var listed: [ListedSession] = [] { didSet { listedRecording = ListedRecording() } }
+  var listed: [ListedSession] = [] { didSet { listedRecording = ListedRecording() } }
   var listedRecording = ListedRecording()
   var loadedRecording: SessionRecording?
   package var record = RecordSettings()
   package var weekly = [Double](repeating: 1, count: 7)
   /// Time before the run whose viewers are still there when it starts.
-  public var earlier = SimDuration.zero
+  package var earlier = SimDuration.zero
 
   /// What viewers ask of the services, where there are any.
-  public var services = ServiceUseSettings()
+  package var services = ServiceUseSettings()
   package var startup: StartupSettings?
   package var nextEpisode: NextEpisodeSettings?
   /// In fast mode, one viewer in so many is played; `nil` for `"auto"`.
@@ -58,10 +58,10 @@ public struct ViewerSettings: SettingsGroup, Equatable {
   package var toleratedQualityLoss = 1.0
 
   /// A small service without a premiere.
-  public init() {}
+  @usableFromInline package init() {}
 
   /// The table of `viewers`.
-  public static var settings: SettingsTable<ViewerSettings> {
+  @usableFromInline package static var settings: SettingsTable<ViewerSettings> {
     SettingsTable<ViewerSettings>("Who watches, when and for how long.")
       .integer("memberships", \.memberships, 0...2_000_000_000, "Memberships of the whole platform.")
       .number(
@@ -143,17 +143,17 @@ public struct ViewerSettings: SettingsGroup, Equatable {
 }
 
 /// Beta distribution of the watched share of what remains of a title.
-public struct PartialViewSettings: SettingsGroup, Equatable {
+package struct PartialViewSettings: SettingsGroup, Equatable {
   /// First shape parameter.
-  public var alpha = 0.8
+  package var alpha = 0.8
   /// Second shape parameter.
-  public var beta = 1.4
+  package var beta = 1.4
 
   /// Most views are short.
-  public init() {}
+  package init() {}
 
   /// The table of `viewers.partial`.
-  public static var settings: SettingsTable<PartialViewSettings> {
+  package static var settings: SettingsTable<PartialViewSettings> {
     SettingsTable<PartialViewSettings>("Beta distribution of the watched share of what remains of a title.")
       .number("alpha", \.alpha, 0.01...100, "First shape parameter.")
       .number("beta", \.beta, 0.01...100, "Second shape parameter.")
@@ -161,26 +161,26 @@ public struct PartialViewSettings: SettingsGroup, Equatable {
 }
 
 /// When a viewer gives up: linearly more likely after a grace period at start-up, exponentially during a stall.
-public struct PatienceSettings: SettingsGroup, Equatable {
+package struct PatienceSettings: SettingsGroup, Equatable {
   /// Nobody leaves before this start-up delay.
-  public var startupGrace = SimDuration.milliseconds(2_000)
+  package var startupGrace = SimDuration.milliseconds(2_000)
   /// Share of the viewers that each further second of start-up delay loses.
-  public var lostPerSecond = 0.058
+  package var lostPerSecond = 0.058
   /// Mean patience with one stall.
-  public var stallMean = SimDuration.milliseconds(30_000)
+  package var stallMean = SimDuration.milliseconds(30_000)
   /// Share of the viewers on demand who try again after giving up.
-  public var returnShare = 0.0
+  package var returnShare = 0.0
   /// Mean time until they do.
-  public var returnDelay = SimDuration.milliseconds(60_000)
+  package var returnDelay = SimDuration.milliseconds(60_000)
 
   /// How often a viewer comes back to one title at most.
   package static let mostReturns = 10
 
   /// The published start-up figures; the stall figure is an assumption.
-  public init() {}
+  package init() {}
 
   /// The table of `viewers.patience`.
-  public static var settings: SettingsTable<PatienceSettings> {
+  package static var settings: SettingsTable<PatienceSettings> {
     SettingsTable<PatienceSettings>("When viewers abandon a session.")
       .duration(
         "startup_grace", \.startupGrace.nanoseconds, 0...3_600_000_000_000,
@@ -202,15 +202,15 @@ public struct PatienceSettings: SettingsGroup, Equatable {
 }
 
 /// One access class: a share of the viewers and the rate of their last mile.
-public struct AccessSettings: SettingsGroup, Equatable {
+package struct AccessSettings: SettingsGroup, Equatable {
   /// Weight of the class.
-  public var share = 1.0
+  package var share = 1.0
   /// Downstream rate.
-  public var bitsPerSecond: Int64 = 25_000_000
+  package var bitsPerSecond: Int64 = 25_000_000
   /// Round-trip time that the line adds to that of the path.
-  public var roundTrip = SimDuration.zero
+  package var roundTrip = SimDuration.zero
   /// Probability that a segment is lost on the line; it bounds what one connection reaches.
-  public var loss = 0.0
+  package var loss = 0.0
   /// How the rate varies around its mean; `nil` for a constant one.
   package var line: LineSettings?
   package var rateCV = 0.0
@@ -224,10 +224,10 @@ public struct AccessSettings: SettingsGroup, Equatable {
   package enum TraceStart: String, CaseIterable, Sendable { case random, beginning }
 
   /// 25 Mbit/s.
-  public init() {}
+  package init() {}
 
   /// The table of an element of `viewers.access`.
-  public static var settings: SettingsTable<AccessSettings> {
+  package static var settings: SettingsTable<AccessSettings> {
     SettingsTable<AccessSettings>("One access class.")
       .number("share", \.share, 0...1_000_000, "Weight of the class; the weights need not add up to 1.")
       .bitRate(
@@ -271,19 +271,19 @@ public struct AccessSettings: SettingsGroup, Equatable {
 }
 
 /// How viewers jump within a title: at exponential intervals while it plays, over exponential distances.
-public struct SeekSettings: SettingsGroup, Equatable {
+package struct SeekSettings: SettingsGroup, Equatable {
   /// Jumps in an hour of viewing.
-  public var perHour = 2.0
+  package var perHour = 2.0
   /// Share of the jumps that go forward.
-  public var forwardShare = 0.7
+  package var forwardShare = 0.7
   /// Mean distance.
-  public var distance = SimDuration.seconds(90)
+  package var distance = SimDuration.seconds(90)
 
   /// A jump every half hour.
-  public init() {}
+  package init() {}
 
   /// The table of `viewers.seeks`.
-  public static var settings: SettingsTable<SeekSettings> {
+  package static var settings: SettingsTable<SeekSettings> {
     SettingsTable<SeekSettings>("Seeks within a title.")
       .number("per_hour", \.perHour, 0.001...10_000, "Seeks per viewing hour (Poisson).")
       .fraction("forward_share", \.forwardShare, "Share of seeks that go forward.")
@@ -293,17 +293,17 @@ public struct SeekSettings: SettingsGroup, Equatable {
 }
 
 /// Lognormal round-trip time between viewer and edge site.
-public struct RoundTripSettings: SettingsGroup, Equatable {
+package struct RoundTripSettings: SettingsGroup, Equatable {
   /// Mean.
-  public var mean = SimDuration.milliseconds(18)
+  package var mean = SimDuration.milliseconds(18)
   /// Coefficient of variation.
-  public var cv = 0.6
+  package var cv = 0.6
 
   /// 18 ms on average.
-  public init() {}
+  package init() {}
 
   /// The table of `viewers.round_trip`.
-  public static var settings: SettingsTable<RoundTripSettings> {
+  package static var settings: SettingsTable<RoundTripSettings> {
     SettingsTable<RoundTripSettings>("Round-trip time between viewer and edge site (lognormal).")
       .duration("mean", \.mean.nanoseconds, 1_000...10_000_000_000, "Mean.")
       .number("cv", \.cv, 0...3, "Coefficient of variation.")
@@ -311,24 +311,24 @@ public struct RoundTripSettings: SettingsGroup, Equatable {
 }
 
 /// A premiere: extra sessions of one new title, rising to a peak and falling again, linearly.
-public struct PremiereSettings: SettingsGroup, Equatable {
+package struct PremiereSettings: SettingsGroup, Equatable {
   /// Time of day of the release.
-  public var at = SimDuration.zero
+  var at = SimDuration.zero
   package var day: NumberOrName?
   /// Extra sessions of the whole platform.
-  public var sessions = 0
+  package var sessions = 0
   /// From the first arrivals to the highest rate; the rate is highest one `rise` after the release.
-  public var rise = SimDuration.milliseconds(120_000)
+  package var rise = SimDuration.milliseconds(120_000)
   /// From the highest rate to the last arrival.
-  public var fall = SimDuration.milliseconds(600_000)
+  package var fall = SimDuration.milliseconds(600_000)
   /// Length of the title.
-  public var length = SimDuration.milliseconds(3_600_000)
+  package var length = SimDuration.milliseconds(3_600_000)
 
   /// Nobody comes.
-  public init() {}
+  package init() {}
 
   /// The table of `viewers.premiere`.
-  public static var settings: SettingsTable<PremiereSettings> {
+  package static var settings: SettingsTable<PremiereSettings> {
     SettingsTable<PremiereSettings>("Extra sessions of one new title, rising to a peak and falling again.")
       .clock("at", \.at.nanoseconds, "Time of day of the release.")
       .eventDay(\.day)

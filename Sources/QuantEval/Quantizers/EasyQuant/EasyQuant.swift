@@ -7,17 +7,17 @@
 /// weight and then that of the input is chosen from a grid around largest integer / largest magnitude so that the mean
 /// cosine of quantized and float outputs (bias included, before the activation) is largest. S multiplies:
 /// q = clip(round(x S)).
-public struct EasyQuant: Sendable {
+package struct EasyQuant: Sendable {
   /// Lower end of the grid as a multiple of the first scale.
-  public var alpha = 0.5
+  var alpha = 0.5
   /// Upper end.
-  public var beta = 2.0
+  var beta = 2.0
   /// Points of the grid, both ends among them.
-  public var steps = 100
+  var steps = 100
   /// How often each layer alternates between weight and input.
-  public var rounds = 1
+  var rounds = 1
   /// Calibration rows that are looked at, from the first.
-  public var rowLimit = 50
+  var rowLimit = 50
   /// Receives the progress of each search.
   package var observer: (@Sendable (Event) -> Void)?
 
@@ -31,10 +31,10 @@ public struct EasyQuant: Sendable {
   }
 
   /// The paper's settings, section 3.2.
-  public init() {}
+  init() {}
 
   /// A grid of its own; 0.2 and 3 is a wider one that is also met.
-  public init(alpha: Double, beta: Double, steps: Int = 100, rounds: Int = 1) {
+  package init(alpha: Double, beta: Double, steps: Int = 100, rounds: Int = 1) {
     self.alpha = alpha
     self.beta = beta
     self.steps = steps
@@ -42,19 +42,19 @@ public struct EasyQuant: Sendable {
   }
 
   /// What was found for a layer.
-  public struct Layer: Sendable {
+  struct Layer: Sendable {
     /// Index of its node.
-    public let node: Int
+    let node: Int
     /// Multiplying scale of the weight, one or one a channel.
-    public let weightScales: [Double]
+    let weightScales: [Double]
     /// Where on the grid each is: 0 is the first scale, k the k-th point.
-    public let weightIndices: [Int]
+    let weightIndices: [Int]
     /// Multiplying scale of the input.
-    public let inputScale: Double
+    let inputScale: Double
     /// Where on the grid it is.
-    public let inputIndex: Int
+    let inputIndex: Int
     /// Mean cosine with the first scales and with the chosen ones.
-    public let cosine: (before: Double, after: Double)
+    let cosine: (before: Double, after: Double)
   }
 
   /// Scales of all layers.
@@ -62,7 +62,7 @@ public struct EasyQuant: Sendable {
   ///   - rows: Calibration rows; the first scale of an input is that of the largest float magnitude in them.
   ///   - bits: Bits of the weights, and of the inputs unless `inputBits` says otherwise; 32 leaves them in float.
   ///   - granularity: Per channel concerns convolutions; dense layers keep one scale.
-  public func search(
+  func search(
     _ network: Network, rows: Tensor, bits: Int, inputBits: Int? = nil, granularity: Granularity
   ) -> (plan: QuantizationPlan, layers: [Layer]) {
     var model = SimulatedNetwork(network, plan: [:])

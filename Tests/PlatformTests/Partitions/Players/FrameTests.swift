@@ -1,5 +1,5 @@
 import Foundation
-import PlayerModel
+@testable import PlayerModel
 import Scenarios
 import SimEngine
 import Testing

@@ -1,4 +1,4 @@
-import PlayerModel
+@testable import PlayerModel
 import Scenarios
 import SimEngine
 import Testing

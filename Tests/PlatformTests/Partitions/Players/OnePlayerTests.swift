@@ -1,5 +1,5 @@
 import CDNModel
-import NetModel
+@testable import NetModel
 import Scenarios
 import SimEngine
 import Testing

@@ -1,4 +1,4 @@
-import PlayerModel
+@testable import PlayerModel
 import SimEngine
 import Testing
 

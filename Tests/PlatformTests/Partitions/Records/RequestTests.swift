@@ -1,5 +1,5 @@
 import CDNModel
-import PlayerModel
+@testable import PlayerModel
 import Scenarios
 import SimEngine
 import Testing

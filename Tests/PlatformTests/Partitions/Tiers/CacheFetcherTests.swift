@@ -1,4 +1,4 @@
-import CDNModel
+@testable import CDNModel
 import NetModel
 import Scenarios
 import SimEngine

@@ -1,4 +1,4 @@
-import CDNModel
+@testable import CDNModel
 import Scenarios
 import SimEngine
 import Testing

@@ -1,4 +1,4 @@
-import NetModel
+@testable import NetModel
 import Scenarios
 import SimEngine
 import Testing

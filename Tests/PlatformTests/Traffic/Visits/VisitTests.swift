@@ -1,5 +1,5 @@
 import CDNModel
-import Scenarios
+@testable import Scenarios
 import SimEngine
 import Testing
 import ViewingData

@@ -1,5 +1,5 @@
 import PlatformCore
-import Scenarios
+@testable import Scenarios
 import SimEngine
 import TestTiers
 import Testing

@@ -24,8 +24,8 @@ struct MetricTests {
     #expect(try Metrics.named("regional_hit_ratio").component == "regional")
     let unclear = #expect(throws: UnknownMetric.self) { try Metrics.named("timed_out") }
     #expect(unclear?.suggestion?.contains("gateway.timed_out") == true)
-    #expect(try Metrics.named("latency_p95_s").component == "gateway")
-    #expect(try Metrics.named("first_byte_p95_s").component == "cdn")
+    let ambiguous = #expect(throws: UnknownMetric.self) { try Metrics.named("first_byte_p95_s") }
+    #expect(ambiguous?.suggestion?.contains("cdn.first_byte_p95_s") == true)
     let misspelt = #expect(throws: UnknownMetric.self) { try Metrics.named("rebufer_ratio") }
     #expect(misspelt?.suggestion?.contains("rebuffer_ratio") == true)
   }

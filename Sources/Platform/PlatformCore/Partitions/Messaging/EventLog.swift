@@ -1,5 +1,5 @@
 import Glibc
-public import SimEngine
+package import SimEngine
 import TextFormats
 
 /// The record of what a partition did: the digest of every event, and on request some events in full.
@@ -89,32 +89,32 @@ package struct EventProfile: Sendable {
 }
 
 /// One kind of event over a whole run.
-public struct EventKindProfile: Sendable, Equatable {
+package struct EventKindProfile: Sendable, Equatable {
   /// `edge` or `origin`.
-  public var component: String
+  package var component: String
   /// Name of the kind.
-  public var kind: String
+  package var kind: String
   /// Events.
-  public var events: UInt64
+  package var events: UInt64
   /// Processor time, measurement included, in seconds.
-  public var cpuSeconds: Double
+  package var cpuSeconds: Double
 }
 
 /// One event in full.
-public struct TracedEvent: Sendable, Equatable, CustomStringConvertible {
+package struct TracedEvent: Sendable, Equatable, CustomStringConvertible {
   /// Number within its partition, from 0.
-  public var number: UInt64
+  var number: UInt64
   /// Simulated time.
-  public var time: SimTime
+  var time: SimTime
   /// Entity that it was for: a session's slot, a site, or part of a segment's key.
-  public var target: UInt32
+  var target: UInt32
   /// Component and kind of event: `edge.arrival`.
-  public var kind: String
+  var kind: String
   /// Random draws that the partition had made by then.
-  public var draws: UInt64
+  var draws: UInt64
 
   /// One line.
-  public var description: String {
+  package var description: String {
     "event \(number) at \(time.nanoseconds) ns, \(kind), target \(target), \(draws) draws"
   }
 }

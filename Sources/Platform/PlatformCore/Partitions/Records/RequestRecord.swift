@@ -1,13 +1,13 @@
-public import CDNModel
-public import PlayerModel
-public import SimEngine
+package import CDNModel
+package import PlayerModel
+package import SimEngine
 
 /// One line of cmcd.csv: a request as the log of an edge site has it, with what the player told.
 ///
 /// Plain numbers, because a run may have millions; texts are made when the table is written.
-public struct RequestRecord: Sendable, Equatable {
+package struct RequestRecord: Sendable, Equatable {
   /// What the edge made of a request.
-  public enum Outcome: BitwiseCopyable, Sendable, Equatable {
+  package enum Outcome: BitwiseCopyable, Sendable, Equatable {
     /// The cache's answer: a hit, or a miss and why.
     case cache(EdgeOutcome)
     /// The site was lost; the session went on at another one.
@@ -16,7 +16,7 @@ public struct RequestRecord: Sendable, Equatable {
     case unanswered
 
     /// The name in the table.
-    public var name: String {
+    package var name: String {
       switch self {
       case .cache(let outcome): outcome.name
       case .steered: "steered"
@@ -26,7 +26,7 @@ public struct RequestRecord: Sendable, Equatable {
   }
 
   /// Where the bytes came from.
-  public enum Source: UInt8, BitwiseCopyable, Sendable {
+  package enum Source: UInt8, BitwiseCopyable, Sendable {
     /// Nobody sent any.
     case none
     /// Memory of a cache server.
@@ -41,11 +41,11 @@ public struct RequestRecord: Sendable, Equatable {
     case coalesced
 
     /// The name in the table; empty for `none`.
-    public var name: String { self == .none ? "" : "\(self)" }
+    package var name: String { self == .none ? "" : "\(self)" }
   }
 
   /// How a request ended.
-  public enum Ending: UInt8, BitwiseCopyable, Sendable {
+  package enum Ending: UInt8, BitwiseCopyable, Sendable {
     /// The run ended first.
     case inFlight
     /// The last byte was sent.
@@ -56,7 +56,7 @@ public struct RequestRecord: Sendable, Equatable {
     case turnedAway
 
     /// The name in the table.
-    public var name: String {
+    package var name: String {
       switch self {
       case .inFlight: "in_flight"
       case .completed: "completed"
@@ -67,19 +67,19 @@ public struct RequestRecord: Sendable, Equatable {
   }
 
   /// The session that a request belongs to.
-  public struct Session: BitwiseCopyable, Sendable, Equatable {
+  package struct Session: BitwiseCopyable, Sendable, Equatable {
     /// Edge site at which the viewer arrived.
-    public let home: UInt32
+    package let home: UInt32
     /// Number of the arrival process at that site.
-    public let process: UInt8
+    package let process: UInt8
     let replication: UInt16
     /// Number of the session within it, from 1.
-    public let number: UInt64
+    package let number: UInt64
 
     /// The identifier that the player tells, the same at every site.
     ///
     /// Version 8 of RFC 9562: home site, process, replication and number stand in it, all hexadecimal.
-    public var identifier: String {
+    var identifier: String {
       func digits(_ value: UInt64, _ count: Int) -> String {
         let text = String(value & (1 << UInt64(4 * count) - 1), radix: 16)
         return String(repeating: "0", count: count - text.utf8.count) + text
@@ -92,55 +92,55 @@ public struct RequestRecord: Sendable, Equatable {
   }
 
   /// Where a viewer of a live channel is.
-  public struct Place: BitwiseCopyable, Sendable, Equatable {
+  package struct Place: BitwiseCopyable, Sendable, Equatable {
     /// How far the picture on the screen is behind the live edge.
-    public var latency: SimDuration
+    var latency: SimDuration
     /// Playback rate.
-    public var rate: Double
+    var rate: Double
   }
 
   /// Who asks.
-  public let session: Session
+  package let session: Session
   /// The site that was asked.
-  public let site: UInt32
+  package let site: UInt32
   /// Server of the site that took the request; `nil` where none did.
-  public let server: UInt8?
+  package let server: UInt8?
   /// What was asked for.
-  public let key: SegmentKey
+  package let key: SegmentKey
   /// Whether the title has a segment after this one.
-  public let hasNext: Bool
+  let hasNext: Bool
   /// Bytes of the segment.
-  public let bytes: Int64
+  package let bytes: Int64
   /// Media time of the segment.
-  public let duration: SimDuration
+  let duration: SimDuration
   /// Round trip between player and edge.
-  public let roundTrip: SimDuration
+  package let roundTrip: SimDuration
   /// When the request reached the edge.
-  public let at: SimTime
+  package let at: SimTime
   /// What the player knew when it sent the request.
-  public let state: PlayerTelemetry
+  let state: PlayerTelemetry
   /// How the title is packaged for this player.
-  public let format: CMCD.Format
+  let format: CMCD.Format
   /// Where the viewer was then; `nil` for a title on demand.
-  public internal(set) var place: Place?
+  package internal(set) var place: Place?
   /// What the edge made of it.
-  public let outcome: Outcome
+  package let outcome: Outcome
   /// Where the bytes came from.
-  public internal(set) var source = Source.none
+  package internal(set) var source = Source.none
   /// When the edge sent the first byte, if it did.
-  public internal(set) var firstByteAt: SimTime?
+  package internal(set) var firstByteAt: SimTime?
   /// When the edge sent the last byte that it sent, or heard that nobody waited any more.
-  public internal(set) var endedAt: SimTime?
+  package internal(set) var endedAt: SimTime?
   /// Bytes of the segment that were sent.
-  public internal(set) var sentBytes: Int64 = 0
+  package internal(set) var sentBytes: Int64 = 0
   /// How it ended.
-  public internal(set) var ending = Ending.inFlight
+  package internal(set) var ending = Ending.inFlight
 
   /// The keys that the player told (CTA-5004).
   ///
   /// Objects are named `TITLE/REPRESENTATION/SEGMENT.m4s`; the next one is told relative to that, as the player expects
   /// it before its rule has chosen: in the same representation. Video and its audio come in one transfer.
-  public var cmcd: CMCD {
+  package var cmcd: CMCD {
     var keys = CMCD(state: state, segmentDuration: duration)
     keys.objectType = .muxed
     keys.contentID = "title-\(key.title)"

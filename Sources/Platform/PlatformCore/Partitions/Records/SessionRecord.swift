@@ -1,10 +1,10 @@
 import PlayerModel
-public import SimEngine
+package import SimEngine
 
 /// One line of sessions.csv: what a viewer asked for and what came of it; a property a column.
-public struct SessionRecord: Sendable {
+package struct SessionRecord: Sendable {
   /// How a session ended.
-  public enum Ending: String, Sendable {
+  package enum Ending: String, Sendable {
     /// The viewer had seen enough.
     case watched
     /// The viewer gave up before the first frame.
@@ -18,47 +18,47 @@ public struct SessionRecord: Sendable {
   }
 
   /// Edge site at which the viewer arrived.
-  public var site: Int
+  package var site: Int
   /// `regular`, `premiere`, `highlights` or `live`.
-  public var process: String
+  package var process: String
   /// Number of the session within its arrival process at its site, from 1.
-  public var number: UInt64
+  package var number: UInt64
   /// Arrival.
-  public var arrivedAt: SimTime
+  package var arrivedAt: SimTime
   /// Title.
-  public var title: Int
+  package var title: Int
   /// Index of the access class in the scenario.
-  public var accessClass: Int
+  package var accessClass: Int
   /// Name of the device class.
-  public var device: String
+  package var device: String
   /// The player, as the scenario names it.
   package var player: String
   /// Codec of the video.
-  public var codec: String
+  package var codec: String
   /// Jumps within the title.
-  public var seeks: Int
+  package var seeks: Int
   /// Round-trip time to the edge.
-  public var roundTrip: SimDuration
+  package var roundTrip: SimDuration
   /// Media time at which the stream started.
-  public var offset: SimDuration
+  package var offset: SimDuration
   /// From arrival to the first frame, if there was one.
-  public var startupDelay: SimDuration?
+  package var startupDelay: SimDuration?
   /// Media time played.
-  public var played: SimDuration
+  package var played: SimDuration
   /// Stalls.
-  public var stalls: Int
+  package var stalls: Int
   /// Time stalled.
-  public var stalled: SimDuration
+  package var stalled: SimDuration
   /// Time-weighted nominal bit rate of what was played, if anything was.
-  public var meanBitrateKbps: Double?
+  package var meanBitrateKbps: Double?
   /// Changes of quality between played segments.
-  public var switches: Int
+  package var switches: Int
   /// Opinion score of the session (P.1203), from 1 to 5; `nil` if less than a second was seen.
-  public var opinion: Double?
+  package var opinion: Double?
   /// Bytes received, whether played or not.
-  public var receivedBytes: Int64
+  package var receivedBytes: Int64
   /// How it ended.
-  public var ending: Ending
+  package var ending: Ending
 
   init(_ viewer: Viewer, ending: Ending, profile: PlayerProfile) {
     let (catalog, statistics) = (profile.catalog, viewer.player.statistics)

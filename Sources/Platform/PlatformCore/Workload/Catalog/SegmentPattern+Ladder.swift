@@ -1,5 +1,5 @@
 public import MediaFormats
-public import PlayerModel
+package import PlayerModel
 import SimEngine
 public import TextFormats
 
@@ -81,7 +81,7 @@ extension SegmentPattern {
   /// Takes the pattern from a title of which only the segment sizes are known, as `simrun play --title` reads it.
   ///
   /// - Throws: `InputError` if its segments differ in length.
-  public init(title: PlayTitle) throws(InputError) {
+  package init(title: PlayTitle) throws(InputError) {
     guard title.starts.isEmpty else {
       throw InputError(
         InputPlace(source: title.source), "the segments differ in length: a catalog needs segments of one length")

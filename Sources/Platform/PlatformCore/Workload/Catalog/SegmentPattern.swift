@@ -1,24 +1,24 @@
-public import IngestModel
+package import IngestModel
 package import MediaFormats
-public import PlayerModel
-public import SimEngine
+package import PlayerModel
+package import SimEngine
 
 /// The real ladder as the catalog uses it: sizes of whole segments by rendition, measured from the fragments.
 ///
 /// All renditions must cut at the same times, so that a player may change rendition at any segment.
 public struct SegmentPattern: Sendable, Equatable {
   /// Media time of one segment.
-  public let segmentDuration: SimDuration
+  package let segmentDuration: SimDuration
   /// Segments in the pattern.
-  public let patternLength: Int
+  package let patternLength: Int
   /// Bytes of each video rendition's segments, lowest rendition first.
-  public let videoBytes: [[Int64]]
+  package let videoBytes: [[Int64]]
   /// Bytes of the audio segments; zeros where the ladder has no audio.
-  public let audioBytes: [Int64]
+  package let audioBytes: [Int64]
   /// Pixels of each video rendition, width and height; zeros where they are not known.
-  public let pictures: [PictureSize]
+  package let pictures: [PictureSize]
   /// How the manifest packages it, as players that know several tell the CDN.
-  public var packaging = CMCD.Format.dash
+  package var packaging = CMCD.Format.dash
   /// The rendition that an HLS master playlist lists first.
   var firstVariant: Int?
   /// The bit rates that the manifest declares, in bit/s; empty if players see the means.
@@ -40,17 +40,17 @@ public struct SegmentPattern: Sendable, Equatable {
   /// How many of the first encodes are taken in turn by titles that have none of their own.
   package var sharedEncodes = 1
   /// Keyframes of the media that ingest cuts its titles like; `nil` where they are drawn.
-  public var keyframes: KeyframeSource?
+  package var keyframes: KeyframeSource?
   /// Pictures of a segment, for sessions that are played frame by frame; `nil` where none are.
-  public var frames: FramePattern?
+  package var frames: FramePattern?
 
   /// Most files that a title may have: renditions times codecs.
-  public static let mostRepresentations = 63
+  package static let mostRepresentations = 63
 
   /// A pattern from explicit sizes, for tests and for ladders without files.
   ///
   /// - Precondition: every rendition has the same, positive number of segments.
-  public init(
+  package init(
     segmentDuration: SimDuration, videoBytes: [[Int64]], audioBytes: [Int64], pictures: [PictureSize] = []
   ) {
     precondition(!videoBytes.isEmpty && !videoBytes[0].isEmpty, "a pattern has at least one rendition and one segment")
@@ -65,7 +65,7 @@ public struct SegmentPattern: Sendable, Equatable {
   }
 
   /// One rendition of one byte a second: what a run without viewers has.
-  public static var none: SegmentPattern {
+  package static var none: SegmentPattern {
     SegmentPattern(segmentDuration: .seconds(1), videoBytes: [[1]], audioBytes: [0])
   }
 
@@ -88,7 +88,7 @@ public struct SegmentPattern: Sendable, Equatable {
   package var isShortSample: Bool { length < .seconds(600) }
 
   /// What is wrong with a scenario's heights for this pattern, if anything is.
-  public func objection(toHeights heights: [Int]) -> String? {
+  package func objection(toHeights heights: [Int]) -> String? {
     if !heights.isEmpty, heights.count != videoBytes.count {
       return "\(heights.count) heights for \(videoBytes.count) video renditions"
     }
@@ -99,7 +99,7 @@ public struct SegmentPattern: Sendable, Equatable {
   }
 
   /// What is wrong with a scenario's rungs for this pattern, if anything is.
-  public func objection(toRungs rungs: [Int64]) -> String? {
+  package func objection(toRungs rungs: [Int64]) -> String? {
     if !rungs.isEmpty, rungs.count != videoBytes.count {
       return "\(rungs.count) rungs for \(videoBytes.count) video renditions"
     }
@@ -135,18 +135,12 @@ package struct SeparateAudio: Sendable, Equatable {
 }
 
 /// Size of a picture in pixels.
-public struct PictureSize: Sendable, Hashable {
+package struct PictureSize: Sendable, Hashable {
   /// Pixels of a line.
-  public var width: Int
+  var width: Int
   /// Lines.
-  public var height: Int
-
-  /// A size.
-  public init(width: Int, height: Int) {
-    self.width = width
-    self.height = height
-  }
+  package var height: Int
 
   /// Millions of pixels.
-  public var megapixels: Double { Double(width) * Double(height) / 1e6 }
+  var megapixels: Double { Double(width) * Double(height) / 1e6 }
 }

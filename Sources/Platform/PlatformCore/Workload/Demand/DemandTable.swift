@@ -1,4 +1,4 @@
-public import Scenarios
+package import Scenarios
 import SimEngine
 
 /// Who would ask for what: sessions by hour and title of an average edge site, drawn as a run of the scenario would draw
@@ -6,19 +6,19 @@ import SimEngine
 ///
 /// For forecasters of popularity: their training rows and their tests come from here. Hours wrap at midnight, so a table
 /// may be longer than the scenario's run; the premiere happens once.
-public struct DemandTable: Sendable {
+package struct DemandTable: Sendable {
   /// Sessions that began, by hour and then by title.
-  public let requests: [[Int32]]
+  package let requests: [[Int32]]
   /// Bytes of the rendition of each title that is asked for most.
-  public let fileBytes: [Int64]
+  package let fileBytes: [Int64]
   /// The rendition that those bytes belong to in the first title, in the codec that every title has.
-  public let rendition: Int
+  package let rendition: Int
 
   /// Draws a table.
   /// - Parameters:
   ///   - hours: Length of the table.
   ///   - sessionLimit: Rates are scaled down so that no more sessions than this are expected.
-  public init(
+  package init(
     scenario: Scenario, pattern: SegmentPattern, identity: RunIdentity, hours: Int, sessionLimit: Double = 1_000_000
   ) {
     var whole = scenario

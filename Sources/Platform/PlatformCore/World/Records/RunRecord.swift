@@ -1,6 +1,6 @@
 package import CDNModel
 package import Scenarios
-public import SimEngine
+package import SimEngine
 
 /// What one run has counted; Findings makes metrics and tables of it.
 ///
@@ -8,12 +8,12 @@ public import SimEngine
 public struct RunRecord: Sendable {
   package var scenario: Scenario
   /// How much of the platform was simulated.
-  public let scale: PlatformScale
+  package let scale: PlatformScale
   package let catalog: Catalog
   /// Seed and replication.
-  public let identity: RunIdentity
+  package let identity: RunIdentity
   /// Simulated time that was reached.
-  public let reached: SimTime
+  package let reached: SimTime
   /// Who was played.
   package let viewerSample: ViewerSample
   package var sites: [SiteResults] = []
