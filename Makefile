@@ -81,7 +81,7 @@ QUANT_EXAMPLE = .build/release/simrun quant eval scenarios/quant/cnn.onnx --data
   --features p0:p63 --label label --scale 1/16 --rows test --calibration-rows calib --bits 8,4:8 --int4 --weights per-channel
 
 .PHONY: run build test test-slow test-release test-build api-check lint format bench clean dependencies static install deb wheel image example
-.PHONY: dist test-debug reference pictures release-check
+.PHONY: dist test-tools test-debug reference pictures release-check
 
 run: build
 	.build/release/simrun scenarios/peak.json
@@ -101,7 +101,7 @@ test test-slow test-release test-build: export SIMRUN_ONLY = $(ONLY)
 
 # The product of all tests needs everything but the benchmarks. SimrunTests imports the executable's module, which the
 # parallel build emits only when it is asked for that target.
-test-build: dependencies
+test-build: test-tools
 	$(if $(findstring SimrunTests,$(or $(ONLY),SimrunTests)),$(BUILD) --target simrun)
 	$(BUILD) --product simrunPackageTests
 
@@ -170,6 +170,10 @@ pictures: $(if $(SIMRUN),,build)
 
 dependencies:
 	@scripts/install-dependencies
+
+# The tests call these three compressors.
+test-tools: dependencies
+	@{ command -v zstd && command -v bzip2 && command -v xz; } > /dev/null || scripts/install-dependencies zstd bzip2 xz-utils
 
 clean:
 	rm -rf .build

@@ -21,8 +21,8 @@ jobs:
       GIT_CONFIG_KEY_0: safe.directory
       GIT_CONFIG_VALUE_0: "*"
     steps:
-      - name: Install make and pip
-        run: apt-get update && apt-get install -y --no-install-recommends make python3-pip
+      - name: Install make, pip and the compressors that the tests call
+        run: apt-get update && apt-get install -y --no-install-recommends make python3-pip zstd bzip2 xz-utils
       - uses: actions/checkout@v4
         with:
           persist-credentials: false

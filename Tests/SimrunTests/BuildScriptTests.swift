@@ -65,6 +65,16 @@ struct BuildScriptTests {
     #expect(try call("grep -c 'recommends libbz2-dev$' apt.log").output == "1\n")
   }
 
+  @Test("the tests install the compressors that they call, if one is missing")
+  func installsTestTools() throws {
+    try install("apt-get", "echo \"$*\" >> apt.log")
+    for tool in ["zstd", "bzip2", "xz"] { try install(tool, "") }
+    #expect(try call("make -s test-build").status == 0)
+    #expect(!FileManager.default.fileExists(atPath: scratch.path + "/apt.log"))
+    #expect(try call("rm bin/xz").status == 0 && call("make -s test-build").status == 0)
+    #expect(try call("grep -c 'recommends zstd bzip2 xz-utils$' apt.log").output == "1\n")
+  }
+
   @Test("another system than Linux gets the command for the container")
   func otherSystem() throws {
     try install("uname", "echo Darwin")
