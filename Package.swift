@@ -73,6 +73,8 @@ let package = Package(
     systemLibrary("CZstd", pkgConfig: "libzstd", apt: "libzstd-dev"),
     systemLibrary("CBzip2", apt: "libbz2-dev"),
     systemLibrary("CLzma", pkgConfig: "liblzma", apt: "liblzma-dev"),
+    systemLibrary("CMinizip", apt: "libminizip-dev"),
+    systemLibrary("CMD", apt: "libmd-dev"),
     systemLibrary("CSQLite", pkgConfig: "sqlite3", apt: "libsqlite3-dev"),
     systemLibrary("CExpat", pkgConfig: "expat", apt: "libexpat1-dev"),
     systemLibrary("CBLAS", pkgConfig: "openblas", apt: "libopenblas-dev"),
@@ -85,13 +87,13 @@ let package = Package(
     module("SimEngine", ["CGSL"]),
 
     // Input, formats and numerics: know no clock.
-    module("Input/TextFormats", ["CZlib", "CZstd", "CBzip2", "CLzma"]),
+    module("Input/TextFormats", ["CZlib", "CZstd", "CBzip2", "CLzma", "CMD"]),
     module("Input/AccessLogs", ["TextFormats"]),
     module("Input/ViewingData", ["SimEngine", "TextFormats"]),
     module("Input/ViewingExports", ["ViewingData", "AccessLogs", "SimEngine", "TextFormats"]),
     module("MediaContainers", ["TextFormats"]),
     module("MediaFormats", ["MediaContainers", "TextFormats", "CExpat"], isCold: true),
-    module("QuantEval", ["SimEngine", "TextFormats", "CBLAS", "CIntegerKernels", "CZlib"]),
+    module("QuantEval", ["SimEngine", "TextFormats", "CBLAS", "CIntegerKernels", "CMinizip"]),
 
     // Models: never import each other.
     module("NetModel", ["SimEngine", "TextFormats"]),

@@ -1,5 +1,6 @@
 // How simbench measures: CPU time, several interleaved rounds, medians and ratios of medians.
 import Glibc
+import SimEngine
 
 /// CPU time of the calling process in nanoseconds.
 func processCPUNanoseconds() -> Double {
@@ -9,12 +10,7 @@ func processCPUNanoseconds() -> Double {
 }
 
 /// The median; NaN of nothing.
-func median(_ values: [Double]) -> Double {
-  guard !values.isEmpty else { return .nan }
-  let sorted = values.sorted()
-  let middle = sorted.count / 2
-  return sorted.count % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2
-}
+func median(_ values: [Double]) -> Double { Quantiles.median(ofSorted: values.sorted()) }
 
 /// A number with the given decimals, right-aligned in a column.
 func column(_ value: Double, decimals: Int = 1, width: Int = 10) -> String {

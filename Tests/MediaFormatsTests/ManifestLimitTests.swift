@@ -31,6 +31,5 @@ struct ManifestLimitTests {
   @Test("a refusal names what has to change")
   func advice() {
     #expect(refusal("# saved\n#EXTM3U\n").contains("the first line is not #EXTM3U"))
-    #expect(refusal("<?xml version=\"1.0\" encoding=\"ISO-8859-15\"?><MPD/>").contains("in its XML declaration"))
   }
 }

@@ -56,8 +56,11 @@ struct XMLTests {
 
   @Test("bytes that are not UTF-8 are refused where they stand")
   func encoding() {
-    let bytes = Array("<a>\n<m".utf8) + [0xE4] + Array("/></a>".utf8)
-    #expect(failure { try XMLParser.parse(bytes, source: "m.xml") }.hasPrefix("m.xml:2:3: invalid XML inside <a>"))
+    for (declaration, line) in [("", 2), ("<?xml version=\"1.0\" encoding=\"Windows-1250\"?>", 1)] {
+      let bytes = Array("\(declaration)<a>\n<m".utf8) + [0xE4] + Array("/></a>".utf8)
+      let message = failure { try XMLParser.parse(bytes, source: "m.xml") }
+      #expect(message.hasPrefix("m.xml:\(line): the text is not UTF-8") && message.contains("iconv"))
+    }
   }
 
   @Test("every encoding gives the same text, also where the declaration was not converted with it")
@@ -68,8 +71,8 @@ struct XMLTests {
         (isBig ? [unit >> 8, unit] : [unit, unit >> 8]).map(UInt8.init(truncatingIfNeeded:))
       }
     }
-    var documents = ["ISO-8859-1", "Windows-1252"].map { document($0).unicodeScalars.map { UInt8($0.value) } }
-    for name in ["utf-8", "utf-16", "utf8"] {
+    var documents = [document("ISO-8859-1").unicodeScalars.map { UInt8($0.value) }]
+    for name in ["utf-8", "utf-16", "utf8", "ISO-8859-1", "ISO-8859-15"] {
       for text in [document(name), "\u{FEFF}" + document(name)] {
         documents += [Array(text.utf8), wide(text, isBig: true), wide(text, isBig: false)]
       }

@@ -73,7 +73,7 @@ struct HostileModelTests {
   func mutatedArchives(seed: Int) throws {
     var random = RandomStream(StreamKey(seed: UInt64(seed), replication: 0, entity: "archive", purpose: "test"))
     let member = Self.npy(shape: "(4, 3)", floats: 12)
-    let whole = Self.archive("x.npy", member)
+    let whole = Self.archive("x.npy", member, isZip64: seed % 2 == 1)
     func read(_ file: [UInt8]) throws -> NumpyArray? {
       try ZipArchive(file, source: "x.npz").bytes(of: "x.npy").map { try NumpyArray(bytes: $0, source: "x.npz") }
     }
@@ -86,6 +86,16 @@ struct HostileModelTests {
       for _ in 0..<(1 + random.below(4)) where !changed.isEmpty { mutate(&changed, &random) }
       do { _ = try read(changed) } catch is InputError {}
     }
+  }
+
+  @Test("a flipped bit in a member fails its CRC, also where the directory has zip64 sizes", arguments: [false, true])
+  func flippedBit(isZip64: Bool) throws {
+    let member = Self.npy(shape: "(4, 3)", floats: 12)
+    var file = Self.archive("x.npy", member, isZip64: isZip64)
+    #expect(try ZipArchive(file, source: "x.npz").bytes(of: "x.npy") == member)
+    file[member.count + 30] ^= 1
+    let error = #expect(throws: InputError.self) { try ZipArchive(file, source: "x.npz").bytes(of: "x.npy") }
+    #expect(error?.description == "x.npz: the member 'x.npy' is damaged: its CRC does not match")
   }
 
   @Test(
@@ -198,18 +208,22 @@ struct HostileModelTests {
   }
 
   /// A .npz of one stored member.
-  private static func archive(_ name: String, _ content: [UInt8]) -> [UInt8] {
+  private static func archive(_ name: String, _ content: [UInt8], isZip64: Bool) -> [UInt8] {
     func little(_ value: Int, _ bytes: Int) -> [UInt8] {
       (0..<bytes).map { UInt8(truncatingIfNeeded: value >> (8 * $0)) }
     }
     let sum = Int(checksum(content))
-    let common =
-      little(0, 2) + little(0, 2) + little(0, 4) + little(sum, 4) + little(content.count, 4)
-      + little(content.count, 4) + little(name.utf8.count, 2) + little(0, 2)
-    let local = Array("PK".utf8) + [3, 4, 20, 0] + common + Array(name.utf8)
-    let central =
-      Array("PK".utf8) + [1, 2, 20, 0, 20, 0] + common + little(0, 2) + little(0, 2) + little(0, 2) + little(0, 4)
-      + little(0, 4) + Array(name.utf8)
+    let (size, offset) = isZip64 ? (0xFFFF_FFFF, 0xFFFF_FFFF) : (content.count, 0)
+    let wide = [little(1, 2), little(24, 2), little(content.count, 8), little(content.count, 8), little(0, 8)]
+    let extra = isZip64 ? Array(wide.joined()) : []
+    let common = Array(
+      [little(0, 8), little(sum, 4), little(size, 4), little(size, 4), little(name.utf8.count, 2)].joined())
+    let local = Array([Array("PK".utf8), [3, 4, 20, 0], common, little(0, 2), Array(name.utf8)].joined())
+    let central = Array(
+      [
+        Array("PK".utf8), [1, 2, 20, 0, 20, 0], common, little(extra.count, 2), little(0, 10), little(offset, 4),
+        Array(name.utf8), extra,
+      ].joined())
     let end =
       Array("PK".utf8) + [5, 6] + little(0, 4) + little(1, 2) + little(1, 2) + little(central.count, 4)
       + little(local.count + content.count, 4) + little(0, 2)

@@ -189,8 +189,6 @@ struct HostileScenarioTests {
       var spoilt = text
       spoilt[place] = 0
       files.append(spoilt)
-      // Within a string, this byte is a letter of Windows-1252.
-      guard text.prefix(place).count(where: { $0 == UInt8(ascii: "\"") }).isMultiple(of: 2) else { continue }
       spoilt[place] = 0xFF
       files.append(spoilt)
     }

@@ -64,6 +64,29 @@ import Testing
     #expect(result.errors.contains("the column 'Owner' is not used"))
   }
 
+  @Test("a table in another encoding and a log in UTF-16 are refused with their line")
+  func otherEncodings() throws {
+    let result = try run(
+      """
+      printf 'name,share\\nlyon,1\\n\\243\\363d\\237,2\\n' > s.csv
+      \(smoke) -o o --set cdn.edge.sites=$PWD/s.csv || echo $?
+      gzip -cd \(log) | head -n 50 | iconv -t UTF-16 | gzip > wide.log
+      for command in logs 'cache --size 1GB' 'fit -o f/s.json'; do simrun $command wide.log || echo $?; done
+      """)
+    #expect(result.output == "65\n65\n65\n65\n" && result.errors.contains("s.csv:3: the text is not UTF-8"))
+    #expect(result.errors.ranges(of: "wide.log:1: the text is UTF-16, not UTF-8").count == 3)
+  }
+
+  @Test("titles of a log that differ only in stray bytes stay apart, in tables that can be read")
+  func strayBytes() throws {
+    let result = try run(
+      """
+      gzip -cd \(log) | LC_ALL=C sed -E '/witness-081/ { 1~2 s/witness-081/\\xe8/; s/witness-081/\\xe9\\x00/ }' > a
+      simrun fit a -o f/e.json > /dev/null; simrun validate f/e.json > /dev/null; grep -o '^[^,]*%[^,]*' f/titles.csv | sort
+      """)
+    #expect(result.output == "series-wild-%E8\nseries-wild-%E9%00\n")
+  }
+
   @Test("names stay text: no formula in a table, no escape on the terminal, no number in SQLite")
   func names() throws {
     let result = try run(

@@ -6,7 +6,7 @@ import TextFormats
     var delimiter: String
     var lineEnding: String
     var hasDecimalComma: Bool
-    var encoding: Int
+    var hasByteOrderMark: Bool
   }
 
   private static let pieces = [
@@ -18,7 +18,8 @@ import TextFormats
     var random = SeededChoices(state: UInt64((delimiter + lineEnding).utf8.reduce(0) { $0 * 256 + Int($1) }))
     for round in 0..<100 {
       let dialect = Dialect(
-        delimiter: delimiter, lineEnding: lineEnding, hasDecimalComma: round % 2 == 0, encoding: round / 2 % 5)
+        delimiter: delimiter, lineEnding: lineEnding, hasDecimalComma: round % 2 == 0,
+        hasByteOrderMark: round / 2 % 2 == 0)
       let rows = (0...random.below(12)).map { _ in
         (
           text: (0..<random.below(4)).map { _ in random.pick(Self.pieces) }.joined(),
@@ -64,12 +65,6 @@ import TextFormats
       lines.append(line([row.text, "\(row.count)", row.hundredths.map(number) ?? ""]))
     }
     let text = lines.joined(separator: dialect.lineEnding) + random.pick(["", dialect.lineEnding])
-    switch dialect.encoding {
-    case 0: return (text, Array(text.utf8))
-    case 1: return (text, [0xEF, 0xBB, 0xBF] + text.utf8)
-    case 2: return (text, [0xFF, 0xFE] + utf16(text))
-    case 3: return (text, [0xFE, 0xFF] + utf16(text, bigEndian: true))
-    default: return (text, text.unicodeScalars.map { $0 == "€" ? 0x80 : UInt8($0.value) })
-    }
+    return (text, (dialect.hasByteOrderMark ? [0xEF, 0xBB, 0xBF] : []) + text.utf8)
   }
 }

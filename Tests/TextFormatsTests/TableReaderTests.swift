@@ -111,12 +111,26 @@ import TextFormats
     #expect(date(text) == .time(1_794_596_701_000_000))
   }
 
+  @Test(
+    "dates follow the Gregorian calendar in every century",
+    arguments: [
+      ("1600-02-29", -135_081), ("1969-12-31", -1), ("1970-01-01", 0), ("2000-02-29", 11_016), ("2069-12-31", 36_524),
+      ("2070-01-01", 36_525), ("9999-12-31", 2_932_896),
+    ] as [(String, Int64)])
+  func calendar(text: String, day: Int64) {
+    #expect(date(text) == .time(day * 86_400_000_000))
+    #expect(DateText.isoText(microseconds: (day + 1) * 86_400_000_000 - 1) == text + "T23:59:59.999Z")
+  }
+
   @Test("a date is ambiguous until its order is known, and must exist")
   func dateOrder() {
     #expect(date("01/02/2026") == .ambiguous)
     #expect(
       date("01/02/2026", .dayFirst) == date("2026-02-01") && date("01/02/2026", .monthFirst) == date("2026-01-02"))
-    #expect(["2026-02-29", "2026-11-13 24:00", "2026-11-13 10:00 XYZ", "12.5"].allSatisfy { date($0) == .invalid })
+    #expect(
+      ["2026-02-29", "2100-02-29", "2026-04-31", "2026-11-13 24:00", "2026-11-13 10:00 XYZ", "12.5"].allSatisfy {
+        date($0) == .invalid
+      })
     #expect(DateText.isoText(microseconds: 1_794_596_701_250_000) == "2026-11-13T19:05:01.250Z")
   }
 }

@@ -51,17 +51,44 @@ import TextFormats
     }
   }
 
-  @Test("every encoding gives the same text, wherever the chunks end")
-  func encodings() throws {
-    let expected = (0..<30_000).map { "München € \($0)" }
-    let text = expected.joined(separator: "\r\n")
-    let windows = text.unicodeScalars.map { $0 == "€" ? 0x80 : UInt8($0.value) }
-    let marked = "\u{FEFF}" + text
-    for bytes in [Array(marked.utf8), windows, utf16(marked), utf16(text), utf16(marked, bigEndian: true)] {
-      #expect(try lines(bytes) == expected)
+  @Test("UTF-8 is read without its byte order marks, wherever the chunks end", arguments: 0..<5)
+  func byteOrderMarks(shift: Int) throws {
+    let long = String(repeating: "x", count: (1 << 18) - shift)
+    for (written, read) in [("\u{FEFF}", ""), ("😀", "😀"), ("\u{FF01}", "\u{FF01}")] {
+      #expect(try lines(Array("\(long)\(written)a\nb".utf8)) == [long + read + "a", "b"])
     }
-    #expect(try lines(utf16("\u{FEFF}a😀")) == ["a😀"])
-    #expect(try lines(Array("\u{FEFF}a\n\u{FEFF}b".utf8)) == ["a", "b"])
+    #expect(try lines(Array("\u{FEFF}Łódź\n\u{FEFF}Москва".utf8)) == ["Łódź", "Москва"])
+  }
+
+  @Test(
+    "a byte that is not UTF-8 text is refused with its line, unless a log keeps it",
+    arguments: [[0xA3, 0xF3], [0], [0xE2, 0x82], [0xED, 0xA0, 0x80]] as [[UInt8]], [0, 2, 100_000])
+  func strayBytes(stray: [UInt8], linesBefore: Int) throws {
+    for ending in ["\n", "\r\n", "\r"] {
+      let bytes = Array(String(repeating: "ü,1" + ending, count: linesBefore).utf8) + "site ".utf8 + stray
+      let message = failure { _ = try lines(bytes) }
+      #expect(message.hasPrefix("t:\(linesBefore + 1): the text is not UTF-8") && message.contains("iconv -f"))
+      #expect(failure { _ = try TextInput(bytes: bytes, source: "t").remainingText() } == message)
+      let log = TextInput(bytes: bytes, source: "t")
+      _ = try log.sample()
+      log.keepsStrayBytes = true
+      for _ in 0..<linesBefore { _ = try log.nextLine() }
+      #expect(try log.nextLine().map(Array.init) == Array("site ".utf8) + stray)
+    }
+  }
+
+  @Test("UTF-16 is refused with the command that converts it, also as a log")
+  func wideText() {
+    for (bytes, name) in [
+      (utf16("\u{FEFF}Москва"), "UTF-16"), (utf16("\u{FEFF}a,b", bigEndian: true), "UTF-16"),
+      (utf16("a,b"), "UTF-16LE"),
+      (utf16("a,b", bigEndian: true), "UTF-16BE"),
+    ] {
+      let log = TextInput(bytes: bytes, source: "t")
+      log.keepsStrayBytes = true
+      let message = failure { _ = try lines(log) }
+      #expect(message.hasPrefix("t:1: the text is UTF-16") && message.contains("iconv -f \(name) -t UTF-8 't'"))
+    }
   }
 
   @Test("LF, CRLF and CR end a line, also mixed and across chunks")
@@ -92,6 +119,9 @@ import TextFormats
     #expect(try lines(input).map { $0.prefix(2) } == ["a", "xx", "b"])
     let small = TextInput(bytes: try compressed(String(repeating: " ", count: 3 << 20), "gzip"), source: "t")
     #expect(failure { _ = try small.remainingText(limit: 2 << 20) } == "t: the text is larger than 2 MiB")
+    let stream = ByteStream(bytes: try compressed(String(repeating: " ", count: 1 << 20), "gzip"), source: "t")
+    #expect(failure { _ = try stream.peekAll(limit: (1 << 20) - 1) }.hasPrefix("t: the text is larger than"))
+    #expect(try stream.peekAll(limit: 1 << 20).count == 1 << 20)
   }
 
   @Test("JSON files may have a byte order mark, comments and trailing commas")
@@ -99,7 +129,7 @@ import TextFormats
     func read(_ bytes: [UInt8]) throws -> String { try withFile(bytes) { try JSONText(readingFile: $0).canonicalText } }
     let text = "\u{FEFF}// top\r{\"a\": [1,2/* two */,], /*/ * */ \"b\": \"//x\", \"c\": 3// three\n,}"
     #expect(try read(Array(text.utf8)) == #"{"a":[1,2],"b":"//x","c":3}"#)
-    #expect(try read(utf16(text)) == #"{"a":[1,2],"b":"//x","c":3}"#)
+    #expect(failure { _ = try read(utf16(text)) }.contains(":1: the text is UTF-16, not UTF-8"))
     #expect(failure { _ = try read(Array("{}\r\n/* x".utf8)) }.hasSuffix(":2:1: the comment is not closed"))
     #expect(failure { _ = try read(Array("[,]".utf8)) }.contains("a value is missing"))
   }

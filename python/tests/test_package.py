@@ -27,10 +27,17 @@ def test_the_package_has_the_version_of_its_executable() -> None:
     assert simrun.version() == version("simrun")
 
 
-@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig"])
 def test_a_scenario_with_comments_is_loaded_without_its_defaults(encoding: str) -> None:
     Path("mine.json").write_text('// A comment\n{"name": "a//b", "duration": "1h"}', encoding=encoding)
     assert simrun.load("mine.json") == {"name": "a//b", "duration": "1h"}
+
+
+@pytest.mark.parametrize("encoding", ["utf-16", "cp1250"])
+def test_a_scenario_in_another_encoding_is_refused(encoding: str) -> None:
+    Path("mine.json").write_text('{"name": "Łódź"}', encoding=encoding)
+    with pytest.raises(simrun.BadInput, match=r"mine\.json:1: .*not UTF-8"):
+        simrun.load("mine.json")
 
 
 def test_numpy_and_pandas_values_stand_for_numbers_and_lists() -> None:

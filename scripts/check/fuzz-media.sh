@@ -18,7 +18,7 @@ mkdir -p "$work/corpus" "$work/findings"
 options=(-O -parse-as-library -swift-version 6 -sanitize=address -enable-upcoming-feature ExistentialAny
   -enable-upcoming-feature MemberImportVisibility -enable-upcoming-feature InternalImportsByDefault -I "$work"
   -package-name simrun)
-for library in CZlib CZstd CBzip2 CLzma CExpat; do options+=(-I "$root/Sources/System/$library"); done
+for library in CZlib CZstd CBzip2 CLzma CMD CExpat; do options+=(-I "$root/Sources/System/$library"); done
 cd "$work"
 build() {
   local module=$1

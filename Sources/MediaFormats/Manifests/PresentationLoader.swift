@@ -60,13 +60,18 @@ extension Presentation {
   /// Most bytes of a manifest.
   private static let textLimit = 256 << 20
 
-  /// The text of a manifest file or pipe as UTF-8.
-  static func text(ofManifest path: String) throws -> [UInt8] { try InputFile.text(path, limit: textLimit) }
+  /// The decompressed content of a file or pipe: XML as its bytes, which libexpat decodes, and all else as UTF-8 text.
+  package static func text(ofManifest path: String) throws -> [UInt8] { try text(of: ByteStream(path: path)) }
 
-  /// The text of a manifest in memory as UTF-8, whatever its compression and encoding.
+  private static func text(of stream: ByteStream) throws -> [UInt8] {
+    try ManifestSyntax(stream.peek(ManifestSyntax.searchedBytes)) == .xml
+      ? stream.peekAll(limit: textLimit) : TextInput(stream).remainingText(limit: textLimit)
+  }
+
+  /// The same for a manifest in memory.
   static func decoded(_ bytes: [UInt8], source: String) throws(InputError) -> [UInt8] {
     do {
-      return try TextInput(bytes: bytes, source: source).remainingText(limit: textLimit)
+      return try text(of: ByteStream(bytes: bytes, source: source))
     } catch {
       throw error as? InputError ?? InputError(InputPlace(source: source), "\(error)")
     }
@@ -78,10 +83,12 @@ private enum ManifestSyntax {
   case xml
   case playlist
 
+  static let searchedBytes = 8192
+
   init?(_ bytes: [UInt8]) {
     // Leaves the ASCII characters of UTF-8 and UTF-16, without a byte order mark.
-    let isText = TextEncoding(start: Array(bytes.prefix(512))) != nil
-    let text = bytes.prefix(isText ? 8192 : 0).filter { $0 > 0x20 && $0 < 0x80 }
+    let isText = !ForeignFormat.isBinary(Array(bytes.prefix(ForeignFormat.signatureBytes)))
+    let text = bytes.prefix(isText ? Self.searchedBytes : 0).filter { $0 > 0x20 && $0 < 0x80 }
     if text.first == UInt8(ascii: "<") {
       self = .xml
     } else if text.starts(with: "#EXT".utf8) || String(decoding: text, as: UTF8.self).contains("#EXTM3U") {

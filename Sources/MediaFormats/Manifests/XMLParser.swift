@@ -14,11 +14,6 @@ final class XMLParser {
   /// Most entity declarations; libexpat resolves nested entities recursively.
   static let entityLimit = 64
 
-  /// Encodings that the input layer decodes, without punctuation.
-  private static let encodings = [
-    "utf8", "utf16", "utf16le", "utf16be", "usascii", "ascii", "iso88591", "latin1", "windows1252", "cp1252",
-  ]
-
   private let parser: XML_Parser
   private let source: String
   /// Blank lines before the document, which libexpat is not shown.
@@ -30,20 +25,21 @@ final class XMLParser {
   private var root: XMLNode?
   private var failure: InputError?
 
-  /// The root element of a document that the input layer has decoded to UTF-8.
-  ///
-  /// The encoding is therefore that of the bytes, also where an editor converted them and left the declaration alone.
+  /// The root element of a document in UTF-8, UTF-16 or, if it declares that, ISO-8859-1.
   ///
   /// - Throws: `InputError` with line and column.
   static func parse(_ text: [UInt8], source: String) throws(InputError) -> XMLNode {
     // Servers often write a blank line before the XML declaration, and players accept that.
-    let blank = text.prefix { [0x20, 0x09, 0x0A, 0x0D].contains($0) }
-    guard text.count <= Int32.max, let parser = XML_ParserCreate("UTF-8") else {
+    let document = text.dropFirst(text.starts(with: "\u{FEFF}".utf8) ? 3 : 0)
+    let blank = document.prefix { [0x20, 0x09, 0x0A, 0x0D].contains($0) }
+    // Editors convert the bytes and leave the declaration alone. Told "UTF-8", libexpat ignores it, but detects UTF-16.
+    let isUnicode = text.prefix(4).contains(0) || String(validating: text, as: UTF8.self) != nil
+    guard text.count <= Int32.max, let parser = isUnicode ? XML_ParserCreate("UTF-8") : XML_ParserCreate(nil) else {
       throw InputError(InputPlace(source: source), "\(text.count) bytes are too many for a manifest")
     }
     defer { XML_ParserFree(parser) }
     let reader = XMLParser(parser, source: source, skippedLines: blank.count { $0 == 0x0A }, size: text.count)
-    return try reader.read(text.dropFirst(blank.count))
+    return try reader.read(document.dropFirst(blank.count))
   }
 
   private init(_ parser: XML_Parser, source: String, skippedLines: Int, size: Int) {
@@ -62,7 +58,6 @@ final class XMLParser {
       XMLParser.reader(data)?.stop("the document type refers to external declarations, which are not read")
       return 0
     }
-    XML_SetXmlDeclHandler(parser) { data, _, name, _ in XMLParser.reader(data)?.declareEncoding(name) }
   }
 
   /// The parser that a callback belongs to; `nil` once it has failed.
@@ -78,6 +73,12 @@ final class XMLParser {
     if let failure { throw failure }
     if status == XML_STATUS_OK, let root { return root }
     let code = XML_GetErrorCode(parser)
+    let rest = bytes.dropFirst(max(0, Int(XML_GetCurrentByteIndex(parser))))
+    let isStray =
+      code == XML_ERROR_INVALID_TOKEN && rest.first ?? 0 >= 0x80 && String(validating: rest, as: UTF8.self) == nil
+    if isStray || code == XML_ERROR_UNKNOWN_ENCODING || code == XML_ERROR_INCORRECT_ENCODING {
+      throw ForeignFormat.notUTF8("the text is not UTF-8", source: source, line: line)
+    }
     let inside = open.last.map { " inside <\($0.name.prefix(40))>" } ?? ""
     let suggestion: String? =
       switch code {
@@ -140,13 +141,6 @@ final class XMLParser {
     spend(count)
     open[open.count - 1].text += String(
       decoding: UnsafeRawBufferPointer(start: characters, count: count), as: UTF8.self)
-  }
-
-  private func declareEncoding(_ name: UnsafePointer<CChar>?) {
-    guard let name = name.map({ String(cString: $0) }), !Self.encodings.contains(TableLayout.key(name)) else { return }
-    stop(
-      "the encoding \(name.prefix(40)) is not supported; save the file as UTF-8, and write encoding=\"UTF-8\" in its XML "
-        + "declaration")
   }
 
   private func declareEntity(isExternal: Bool) {

@@ -20,7 +20,7 @@ extension PlayTitle {
   /// The same with a choice of the audio.
   package init(path: String, segmentMs: Double, audio: AudioPreference) throws {
     do {
-      self = try PlayTitle(text: InputFile.text(path), path: path, segmentMs: segmentMs, audio: audio)
+      self = try PlayTitle(text: Presentation.text(ofManifest: path), path: path, segmentMs: segmentMs, audio: audio)
     } catch is InputError where Self.isMediaFile(path) {
       throw InputError(
         InputPlace(source: path), "this is a media file, not a manifest or a table of sizes",

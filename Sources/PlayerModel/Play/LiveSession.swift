@@ -257,7 +257,6 @@ struct LatencySamples {
   func median(last span: SimDuration? = nil) -> Double? {
     let count = span.map { Int($0 / Self.interval) } ?? seconds.count
     let sorted = seconds.suffix(count).sortedOutOfLine()
-    guard !sorted.isEmpty else { return nil }
-    return (sorted[sorted.count / 2] + sorted[(sorted.count - 1) / 2]) / 2
+    return sorted.isEmpty ? nil : Quantiles.median(ofSorted: sorted)
   }
 }

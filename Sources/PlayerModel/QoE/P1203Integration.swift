@@ -177,11 +177,7 @@ struct P1203Integration {
     let deviations = audiovisual.enumerated().map { second, score in
       (score - base) * Self.biasRecency(duration - Double(second) - 1)
     }
-    let sorted = deviations.sortedOutOfLine()
-    let position = 0.1 * Double(sorted.count - 1)
-    let below = Int(position)
-    let above = min(below + 1, sorted.count - 1)
-    let percentile = sorted[below] + (sorted[above] - sorted[below]) * (position - Double(below))
+    let percentile = Quantiles.quantile(0.1, ofSorted: deviations.sortedOutOfLine())
     return max(0, -percentile) * Self.biasWeight
   }
 

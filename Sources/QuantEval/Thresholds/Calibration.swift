@@ -1,5 +1,6 @@
 // Collecting: a network runs over the calibration rows, and every tensor of interest leaves statistics and histograms.
 
+internal import SimEngine
 internal import TextFormats
 
 /// What the calibration rows say about one tensor.
@@ -21,14 +22,10 @@ public struct CalibratedTensor: Sendable {
   /// The magnitude below which a percentage of the values lie, between neighbours by straight line (numpy.percentile);
   /// from the histogram where the values were not kept.
   public func percentile(_ percent: Double) -> Double {
-    guard let last = sortedMagnitudes.last else {
+    guard !sortedMagnitudes.isEmpty else {
       return Double(histogram(.magnitudes).map { NvidiaRules.percentile($0, percent) } ?? statistics.absoluteMaximum)
     }
-    let position = Double(sortedMagnitudes.count - 1) * percent / 100
-    let below = Int(position)
-    guard below + 1 < sortedMagnitudes.count else { return Double(last) }
-    let (low, high) = (Double(sortedMagnitudes[below]), Double(sortedMagnitudes[below + 1]))
-    return low + (high - low) * (position - Double(below))
+    return Quantiles.quantile(min(max(percent / 100, 0), 1), ofSorted: sortedMagnitudes)
   }
 }
 

@@ -1,6 +1,6 @@
 import CGSL
 
-/// Quantiles and tails of the distributions that intervals are made of, from GSL.
+/// Quantiles of samples, and quantiles and tails of the distributions that intervals are made of, from GSL.
 ///
 /// For analysis, not for the simulated path.
 public enum Quantiles {
@@ -51,5 +51,20 @@ public enum Quantiles {
     guard count >= 0 else { return 0 }
     guard count < trials else { return 1 }
     return gsl_cdf_binomial_P(UInt32(count), success, UInt32(trials))
+  }
+
+  /// The median of ascending values; NaN of none.
+  package static func median(ofSorted values: [Double]) -> Double {
+    values.isEmpty ? .nan : gsl_stats_median_from_sorted_data(values, 1, values.count)
+  }
+
+  /// The quantile of ascending values for a share from 0 to 1, interpolated as by `numpy.quantile`; 0 of none.
+  package static func quantile(_ share: Double, ofSorted values: [Double]) -> Double {
+    gsl_stats_quantile_from_sorted_data(values, 1, values.count, share)
+  }
+
+  /// The same for floats.
+  package static func quantile(_ share: Double, ofSorted values: [Float]) -> Double {
+    gsl_stats_float_quantile_from_sorted_data(values, 1, values.count, share)
   }
 }

@@ -4,3 +4,4 @@
 #include <gsl/gsl_rng.h>
 #include <gsl/gsl_sf.h>
 #include <gsl/gsl_statistics_double.h>
+#include <gsl/gsl_statistics_float.h>

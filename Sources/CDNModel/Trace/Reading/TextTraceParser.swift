@@ -21,6 +21,8 @@ struct TextTraceParser {
   ) throws {
     let hints = TableLayout.Hints(
       allowsBareData: true, delimiter: format == .lrb ? 0x20 : nil, isKnown: TraceLayout.knownNames.contains)
+    // Keys are only compared, so their encoding does not matter.
+    input.keepsStrayBytes = true
     table = try TableReader(input, hints)
     if let first, [[], first.table.header.names].contains(table.header.names) {
       layout = first.layout

@@ -125,7 +125,7 @@ public struct TraceReader: Sendable {
     guard format == .auto else { return format == .oracleGeneral }
     let start = try stream.peek(Self.sniffedBytes)
     try ForeignFormat.refuse(start, source: stream.path)
-    return TextEncoding(start: start) == nil
+    return ForeignFormat.isBinary(start)
   }
 
   /// `nil` for a binary trace.

@@ -84,7 +84,7 @@ public struct MediaAddresses: Sendable {
             let hash = NameTable.hash(text, seed: NameTable.hash(earlier))
             entries[object].rendition = renditionNumbers.number(hash: hash, name: text)
             if isSound.count < renditionNumbers.count {
-              let words = [earlier, text].filter { !$0.isEmpty }.map { String(decoding: $0, as: UTF8.self) }
+              let words = [earlier, text].filter { !$0.isEmpty }.map { NameTable.text(of: ArraySlice($0)) }
               isSound.append(words.contains(where: Self.isSound))
               renditionParts.append(words)
               renditionNames.append((words[words.count - 1], words.joined(separator: "-")))

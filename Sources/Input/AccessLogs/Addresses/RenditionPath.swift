@@ -40,13 +40,13 @@ extension ViewingLog.Content {
   /// - Parameter address: the object's name, with its host if the patterns have that.
   private func path(of object: Int, named address: ArraySlice<UInt8>) -> RenditionPath {
     let match = addresses.patterns.lazy.compactMap { $0.match(address) }.first
-    let name = match?.rendition.map { String(decoding: address.prefix($0.upperBound).suffix($0.count), as: UTF8.self) }
+    let name = match?.rendition.map { NameTable.text(of: address.prefix($0.upperBound).suffix($0.count)) }
     let pathEnd = address.withoutQuery.count
     let end = match?.segmentStart ?? pathEnd
     let isSpecific = end <= pathEnd && [match?.title, match?.rendition].allSatisfy { $0?.upperBound ?? 0 <= end }
     let prefix = address.prefix(end).dropFirst(address.count - objects.names.name(object).count).drop { $0 == 0x2F }
     return RenditionPath(
       entry: addresses.entries[object], name: name,
-      prefix: isSpecific && !prefix.isEmpty ? "/" + String(decoding: prefix, as: UTF8.self) : nil)
+      prefix: isSpecific && !prefix.isEmpty ? "/" + NameTable.text(of: prefix) : nil)
   }
 }

@@ -29,6 +29,7 @@ final class LogLines {
     self.wrapping = wrapping
     isPlain = wrapping == Wrapping()
     input.truncatesLongLines = true
+    input.keepsStrayBytes = true
   }
 
   /// The wrappings that the beginning of a text may have, the most complete first and none last.

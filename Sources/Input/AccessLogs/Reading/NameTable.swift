@@ -77,7 +77,16 @@ public struct NameTable: Sendable {
   public func name(_ number: Int) -> ArraySlice<UInt8> { bytes[(number == 0 ? 0 : ends[number - 1])..<ends[number]] }
 
   /// A name as text.
-  public func text(_ number: Int) -> String { String(decoding: name(number), as: UTF8.self) }
+  public func text(_ number: Int) -> String { Self.text(of: name(number)) }
+
+  /// Logged bytes as text. Unless they are UTF-8 without NUL, they are percent-encoded, so that names stay distinct.
+  static func text(of bytes: ArraySlice<UInt8>) -> String {
+    if !bytes.contains(0), let text = String(validating: bytes, as: UTF8.self) { return text }
+    return bytes.map { byte in
+      (1..<0x80).contains(byte)
+        ? String(Unicode.Scalar(byte)) : byte == 0 ? "%00" : "%" + String(byte, radix: 16, uppercase: true)
+    }.joined()
+  }
 
   /// A hash of some bytes, 8 at a time, each folded by a product of 128 bits (Wang Yi: wyhash, 2019).
   public static func hash(_ bytes: UnsafeRawBufferPointer, seed: UInt64 = 0) -> UInt64 {

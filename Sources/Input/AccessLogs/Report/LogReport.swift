@@ -39,8 +39,7 @@ package struct LogReport: Sendable {
   ) {
     keyParts = Self.describe(keys)
     let transport = [
-      input.stream.compression?.rawValue, input.encoding == .utf8 ? nil : input.encoding.rawValue,
-      reading.lines.wrapping.text.map { "behind \($0)" },
+      input.stream.compression?.rawValue, reading.lines.wrapping.text.map { "behind \($0)" },
     ].compactMap { $0 }
     // W3C logs are in UTC by definition.
     if uses.isEmpty, reading.formats[0].name.hasPrefix("w3c") { lacksTimeZone = false }

@@ -1,5 +1,7 @@
 // Dates and times as logs and spreadsheets write them.
 
+internal import Glibc
+
 /// Which comes first in a date like `01/02/2026`.
 package enum DateOrder: Sendable {
   case dayFirst
@@ -59,13 +61,12 @@ package struct DateText {
   package static func isoText(microseconds: Int64) -> String {
     let length: Int64 = 86_400_000_000
     let rest = (microseconds % length + length) % length
-    let day = Int(microseconds / length) - (microseconds % length < 0 ? 1 : 0)
-    var year = 1970 + day / 366
-    while days(year, 1, 1) > day { year -= 1 }
-    while days(year + 1, 1, 1) <= day { year += 1 }
-    let month = (1...12).last { days(year, $0, 1) <= day } ?? 1
+    // At noon, leap seconds that the system may count cannot change the date.
+    var noon = time_t(microseconds / length - (microseconds % length < 0 ? 1 : 0)) * 86_400 + 43_200
+    var date = tm()
+    gmtime_r(&noon, &date)
     func digits(_ value: some BinaryInteger, _ count: Int = 2) -> String { String("000\(value)".suffix(count)) }
-    return "\(year)-\(digits(month))-\(digits(day - days(year, month, 1) + 1))T\(digits(rest / 3_600_000_000)):"
+    return "\(date.tm_year + 1900)-\(digits(date.tm_mon + 1))-\(digits(date.tm_mday))T\(digits(rest / 3_600_000_000)):"
       + "\(digits(rest / 60_000_000 % 60)):\(digits(rest / 1_000_000 % 60)).\(digits(rest / 1000 % 1000, 3))Z"
   }
 
@@ -121,19 +122,21 @@ package struct DateText {
 
   private static func day(_ year: Int, _ month: Int, _ day: Int) -> Reading {
     guard (1...12).contains(month), day >= 1 else { return .invalid }
-    let number = days(year, month, day)
-    if day > 28 && number >= days(year + month / 12, month % 12 + 1, 1) { return .invalid }
-    return .time(Int64(number) * 86_400_000_000)
+    func start(_ month: Int) -> Int { monthStarts.indices.contains(month) ? monthStarts[month] : firstDay(month) }
+    let months = 12 * (year - 1970) + month - 1
+    let number = start(months) + day - 1
+    return number < start(months + 1) ? .time(Int64(number) * 86_400_000_000) : .invalid
   }
 
-  /// Days since 1970 of a Gregorian date (Hinnant, "chrono-Compatible Low-Level Date Algorithms").
-  private static func days(_ year: Int, _ month: Int, _ day: Int) -> Int {
-    let shifted = month <= 2 ? year - 1 : year
-    let era = (shifted >= 0 ? shifted : shifted - 399) / 400
-    let yearOfEra = shifted - era * 400
-    let dayOfYear = (153 * (month + (month > 2 ? -3 : 9)) + 2) / 5 + day - 1
-    return era * 146_097 + yearOfEra * 365 + yearOfEra / 4 - yearOfEra / 100 + dayOfYear - 719_468
+  /// Days since 1970 at the start of a month, which counts from January 1970.
+  private static func firstDay(_ month: Int) -> Int {
+    var date = tm()
+    (date.tm_year, date.tm_mon, date.tm_mday) = (70, Int32(month), 1)
+    return timegm(&date) / 86_400
   }
+
+  /// `firstDay` of a hundred years, because `timegm` is too slow for every line of a log.
+  private static let monthStarts = (0..<1200).map(firstDay)
 
   // MARK: Times of day
 

@@ -90,6 +90,20 @@ public final class ByteStream {
     return try count + produce(into: UnsafeMutableRawBufferPointer(rebasing: buffer[count...]))
   }
 
+  /// Looks at all remaining bytes, of which there may be `limit`.
+  package func peekAll(limit: Int) throws -> [UInt8] {
+    var count = Self.chunkBytes
+    while fileBytes <= limit, case let bytes = try peek(min(count, limit + 1)), bytes.count <= limit {
+      if bytes.count < count { return bytes }
+      count *= 2
+    }
+    throw tooLarge(limit: limit)
+  }
+
+  func tooLarge(limit: Int) -> InputError {
+    InputError(InputPlace(source: path), "the text is larger than \(InputLimits.text(limit))")
+  }
+
   private func produce(into buffer: UnsafeMutableRawBufferPointer) throws -> Int {
     var filled = 0
     while filled < buffer.count {

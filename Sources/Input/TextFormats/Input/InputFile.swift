@@ -32,8 +32,8 @@ public enum InputFile {
     }
   }
 
-  /// The text of a file as UTF-8, whatever its compression and encoding.
-  /// - Throws: `FileError`; `InputError` for binary data, damaged compression and more than `limit` bytes.
+  /// The UTF-8 text of a file, whatever its compression.
+  /// - Throws: `FileError`; `InputError` for what is not UTF-8 text, damaged compression and more than `limit` bytes.
   package static func text(_ path: String, limit: Int = InputLimits.wholeTextBytes) throws -> [UInt8] {
     try TextInput(path: path).remainingText(limit: limit)
   }

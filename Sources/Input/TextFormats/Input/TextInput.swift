@@ -1,10 +1,10 @@
-// Third stage of the input layer: UTF-8 text cut into lines.
+// Second stage of the input layer: UTF-8 text cut into lines.
 
 internal import Glibc
 
-/// The text of a file, a pipe or memory as UTF-8, whatever its compression, encoding and line endings.
+/// The UTF-8 text of a file, a pipe or memory, whatever its compression and line endings.
 ///
-/// Every reader of text gets its bytes here. Lines end in LF, CRLF or CR.
+/// Every reader of text gets its bytes here. Lines end in LF, CRLF or CR. Byte order marks are dropped.
 ///
 /// ```swift
 /// let input = try TextInput(path: "edge.log.xz")
@@ -18,12 +18,12 @@ package final class TextInput {
   package let stream: ByteStream
   /// Name of the input in messages.
   package var source: String { stream.path }
-  /// The encoding, as far as the text read so far shows it.
-  package var encoding: TextEncoding { decoder?.encoding ?? .utf8 }
   /// 1-based number of the line that was returned last.
   package var lineNumber: Int { cursor.lineNumber }
   /// Whether a line over the limit is returned cut short, for a log to count it as malformed, instead of refused.
   package var truncatesLongLines = false
+  /// Whether NUL and bytes that are not UTF-8 are returned as they are, as logs need it, instead of refused.
+  package var keepsStrayBytes = false
 
   /// The state that every line changes.
   private struct Cursor {
@@ -35,15 +35,14 @@ package final class TextInput {
     var feed = -1
     var carriageReturn = -1
     var isComplete = false
+    /// Whether bytes were read since the last check of the encoding.
+    var needsCheck = false
     var lineNumber = 0
     var endingBytes = 0
   }
 
   @exclusivity(unchecked) private var cursor = Cursor()
-  /// `nil` until the first bytes are seen.
-  private var decoder: TextDecoder?
-  /// The beginning of a character that the last chunk cut off.
-  private var undecoded: [UInt8] = []
+  private var hasBegun = false
 
   /// Reads a stream from its present position.
   package init(_ stream: ByteStream) { self.stream = stream }
@@ -68,9 +67,12 @@ package final class TextInput {
 
   /// The next line without its ending, valid until the next call; `nil` at the end.
   ///
-  /// - Throws: `FileError`; `InputError` for binary data, damaged compression and a line over the limit.
+  /// - Throws: `FileError`; `InputError` for what is not UTF-8 text, damaged compression and a line over the limit.
   package func nextLine() throws -> UnsafeRawBufferPointer? {
-    repeat { if let line = bufferedLine() { return line } } while try refill()
+    repeat {
+      if cursor.needsCheck { try checkEncoding() }
+      if let line = bufferedLine() { return line }
+    } while try refill()
     return nil
   }
 
@@ -122,6 +124,8 @@ package final class TextInput {
   // MARK: Looking ahead
 
   /// The next whole lines, which are still to be returned afterwards: about `bytes` of them, or more if lines are long.
+  ///
+  /// Their encoding is not checked yet, since they may show that the text is a log.
   package func sample(bytes: Int = 1 << 18) throws -> (text: [UInt8], isWholeInput: Bool) {
     var wanted = bytes
     while true {
@@ -143,51 +147,68 @@ package final class TextInput {
 
   /// All remaining text, with its line endings as they are.
   package func remainingText(limit: Int = InputLimits.wholeTextBytes) throws -> [UInt8] {
-    let tooLarge = InputError(InputPlace(source: source), "the text is larger than \(InputLimits.text(limit))")
-    if stream.fileBytes > limit { throw tooLarge }
-    var text: [UInt8] = []
-    text.reserveCapacity(Int(stream.fileBytes))
-    while true {
-      if text.count + cursor.end - cursor.start > limit { throw tooLarge }
-      text += cursor.buffer[cursor.start..<cursor.end]
-      cursor.start = cursor.end
-      if cursor.isComplete { return text }
-      try read(Self.chunkBytes)
+    while !cursor.isComplete, case let pending = cursor.end - cursor.start, max(pending, Int(stream.fileBytes)) <= limit
+    {
+      try read(min(max(Self.chunkBytes, pending), limit + 1 - pending))
     }
+    guard cursor.isComplete, cursor.end - cursor.start <= limit else { throw stream.tooLarge(limit: limit) }
+    try checkEncoding()
+    defer { cursor.start = cursor.end }
+    return Array(UnsafeRawBufferPointer(rebasing: cursor.buffer[cursor.start..<cursor.end]))
   }
 
   // MARK: The buffer
 
-  /// Reads about so many further bytes and decodes them.
+  /// Reads about so many further bytes.
   private func read(_ wanted: Int) throws {
-    var decoder = try self.decoder ?? makeDecoder()
-    let count = max(wanted, 8)
-    reserve(undecoded.count + count)
-    let free = UnsafeMutableRawBufferPointer(rebasing: cursor.buffer[cursor.end...].prefix(undecoded.count + count))
-    free.copyBytes(from: undecoded)
-    let fresh = try stream.read(into: UnsafeMutableRawBufferPointer(rebasing: free[undecoded.count...]))
-    let chunk = UnsafeRawBufferPointer(rebasing: free[..<(undecoded.count + fresh)])
-    cursor.isComplete = fresh < count
-    let (used, text) = decoder.decode(chunk, isLast: cursor.isComplete)
-    self.decoder = decoder
-    undecoded = Array(chunk[used...])
-    if let text {
-      reserve(text.count)
-      UnsafeMutableRawBufferPointer(rebasing: cursor.buffer[cursor.end...]).copyBytes(from: text)
+    if !hasBegun {
+      let start = try stream.peek(ForeignFormat.signatureBytes)
+      try ForeignFormat.refuse(start, source: source)
+      if ForeignFormat.isBinary(start) {
+        throw ForeignFormat.notUTF8("this is binary data, not UTF-8 text", source: source)
+      }
+      hasBegun = true
     }
-    cursor.end += text?.count ?? used
+    let count = max(wanted, 8)
+    reserve(count)
+    let fresh = try stream.read(
+      into: UnsafeMutableRawBufferPointer(rebasing: cursor.buffer[cursor.end...].prefix(count)))
+    // The last chunk may have cut off a mark.
+    let unsearched = max(cursor.start, cursor.end - 2)
+    cursor.end += fresh
+    dropByteOrderMarks(from: unsearched)
+    (cursor.isComplete, cursor.needsCheck) = (fresh < count, true)
     (cursor.feed, cursor.carriageReturn) = (-1, -1)
   }
 
-  private func makeDecoder() throws -> TextDecoder {
-    let start = try stream.peek(ForeignFormat.signatureBytes)
-    try ForeignFormat.refuse(start, source: source)
-    guard let encoding = TextEncoding(start: start) else {
-      throw InputError(
-        InputPlace(source: source), "this is binary data, not text",
-        suggestion: "text may be encoded as UTF-8, UTF-16 or Windows-1252")
+  /// Concatenated files have marks in the middle, too.
+  private func dropByteOrderMarks(from start: Int) {
+    let text = cursor.buffer
+    guard let base = text.baseAddress, let first = memchr(base + start, 0xEF, cursor.end - start) else { return }
+    var end = first - base
+    for byte in text[end..<cursor.end] {
+      text[end] = byte
+      end += byte == 0xBF && end >= start + 2 && text[end - 1] == 0xBB && text[end - 2] == 0xEF ? -2 : 1
     }
-    return TextDecoder(encoding: encoding)
+    cursor.end = end
+  }
+
+  /// Refuses pending text that is not UTF-8, or has a NUL: UTF-16 without a byte order mark can be valid UTF-8.
+  private func checkEncoding() throws(InputError) {
+    if !keepsStrayBytes, let base = cursor.buffer.baseAddress?.advanced(by: cursor.start) {
+      let text = UnsafeBufferPointer(start: base.assumingMemoryBound(to: UInt8.self), count: cursor.end - cursor.start)
+      var stray = memchr(base, 0, text.count).map { $0 - base } ?? text.count
+      do { _ = try UTF8Span(validating: text.span) } catch { stray = min(stray, error.byteOffsets.lowerBound) }
+      // A character that the chunk cuts off is checked with the next one.
+      let isCutOff = !cursor.isComplete && stray + 4 > text.count && text[stray...].allSatisfy { $0 >= 0x80 }
+      if stray < text.count && !isCutOff {
+        let lines = TextInput(decoded: Array(text[...stray]))
+        while lines.bufferedLine() != nil {}
+        throw ForeignFormat.notUTF8(
+          "the text is not UTF-8", source: source, line: lineNumber + lines.lineNumber)
+      }
+    }
+    cursor.needsCheck = false
   }
 
   /// Moves the pending text to the front of a buffer with so many free bytes behind it.

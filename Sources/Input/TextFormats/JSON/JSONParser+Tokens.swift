@@ -89,8 +89,10 @@ extension JSONParser {
       }
       if byte >= 0x20, byte < 0x80, byte != UInt8(ascii: "\\") {
         offset += 1
-      } else if byte >= 0x80, let length = Self.sequenceLength(bytes, at: offset) {
-        offset += length
+      } else if byte >= 0xC0, case let character = bytes[offset...].prefix((~byte).leadingZeroBitCount),
+        String(validating: character, as: UTF8.self) != nil
+      {
+        offset += character.count
       } else {
         text += String(decoding: bytes[start..<offset], as: UTF8.self)
         if byte == UInt8(ascii: "\n") || byte == UInt8(ascii: "\r") { break }
@@ -172,28 +174,5 @@ extension JSONParser {
     else { return nil }
     offset += 4
     return unit
-  }
-
-  /// Length of the well-formed UTF-8 sequence of two to four bytes that starts at an index (Unicode 15, table 3-7);
-  /// `nil` if there is none.
-  static func sequenceLength<Bytes: RandomAccessCollection<UInt8>>(_ bytes: Bytes, at index: Int) -> Int?
-  where Bytes.Index == Int {
-    let lead = bytes[index]
-    let length: Int
-    var second: ClosedRange<UInt8> = 0x80...0xBF
-    switch lead {
-    case 0xC2...0xDF: length = 2
-    case 0xE0...0xEF:
-      length = 3
-      if lead == 0xE0 { second = 0xA0...0xBF }
-      if lead == 0xED { second = 0x80...0x9F }
-    case 0xF0...0xF4:
-      length = 4
-      if lead == 0xF0 { second = 0x90...0xBF }
-      if lead == 0xF4 { second = 0x80...0x8F }
-    default: return nil
-    }
-    guard index + length <= bytes.count, second.contains(bytes[index + 1]) else { return nil }
-    return bytes[(index + 2)..<(index + length)].allSatisfy { $0 & 0xC0 == 0x80 } ? length : nil
   }
 }

@@ -1,6 +1,7 @@
 // What a run cost on this machine. These figures differ from run to run, so they stand apart in run.json.
 
 import Glibc
+import TextFormats
 
 /// Clock, processor time and memory of this process.
 package struct ProcessMeasure: Sendable, Equatable {
@@ -69,12 +70,7 @@ package struct ProcessMeasure: Sendable, Equatable {
   }
 
   private static func text(_ time: timespec) -> String {
-    var seconds = time.tv_sec
-    var parts = tm()
-    gmtime_r(&seconds, &parts)
-    func padded(_ number: Int32) -> String { number < 10 ? "0\(number)" : "\(number)" }
-    let date = "\(parts.tm_year + 1900)-\(padded(parts.tm_mon + 1))-\(padded(parts.tm_mday))"
-    return "\(date)T\(padded(parts.tm_hour)):\(padded(parts.tm_min)):\(padded(parts.tm_sec))Z"
+    DateText.isoText(microseconds: Int64(time.tv_sec) * 1_000_000).prefix(19) + "Z"
   }
 
   private static func text<Field>(_ field: inout Field) -> String {

@@ -32,7 +32,7 @@ struct MeasuredTitle: Sendable {
 
   /// - Parameter isWholeTitle: whether every segment is kept, and not only a pattern to repeat.
   init(reading path: String, audio: AudioSettings, isWholeTitle: Bool) throws {
-    let text = try InputFile.text(path)
+    let text = try Presentation.text(ofManifest: path)
     guard Presentation.isManifest(head: text) else {
       self.init(path: path, pattern: try SegmentPattern(title: PlayTitle(text: text, path: path)))
       return

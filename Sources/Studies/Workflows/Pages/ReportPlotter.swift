@@ -132,7 +132,7 @@ struct ReportPlotter {
         points.indices.contains(index) && points[index].x == x && points[index].y.isFinite
           ? points[index].y * factor : nil
       }.sorted()
-      points.append(ChartPoint(x, Self.median(values)))
+      points.append(ChartPoint(x, Quantiles.median(ofSorted: values)))
       intervals.append(values.count > 1 ? values[0]...values[values.count - 1] : nil)
     }
     return LineChart.Series(name, windows: points, intervals: runs.count > 1 ? intervals : [])
@@ -147,7 +147,7 @@ struct ReportPlotter {
       let values = lines.compactMap { line in
         line.points.indices.contains(index) && line.points[index].y.isFinite ? line.points[index].y : nil
       }.sorted()
-      points.append(ChartPoint(longest[index].x, median(values)))
+      points.append(ChartPoint(longest[index].x, Quantiles.median(ofSorted: values)))
       intervals.append(values.count > 1 ? values[0]...values[values.count - 1] : nil)
     }
     return LineChart.Series(name, windows: points, intervals: intervals)
@@ -195,12 +195,6 @@ struct ReportPlotter {
   private static func share(_ lines: [LineChart.Series]) -> Bool {
     guard let first = lines.first else { return true }
     return lines.allSatisfy { $0.points.map(\.x) == first.points.map(\.x) }
-  }
-
-  static func median(_ sorted: [Double]) -> Double {
-    guard !sorted.isEmpty else { return .nan }
-    let middle = sorted.count / 2
-    return sorted.count.isMultiple(of: 2) ? (sorted[middle - 1] + sorted[middle]) / 2 : sorted[middle]
   }
 
   // MARK: - Over the whole run

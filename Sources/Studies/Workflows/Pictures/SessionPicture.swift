@@ -1,6 +1,7 @@
 package import Findings
 package import Reporting
 import Runs
+import SimEngine
 import TextFormats
 
 /// One session on one time axis: playback, throughput, the requests by rendition, and the buffer.
@@ -110,7 +111,7 @@ package struct SessionPicture {
       return requests.contains { $0.outcome == .hit } ? "No request shown missed the cache." : nil
     }
     return "\(waits.count) of the \(requests.count) requests shown missed the cache, and waited "
-      + "\(DisplayNumber.amount(ReportPlotter.median(waits).rounded(toDigits: 2), "s")) (median) for their first byte."
+      + "\(DisplayNumber.amount(Quantiles.median(ofSorted: waits).rounded(toDigits: 2), "s")) (median) for their first byte."
   }
 
   // MARK: - Strips

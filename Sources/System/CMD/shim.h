@@ -1,0 +1,2 @@
+// The part of libmd that simrun calls.
+#include <sha2.h>

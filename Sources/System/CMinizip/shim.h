@@ -1,0 +1,2 @@
+// The part of minizip that simrun calls.
+#include <minizip/unzip.h>
