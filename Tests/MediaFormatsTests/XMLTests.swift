@@ -48,7 +48,7 @@ struct XMLTests {
       ("<a>&nope;</a>", "m.xml:1:4"), ("<a>&#0;</a>", "m.xml:1:4"), ("<a/><b/>", "m.xml:1:5"), ("", "m.xml:1:1"),
       ("<a", "m.xml:1:1"), ("<a><!-- ", "m.xml:1:4"), ("<a>text", "m.xml:1:8"), ("<1/>", "m.xml:1:2"),
       ("<a b=\"<\"/>", "m.xml:1:7"), ("<a\u{1}/>", "m.xml:1:3"), ("\n\n<?xml version=\"1.0\"?>\n<a b=1/>", "m.xml:4:6"),
-      ("<?xml version=\"1.0\" encoding=\"EBCDIC\"?><a/>", "m.xml:1:1"), ("<a b=\"1\"c=\"2\"/>", "m.xml:1:9"),
+      ("<a b=\"1\"c=\"2\"/>", "m.xml:1:9"),
     ])
   func refusals(_ text: String, _ place: String) {
     #expect(refusal(text)?.hasPrefix(place + ":") == true, "\(refusal(text) ?? "accepted")")

@@ -74,6 +74,8 @@ struct ZipArchive {
       fill_fopen64_filefunc(&functions)
       // The open stream takes the place of the file's name. minizip closes it.
       functions.zopen64_file = { _, stream, _ in UnsafeMutableRawPointer(mutating: stream) }
+      // minizip asks this after a short read, which it would otherwise take for zeros.
+      functions.zerror_file = { _, _ in 1 }
       guard let stream = fmemopen(UnsafeMutableRawPointer(mutating: bytes.baseAddress), bytes.count, "r"),
         let archive = unzOpen2_64(stream, &functions)
       else { return UNZ_BADZIPFILE }

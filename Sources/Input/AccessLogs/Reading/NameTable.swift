@@ -79,7 +79,7 @@ public struct NameTable: Sendable {
   /// A name as text.
   public func text(_ number: Int) -> String { Self.text(of: name(number)) }
 
-  /// Logged bytes as text. Unless they are UTF-8 without NUL, they are percent-encoded, so that names stay distinct.
+  /// Logged bytes as text: percent-encoded unless they are UTF-8 without NUL, so that names stay distinct.
   static func text(of bytes: ArraySlice<UInt8>) -> String {
     if !bytes.contains(0), let text = String(validating: bytes, as: UTF8.self) { return text }
     return bytes.map { byte in

@@ -204,8 +204,8 @@ package final class TextInput {
       if stray < text.count && !isCutOff {
         let lines = TextInput(decoded: Array(text[...stray]))
         while lines.bufferedLine() != nil {}
-        throw ForeignFormat.notUTF8(
-          "the text is not UTF-8", source: source, line: lineNumber + lines.lineNumber)
+        let message = "the text is not UTF-8" + (text[stray] == 0 ? ", or has a stray NUL byte" : "")
+        throw ForeignFormat.notUTF8(message, source: source, line: lineNumber + lines.lineNumber)
       }
     }
     cursor.needsCheck = false
