@@ -13,7 +13,8 @@ struct DeploymentTests {
       {"name": "s", "fidelity": "caches", "start": "00:00", "duration": "4d", "warmup": "3d",
        "catalog": {"titles": 400, "lengths": [{"share": 1, "mean": "2min"}], "manifest": "none", "rungs": ["4Mbps"]},
        "viewers": {"memberships": 1000, "sessions_per_day": 1, "access": [{"share": 1, "rate": "50Mbps"}]},
-       "cdn": {"edge": {"disk": "2GiB", "prefill": "empty"}, "prices": {"egress_per_gb": 0.1, "midgress_per_gb": 0.1}}}
+       "cdn": {"edge": {"disk": "2GiB", "prefill": "empty", "signed_links": "none"},
+               "prices": {"egress_per_gb": 0.1, "midgress_per_gb": 0.1}}}
       """#, to: "s.json")
   }
 

@@ -96,25 +96,56 @@ struct OverwriteTests {
   }
 
   @Test(
-    "the results of an earlier release are replaced, but not the user's files among them",
+    "the results of an earlier release move to a backup with their edits, and the user's other files stay",
     arguments: ["8535bdf", "3715dc6"])
   func legacyRun(release: String) throws {
     let result = try scratch().shell(
       """
-      set -e; cp -R \(release)/run o; cp o/summary.csv o/saved.csv; echo mine > o/baseline.csv
-      simrun report o > log; \(Self.run) --no-html; cat o/baseline.csv; cmp o/saved.csv \(release)/run/summary.csv
-      test ! -e o/report.html; ! cmp -s o/summary.csv o/saved.csv
+      set -e; cp -R \(release)/run o; echo mine > o/notes.csv; simrun report o > log; test ! -e o/results.backup
+      echo checked >> o/summary.csv; echo old > o/baseline.csv; cp -R o before; \(Self.run) --no-html
+      for file in summary.csv timeseries.csv baseline.csv run.json; do cmp before/$file o/results.backup/$file; done
+      test ! -e o/report.html; test ! -e o/baseline.csv; \(Self.run) --seed 2; ls -d o/*backup*; cat o/notes.csv
       """)
-    #expect(result.status == 0 && result.output == "mine\n", "\(result.output) \(result.errors)")
+    #expect(result.status == 0 && result.output == "o/results.backup\nmine\n", "\(result.output) \(result.errors)")
+    #expect(result.errors.contains("moved to o/results.backup"))
+  }
+
+  @Test("another kind of result without checksums, and one with newer checksums, stop the command")
+  func unrecordedRefusals() throws {
+    try expectRefusal(
+      of: "simrun compare tiny.json --until 80s -q --replications 1 --vary cdn.edge.policy=lru,fifo -o o",
+      after: "cp -R 3715dc6/run o", naming: "summary.csv: it exists")
+    try expectRefusal(
+      of: "\(Self.run) --seed 2", after: "\(Self.run); sed -i '/format_version/s/1/999/' o/.simrun-checksums",
+      naming: "summary.csv: it exists")
   }
 
   @Test(
-    "results without checksums are replaced, also where run.json or the page is missing",
-    arguments: ["simrun headroom tiny.json -q -o o", "simrun fingerprint tiny.json --until 80s --out o", run])
-  func withoutManifest(command: String) throws {
+    "an empty path is a usage error",
+    arguments: [
+      "run tiny.json -o", "compare tiny.json --out", "what-if tiny.json --growth 5% -o", "headroom tiny.json -o",
+      "sweep plan tiny.json --vary seed=1,2 -o", "fingerprint tiny.json --out", "fit views.csv -o", "play --segments",
+      "cache views.csv --plot", "quant eval m.onnx --outputs", "quant eval m.onnx --export-qdq", "cache generate",
+      "report", "sweep collect",
+    ])
+  func emptyPath(command: String) throws {
+    let result = try scratch().shell("simrun \(command) ''")
+    #expect(result.status == 2 && result.errors.contains("needs a path, but is empty"), "\(result.errors)")
+  }
+
+  @Test(
+    "report keeps the page of a what-if whose files were still moving, or that has lost its run.json",
+    arguments: [
+      "mkdir o/.new.committed; printf run.json > o/.new.committed/.plan; mv o/run.json o/changed.json o/.new.committed",
+      "rm o/run.json",
+    ])
+  func interruptedWhatIf(damage: String) throws {
     let result = try scratch().shell(
-      "set -e; \(command) > log; rm -f o/.simrun-checksums o/run.json o/report.html o/bill.csv; \(command) > log")
-    #expect(result.status == 0, "\(result.errors)")
+      """
+      set -e; simrun what-if tiny.json --growth 50% -q -o o; cp o/report.html page; \(damage)
+      simrun report o || echo $?; cmp page o/report.html
+      """)
+    #expect(result.status == 0 && result.output == "2\n" && result.errors.contains("what-if"), "\(result.errors)")
   }
 
   @Test("equal results have equal checksums, whatever the folder and the number of jobs")
@@ -143,7 +174,7 @@ struct OverwriteTests {
       """
       set -e; \(Self.run) --set 'failures=[{"at": "20:01", "what": "origin", "duration": "10s"}]'; test -e o/incidents.csv
       \(change); echo mine > o/notes.csv; \(Self.run) --force; simrun run tiny.json --until 80s -q -o fresh
-      mv o/notes.csv .; (cd o; find . | sort) > forced; (cd fresh; find . | sort) | diff - forced
+      mv o/notes.csv .; rm -rf o/results.backup; (cd o; find . | sort) > forced; (cd fresh; find . | sort) | diff - forced
       """)
     #expect(result.status == 0, "\(result.output) \(result.errors)")
   }
@@ -154,12 +185,15 @@ struct OverwriteTests {
     #expect(result.status == 0, "\(result.errors)")
   }
 
-  @Test("without checksums, an edited page and the result of another seed stay")
+  @Test("without checksums, an edited page and the result of another seed move to a backup")
   func otherBytes() throws {
-    let copy = "\(Self.run); rm o/.simrun-checksums"
-    try expectRefusal(
-      of: "simrun report o", after: "\(copy); echo mine >> o/report.html", naming: "report.html: it exists")
-    try expectRefusal(of: "\(Self.run) --seed 2", after: copy, naming: "summary.csv: it exists")
+    let result = try scratch().shell(
+      """
+      set -e; \(Self.run); rm o/.simrun-checksums; echo mine >> o/report.html; cp -R o before; simrun report o > log
+      cmp before/report.html o/results.backup/report.html; cmp before/summary.csv o/summary.csv
+      \(Self.run) --seed 2; cmp before/summary.csv o/results.backup-2/summary.csv
+      """)
+    #expect(result.status == 0, "\(result.output) \(result.errors)")
   }
 
   @Test("copies of tables are not taken for the result of an earlier release", arguments: ["summary.csv", "*.csv"])

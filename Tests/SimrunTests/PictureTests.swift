@@ -124,7 +124,7 @@ struct PictureTests {
       chart.text.contains(">MOVED: ") && chart.text.contains("Failed commands")
         && chart.text.contains("from 3 masters to 4"))
     #expect(try !page().contains("charts/slots.svg"))
-    try output("test -f o/charts/slots.svg && test -f o/charts/timeline.svg")
+    try output("for chart in o/charts/*; do grep -q \"${chart#o/}\" o/report.html || exit; done")
     try checkRedrawn()
 
     try output("rm o/cluster_slots.csv o/cluster_replies.csv && simrun report o")

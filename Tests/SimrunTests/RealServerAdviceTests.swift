@@ -7,7 +7,8 @@ struct RealServerAdviceTests {
   private let scratch: Scratch
 
   private static let fit = "simrun fit edge.log --disk edge=300MB --no-html -o m/s.json"
-  private static let compare = "simrun compare m/s.json -j 1 --days 4 --replications 1 --no-html -o a"
+  private static let compare =
+    "simrun compare m/s.json -j 1 --days 4 --replications 1 --no-html -o a --set cdn.edge.signed_links=none"
   private static let plan = "simrun m/s.json -j 1 --days 2 --no-html --set cdn.edge.policy=hot-title-placement -o p"
 
   init() throws { scratch = try Scratch() }
@@ -157,9 +158,7 @@ struct RealServerAdviceTests {
     try shell("\(Self.fit); \(compare)")
     let lines = try shell("find a -name '*.conf' -exec sed '/^#/d' {} +")
     let rules = lines.matches(of: /min_uses \d|cache_promote|inactive=\w+/).map { String($0.output) }
-    let kept: Set = [
-      policy == "lru" ? "inactive=YOUR_INACTIVE" : "inactive=1h", policy.hasSuffix("=2") ? "min_uses 2" : "",
-    ]
+    let kept: Set = ["inactive=30d", "inactive=365d", policy.hasSuffix("=2") ? "min_uses 2" : ""]
     #expect(kept.isSuperset(of: rules), "\(lines)")
     try shell("\(Self.compare) --vary cdn.edge.policy=nginx:min-uses=4; grep -q 'caution: if viewers' a/deploy.csv")
     #expect(try activeLines("nginx-edge-location").contains("proxy_cache_min_uses 4;"))

@@ -7,6 +7,8 @@ struct SignedLinkTests {
   private let scratch: Scratch
 
   private static let fit = "simrun fit edge.log --disk edge=5GB -j 1 --no-html -o m/s.json"
+  private static let plan = "simrun m/s.json -j 1 --days 2 --no-html --set cdn.edge.policy=hot-title-placement -o p"
+  private static let none = " --set cdn.edge.signed_links=none"
   private static let start = 1_772_409_600
 
   init() throws {
@@ -38,6 +40,9 @@ struct SignedLinkTests {
         let time = Self.start + session * 860 + draw % 700 + 4 * segment
         let url = pattern.replacing("FILE", with: "vod/t\(title)/r0/seg-\(segment).m4s")
           .replacing("HASH", with: "a3f9c1e7b5d2c8e4f6a0b9d3e1c7f5\(10 + title)")
+          .replacing("OPAQUE", with: "Qx7Kp2ZrT4mW9bLs0vYc\(10 + title)").replacing(
+            "SEGMENT", with: "seg-\(segment).m4s"
+          )
           .replacing("END", with: "\(Self.start + 7 * 86_400)")
         let isHit = lastUse.updateValue(time, forKey: url).map { time - $0 <= 3_600 } ?? false
         let bytes = 900_000 + 1_000 * (8 * title + segment)
@@ -48,6 +53,7 @@ struct SignedLinkTests {
   }
 
   /// Returns the row `Configure` of deploy.csv, and the active lines of all server files.
+  @discardableResult
   private func compare(_ options: String, of file: String = "s.json") throws -> (row: String, lines: String) {
     try shell("simrun compare \(file) -q -j 1 --replications 1 --no-html -o a \(options)")
     return (try shell("grep ^Configure a/deploy.csv"), try shell("find a -name '*.conf' -exec sed '/^#/d' {} +"))
@@ -61,7 +67,7 @@ struct SignedLinkTests {
       ("/FILE?X-Amz-Expires=3600&X-Amz-Signature=HASH", "?X-Amz-Expires ?X-Amz-Signature"),
       ("/FILE?hdnts=exp=END~hmac=HASH", "?hdnts"), ("/FILE?txSecret=HASH&lang=en", "?txSecret"),
       ("/hdntl=exp=END~acl=/*~hmac=HASH/FILE", "path"), ("/HASH/END/FILE", "path"), ("/HASH,END/FILE", "path"),
-      ("/HASH/69a4d300/FILE", "path"), ("/eyJHASH/FILE", "path"),
+      ("/HASH/69a4d300/FILE", "path"), ("/eyJHASH/FILE", "path"), ("/t/OPAQUE/FILE", "path"),
       ("/FILE", ""), ("/HASH/1700000000/FILE", ""), ("/FILE?v=2&utm_source=HASH&CMCD=sid%3DHASH", ""),
     ])
   func recorded(pattern: String, parts: String) throws {
@@ -72,34 +78,82 @@ struct SignedLinkTests {
     #expect(output.contains("links       signed") == !parts.isEmpty)
   }
 
-  @Test("the recognised inactive stays, and the advice to keep the settings removes earlier files", .long)
-  func slowTierFittedLog() throws {
-    try writeLog("/FILE?md5=HASH&expires=END")
-    #expect(try shell(Self.fit).contains("nginx:inactive=1h"))
-    let options = "--days 4 --set cdn.prices.midgress_per_gb=9"
-    let asked = try compare("\(options) --vary cdn.edge.policy=nginx:inactive=30d", of: "m/s.json")
-    #expect(asked.lines.contains("inactive=30d;") && asked.row.contains("caution: signed links (?expires, ?md5)"))
-    let own = try compare(options, of: "m/s.json")
-    #expect(own.row.contains(#",0,"keep your settings; "#) && own.lines.isEmpty, "\(own)")
+  @Test(
+    "signatures in the path get into no file, and titles keep their names",
+    arguments: [
+      "/HASH,END/FILE", "/HASH/END/FILE", "/END/HASH/FILE", "/HASH/69a4d300/FILE", "/eyJHASH/FILE", "/t/OPAQUE/FILE",
+    ])
+  func signaturesStayOut(pattern: String) throws {
+    try writeLog(pattern)
+    try shell("\(Self.fit.replacing("--no-html", with: "")) > said; \(Self.plan)")
+    #expect(try shell("grep -rlE 'a3f9c1e7b5|Qx7Kp2Zr' said m p || true").isEmpty)
+    let plan = try scratch.rows("p/placement.csv")
+    #expect(!plan.isEmpty && plan.allSatisfy { $0["path"]?.hasSuffix("/vod/\($0["title"] ?? "")/r0/seg-") == true })
+  }
+
+  @Test("a signature that is the only name of its title is masked", arguments: ["", "--cache-key host"])
+  func masked(options: String) throws {
+    try writeLog("/FILE")
+    let titles = try shell("\(Self.fit) | grep -o '^titles *[0-9]* seen'")
+    try writeLog("/eyJHASH/r0/SEGMENT")
+    #expect(try shell("\(Self.fit) \(options) > said; \(Self.plan); cat said").contains(titles.dropLast()))
+    #expect(try shell("grep -rl a3f9c1e7b5 said m p || true").isEmpty)
+    #expect(try scratch.rows("p/placement.csv").allSatisfy { $0["path"] == "" })
+  }
+
+  @Test("the random ID of an asset stays in its path", arguments: ["/HASH/FILE", "/OPAQUE/r0/SEGMENT"])
+  func assetIDs(pattern: String) throws {
+    try writeLog(pattern)
+    #expect(try shell("\(Self.fit) > said; cat m/titles.csv").contains(/\/(a3f9c1e7b5|Qx7Kp2Zr)/))
+  }
+
+  @Test("a plan leaves out the signed paths that an earlier release has fitted")
+  func storedSignatures() throws {
+    try writeLog("/HASH,END/FILE")
+    let signed = "/a3f9c1e7b5d2c8e4f6a0b9d3e1c7f510/\(Self.start + 86_400)"
+    let output = try shell("\(Self.fit) > said; sed -i 's,/vod/t0/,\(signed)&,' m/titles.csv; \(Self.plan)").unwrapped
+    #expect(output.contains("left out for a signature in the path: 1"))
+    #expect(try !shell("cat p/placement.csv").contains("a3f9c1e7b5"))
   }
 
   @Test(
-    "compare keeps today's inactive, or leaves it to the user", .long,
+    "without the statement, Configure gives the saving and the line to add, and no file", .long,
     arguments: [
-      ("policy=lru", "YOUR_INACTIVE"), ("policy=s3fifo", "YOUR_INACTIVE"), ("policy=nginx:inactive=12h", "12h"),
-      ("policy=nginx:inactive=12h --set cdn.edge.log_mismatch=0.2", "YOUR_INACTIVE"), ("signed_links=[]", "30d"),
+      "", "--set 'cdn.edge.signed_links=[]'", "--vary cdn.edge.policy=lru,nginx:inactive=30d,min-uses=3",
+      "--vary cdn.edge.policy=nginx:inactive=30d,min-uses=3 --vary cdn.edge.signed_links=none",
+      "--vary cdn.edge.policy=varnish",
+      "--set cdn.edge.policy=trafficserver",
+      #"--set 'cdn.shield={"disk": "2GB"}' --vary cdn.shield.policy=lru,nginx:min-uses=2"#,
     ])
-  func slowTierKept(setting: String, inactive: String) throws {
-    let (_, lines) = try compare("--set cdn.edge.\(setting)")
-    #expect(lines.matches(of: /inactive=(\w+)/).map { String($0.1) } == [inactive, inactive])
+  func slowTierWithheld(options: String) throws {
+    let (row, lines) = try compare(options)
+    #expect(lines.isEmpty && row.contains(#"""signed_links"": ""none"""#) && !row.contains(".conf"), "\(row)")
+    let saving = try scratch.rows("a/deploy.csv")[0]["saving_per_year"]
+    if options.contains("--vary cdn.edge.signed_links") { return }
+    #expect(try compare(options.replacing("--set 'cdn.edge.signed_links=[]'", with: "") + Self.none).lines != "")
+    #expect(try scratch.rows("a/deploy.csv")[0]["saving_per_year"] == saving)
   }
 
-  @Test("the saving is that of the design with today's inactive", .long)
-  func slowTierSaving() throws {
+  @Test("the statement survives --dry-run, and withdrawing it removes the files", .long)
+  func slowTierWithdrawn() throws {
+    try shell("simrun s.json --dry-run \(Self.none) > none.json")
+    #expect(try compare("", of: "none.json").lines.contains("inactive=30d;"))
+    #expect(try compare("").lines.isEmpty)
+  }
+
+  @Test("only none is a statement")
+  func otherWords() throws {
+    #expect(
+      try shell("simrun validate s.json --set cdn.edge.signed_links=nope || true").contains("unknown name 'nope'"))
+    #expect(try shell(#"simrun s.json --dry-run --set 'cdn.edge.signed_links=["none"]'"#).contains(#"["none"]"#))
+  }
+
+  @Test("revalidation needs no statement, and has the saving of that line alone", .long)
+  func slowTierRevalidation() throws {
     let today = "--set cdn.edge.policy=nginx:inactive=30min --set cdn.edge.ttl=5min --set cdn.edge.revalidate=false"
-    let (row, lines) = try compare(today)
-    #expect(lines.contains("inactive=30m;") && lines.contains("proxy_cache_min_uses 1;"))
-    let saving = try #require(row.firstMatch(of: /,([0-9.]+),"nginx/).flatMap { Double($0.1) })
+    #expect(try compare(today).lines == "proxy_cache_revalidate on;\n")
+    let row = try scratch.rows("a/deploy.csv").first { $0["step"] == "Revalidate" }
+    let saving = try #require(row?["saving_per_year"].flatMap(Double.init))
     func cost(_ options: String) throws -> Double {
       try shell("simrun s.json -q -j 1 --no-html -o r \(options)")
       let rows = try scratch.rows("r/summary.csv")
@@ -107,16 +161,29 @@ struct SignedLinkTests {
     }
     let expected = try 12 * (cost(today) - cost(today.replacing("=false", with: "=true")))
     #expect(expected > 0 && abs(saving / expected - 1) < 1e-6)
+    // Varnish revalidates only what it keeps for longer.
+    #expect(try compare(today.replacing("nginx:inactive=30min", with: "varnish")).lines.isEmpty)
   }
 
-  @Test("the equivalents of inactive are not raised either", .long)
-  func slowTierEquivalents() throws {
-    let expiry = "--set cdn.edge.ttl=5min --set cdn.edge.revalidate=false"
-    #expect(try !compare("--set cdn.edge.policy=varnish \(expiry)").lines.contains("default_keep"))
-    #expect(try !compare("--set cdn.edge.policy=trafficserver").lines.contains("cache_promote"))
-    let zone = try compare("--set cdn.edge.policy=nginx:inactive=1d,keys-zone=32KiB \(expiry)").lines
-    #expect(zone.contains("YOUR_ZONE:32k"))
-    let asked = try compare("--set cdn.edge.ttl=5min --vary cdn.edge.policy=varnish")
-    #expect(asked.lines.contains("default_keep=YOUR_KEEP") && asked.row.contains("caution: signed links (?expires)"))
+  @Test(
+    "an assumed disk size is a placeholder", .long,
+    arguments: [#"s/"disk": "1GiB",//"#, #"s|"disk": "1GiB",|"//disk": "assumed for sites without their own", &|"#])
+  func slowTierAssumedDisk(edit: String) throws {
+    try shell("sed -i '\(edit)' s.json")
+    let options = "--vary cdn.edge.policy=nginx:min-uses=2,varnish,trafficserver" + Self.none
+    let lines = try compare(options).lines
+    #expect(lines.matches(of: /YOUR_SIZE/).count == 4 && !lines.contains(/\d{4}[mM]\b/), "\(lines)")
+    #expect(try !compare("\(options) --set cdn.edge.disk=1GiB").lines.contains("YOUR_SIZE"))
+    try compare(options + #" --set 'cdn.edge.sites=[{"name": "x", "disk": "2GiB"}, {"name": "y"}]'"#)
+    #expect(try shell("grep -h '^[^#]' a/varnish-edge-2GiB.conf").contains(",2048m"))
+    #expect(try shell("grep -h '^[^#]' a/varnish-edge-assumed-*.conf").contains(",YOUR_SIZE"))
+  }
+
+  @Test("the page of a stored comparison warns of server files that were written without the statement", .long)
+  func slowTierStoredFiles() throws {
+    let count = "simrun report a > log; grep -c 'serve requests that the origin refuses' a/report.html || true"
+    try compare(Self.none)
+    #expect(try shell(count) == "0\n")
+    #expect(try shell(#"sed -i 's/"signed_links": "none"/"signed_links": []/' a/run.json; "# + count) == "1\n")
   }
 }

@@ -136,6 +136,11 @@ def test_a_comparison_has_differences_and_draws_them() -> None:
         choice.plot("nosuch")
 
 
+def test_an_empty_output_folder_is_refused() -> None:
+    with pytest.raises(ValueError, match="out needs a path"):
+        simrun.run(simrun.example("smoke"), out="")
+
+
 def test_a_comparison_over_days_makes_one_replication() -> None:
     choice = simrun.compare(simrun.example("smoke"), {"cdn.edge.policy": ["lru", "fifo"]}, days=2)
     assert choice.summary.replication.nunique() == 1

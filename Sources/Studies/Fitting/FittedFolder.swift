@@ -90,8 +90,7 @@ struct FittedFolder {
     if json(DataPackage.fileName, in: output)?["name"] == .text(DataPackage.fittedName) {
       names.append(DataPackage.fileName)
     }
-    let folder = Overwriting.backupPath(for: output.path(of: "fit")).dropFirst(output.path(of: "").count)
-    return OutputDirectory.Backup(of: names.filter(output.contains), in: String(folder))
+    return OutputDirectory.Backup(of: names.filter(output.contains), named: "fit", in: output)
   }
 
   private static func json(_ name: String, in output: OutputDirectory) -> JSONValue? {

@@ -183,7 +183,7 @@ struct FittedScenario {
       disks.policy.addKeys(to: &edge)
       causes.addKeys(to: &edge)
       if !log.signedLinks.isEmpty {
-        edge["//signed_links"] = "found in the log's URLs; remove this key only if the origin does not check them"
+        edge["//signed_links"] = "found in the log's URLs; write none only if the cache checks them itself"
         edge["signed_links"] = .array(log.signedLinks.prefix(64).map { .text($0.shortened(to: 40)) })
       }
     }
@@ -300,7 +300,7 @@ struct FittedScenario {
     if !isAllLive { lines += causes.findings + disks.policy.findings }
     if !isAllLive, !log.signedLinks.isEmpty {
       let parts = log.signedLinks.joined(separator: ", ").shortened(to: 44)
-      lines.append("links       signed (\(parts)), so compare does not raise inactive")
+      lines.append("links       signed (\(parts)), which a hit does not check")
     }
     lines += ["recorded    \(record.days)"] + (isAllLive ? [] : record.findings + disksInWords)
     if catalog.assumesSegmentS {

@@ -152,7 +152,7 @@ enum CompareVerb {
         try choices.write(to: folder)
         if results.replications == study.replications {
           deployment = try Deployment(
-            choices, of: study.configurations, original: study.original, areDesignsGiven: study.areDesignsGiven,
+            choices, of: study.configurations, original: study.original,
             isPlanRequested: isPlanRequested, previousPlan: writer.previousPlan)
           try deployment.write(to: folder)
         }
@@ -273,7 +273,6 @@ enum CompareVerb {
       study.original = file
       try study.useShadows()
     }
-    study.areDesignsGiven = implied == nil || !file.scenario.vary.isEmpty
     study.stresses = invocation.flag("stress")
     study.addsBounds = invocation.flag("bounds")
     guard !study.addsBounds || study.configurations.allSatisfy(\.file.scenario.runsCachesOnly) else {

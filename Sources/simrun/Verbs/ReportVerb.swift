@@ -47,8 +47,14 @@ enum ReportVerb {
 
   /// Refuses the folder of a command whose page needs more than its tables, and says how to make that page again.
   private static func refuse(_ verbs: [String], in path: String, _ invocation: Invocation) throws {
-    var arguments =
-      OutputDirectory.files(at: path).contains("headroom.csv") ? ["headroom", "SCENARIO", "--out", path] : []
+    // A killed command may have left its run.json in the hidden folder of new files.
+    try OutputDirectory.recover(path)
+    let files = Set(OutputDirectory.files(at: path))
+    var arguments: [String] = []
+    if files.contains("headroom.csv") { arguments = ["headroom", "SCENARIO", "--out", path] }
+    if files.isSuperset(of: WhatIfStudy.scenarioNames) {
+      arguments = ["what-if"] + WhatIfStudy.scenarioNames.map { "\(path)/\($0)" } + ["--out", "DIR"]
+    }
     if case .array(let stored)? = try RunManifest.readIfIntact(in: path)?.root.value["argv"] {
       arguments = stored.map(\.plainText).filter { $0 != "--no-html" }
     }

@@ -46,6 +46,8 @@ class Source:
 
 def output_folder(out: Path | str | None, name: str, differences: Mapping[str, object] | None = None) -> Path:
     """The folder that is asked for, or one named after the scenario and its changes, so that runs stay apart."""
+    if out == "":
+        raise ValueError("out needs a path, but is empty")
     if out is not None:
         return Path(out).absolute()
     told = {key: value for key, value in (differences or {}).items() if value}

@@ -40,6 +40,8 @@ def fit(
     **others: object,
 ) -> Fit:
     """Fits a scenario to access logs. Further keywords are options of ``simrun fit``, such as ``hours="0:4"``."""
+    if output == "":
+        raise ValueError("output needs a path, but is empty")
     scenario = Path(output).absolute()
     sizes = [f"{site}={size}" for site, size in (disks or {}).items()]
     arguments = options(changes=None, vary=None, output=scenario, disk=sizes, time_zone=time_zone, **others)

@@ -171,6 +171,7 @@ private struct VerbParser {
         "'\(value)' is not a valid value of --\(option.name)",
         suggestion: NameSuggestion.phrase(for: value, in: choices) ?? "one of \(choices.joined(separator: ", "))")
     }
+    if value.isEmpty, option.completion != .none { throw emptyPath("'--\(option.name)'") }
     if !option.isRepeated, values[option.name] != nil { throw error("'--\(option.name)' is given twice") }
     values[option.name, default: []].append(value)
   }
@@ -187,6 +188,7 @@ private struct VerbParser {
       guard taken.count >= operand.count.lowerBound else {
         throw error("\(operand.name) is missing", suggestion: operand.summary)
       }
+      if taken.contains(""), operand.completion != .none { throw emptyPath(operand.name) }
       named[operand.name] = Array(taken)
       rest = rest.dropFirst(taken.count)
     }
@@ -195,6 +197,10 @@ private struct VerbParser {
     }
     return Invocation(
       verb: path, options: options, flags: flags, values: values, operands: named, help: table.helpCommand(path))
+  }
+
+  private func emptyPath(_ name: String) -> UsageError {
+    error("\(name) needs a path, but is empty", suggestion: "if a script passes a variable, check that it is set")
   }
 
   private func error(_ message: String, suggestion: String? = nil) -> UsageError {

@@ -45,8 +45,8 @@ extension ViewingLog.Content {
     let end = match?.segmentStart ?? pathEnd
     let isSpecific = end <= pathEnd && [match?.title, match?.rendition].allSatisfy { $0?.upperBound ?? 0 <= end }
     let prefix = address.prefix(end).dropFirst(address.count - objects.names.name(object).count).drop { $0 == 0x2F }
-    return RenditionPath(
-      entry: addresses.entries[object], name: name,
-      prefix: isSpecific && !prefix.isEmpty ? "/" + String(decoding: prefix, as: UTF8.self) : nil)
+    let text = "/" + String(decoding: prefix, as: UTF8.self)
+    let exists = isSpecific && !prefix.isEmpty && !text.contains("/" + CacheKeys.maskPrefix)
+    return RenditionPath(entry: addresses.entries[object], name: name, prefix: exists ? text : nil)
   }
 }

@@ -3,6 +3,7 @@ import TextFormats
 /// Finds the tokens that no list knows, from a sample of a log's requests.
 ///
 /// A token belongs to one viewer, and does not change the response: two addresses that differ only in it have the same size.
+/// Signatures in the path are found even if viewers share them, so that they get into no title and no path of a result.
 struct TokenLearning {
   private struct Request {
     var client: Int32
@@ -10,6 +11,8 @@ struct TokenLearning {
     var bytes: Int64
     var rangeStart: Int64
     var directories: [[UInt8]]
+    /// The indices of the directories with a signature or its time.
+    var signed: [Int]
     var parameters: [(name: String, text: [UInt8])] = []
   }
 
@@ -21,7 +24,8 @@ struct TokenLearning {
     let parts = address.path.split(separator: 0x2F)
     var noted = Request(
       client: request.client, isHit: request.cache == .hit, bytes: request.bytes, rangeStart: request.rangeStart,
-      directories: parts.map(Array.init))
+      directories: parts.map(Array.init),
+      signed: SignedLinks.signedDirectories(parts.dropLast(), at: request.begin / 1_000_000))
     CacheKeys.forEachParameter(in: address.query) { name, whole in
       noted.parameters.append((String(decoding: name, as: UTF8.self), Array(whole)))
     }
@@ -49,15 +53,73 @@ struct TokenLearning {
     }
   }
 
+  private func values(ofDirectory index: Int) -> [[UInt8]] {
+    requests.filter { index < $0.directories.count - 1 }.map { $0.directories[index] }
+  }
+
+  /// Directories, counted from 0, whose random names are mostly signatures; other requests may have none.
+  private var signedDirectories: [Int] {
+    Set(requests.flatMap(\.signed)).sortedOutOfLine().filter { index in
+      let random = values(ofDirectory: index).count { $0.withUnsafeBytes { ViewerTokens.looksLikeOne($0[...]) } }
+      return requests.count { $0.signed.contains(index) } * 2 > random
+    }
+  }
+
+  /// Whether a directory has encrypted tokens, and the directories after it name the title without them.
+  private func hasOpaqueTokens(inDirectory index: Int, without parameters: [String]) -> Bool {
+    let names = values(ofDirectory: index)
+    guard Set(names).count >= 4,
+      names.count(where: { $0.withUnsafeBytes { SignedLinks.isOpaque($0[...]) } }) * 2 > requests.count
+    else { return false }
+    let (same, other) = compare(without: [index], parameters, largerThan: 0)
+    func folders(from first: Int) -> Int { Set(requests.map { $0.directories.dropLast().dropFirst(first) }).count }
+    // Renewed tokens lead to the same files again; others each have a folder to themselves.
+    return 4 * other <= same.count && (same.count >= 3 || 2 * folders(from: index + 1) > folders(from: 0))
+  }
+
+  /// Takes the signatures that viewers share out of paths, or masks them where they also name the title.
+  private func removeSignatures(from keys: inout CacheKeys, without parameters: [String]) {
+    let known = keys.tokenDirectories.map { $0 - 1 }
+    let signed = signedDirectories.filter { !known.contains($0) }
+    var dropped: [Int] = []
+    if keys.choice == nil {
+      let subsets =
+        signed.indices.reversed().map { Array(signed[...$0]) } + signed.indices.dropFirst().map { Array(signed[$0...]) }
+      dropped =
+        subsets.first { subset in
+          let (same, other) = compare(without: known + subset, parameters, largerThan: 0)
+          return 4 * other <= same.count
+        } ?? []
+      if known.isEmpty, signed.isEmpty {
+        dropped = suspectDirectories.first { hasOpaqueTokens(inDirectory: $0, without: parameters) }.map { [$0] } ?? []
+      }
+    }
+    func lengths(_ index: Int) -> [Int] {
+      signed.isEmpty
+        ? values(ofDirectory: index).map(\.count)
+        : requests.filter { $0.signed.contains(index) }.map { $0.directories[index].count }
+    }
+    // Once a signature is out, a random name on the other side of its time is that of the title.
+    let hasSignature = (known + dropped).contains { lengths($0).contains { $0 >= ViewerTokens.leastRandomLength } }
+    let masked = hasSignature ? [] : signed.filter { !dropped.contains($0) }
+    keys.tokenDirectories += dropped.map { $0 + 1 }
+    keys.maskedDirectories = masked.map { $0 + 1 }
+    keys.tokenLengths.formUnion((dropped + masked).flatMap(lengths))
+  }
+
   /// Whether there is anything to decide, for which more requests are worth reading.
   func hasQuestions(for keys: CacheKeys, includingPaths: Bool) -> Bool {
-    !undecidedParameters(keys).isEmpty || includingPaths && keys.choice == nil && !suspectDirectories.isEmpty
+    !undecidedParameters(keys).isEmpty
+      || includingPaths && keys.choice == nil && !(suspectDirectories + signedDirectories).isEmpty
   }
 
   /// - Parameter includingPaths: false once objects are known, whose keys must not change.
   func apply(to keys: inout CacheKeys, includingPaths: Bool) {
     if hasSessionSuffixes { keys.hasSessionSuffixes = true }
-    guard keys.choice == nil else { return }
+    guard keys.choice == nil else {
+      if includingPaths { removeSignatures(from: &keys, without: []) }
+      return
+    }
     var (suspects, shortOnes) = ([String](), [String]())
     for name in undecidedParameters(keys) {
       let uses = requests.compactMap { request in
@@ -90,10 +152,8 @@ struct TokenLearning {
         return same.count >= 3 && same.count > 4 * other
       }
       keys.tokenDirectories = (tokens ?? []).map { $0 + 1 }
-      keys.tokenLengths = Set(
-        (tokens ?? []).flatMap { index in
-          requests.filter { index < $0.directories.count - 1 }.map { $0.directories[index].count }
-        })
+      keys.tokenLengths = Set((tokens ?? []).flatMap { values(ofDirectory: $0).map(\.count) })
+      removeSignatures(from: &keys, without: suspects)
     }
     let directories = keys.tokenDirectories.map { $0 - 1 }
     // All suspects but one are tried, too: the one may name the title.

@@ -55,11 +55,15 @@ enum ViewerTokens {
     return nil
   }
 
+  /// A shorter text does not show whether it is random.
+  static let leastRandomLength = 16
+
   /// Whether a text is a time since 1970 in seconds or milliseconds, or is long and mixes letters and digits at random.
   static func looksLikeOne(_ text: Slice<UnsafeRawBufferPointer>) -> Bool {
     if isTime(text) { return true }
     func kind(_ byte: UInt8) -> Int { byte &- 0x30 <= 9 ? 0 : byte &- 0x41 < 26 ? 1 : 2 }
-    return text.count >= 16 && zip(text, text.dropFirst()).count { kind($0) != kind($1) } * 4 >= text.count
+    return text.count >= leastRandomLength
+      && zip(text, text.dropFirst()).count { kind($0) != kind($1) } * 4 >= text.count
   }
 
   /// Whether a text has a run of six letters and digits that is no word: `3fa9c2d41b`, `u-829381`.

@@ -14,4 +14,15 @@ extension SettingsCodec {
         return nil
       }, encode: encode)
   }
+
+  /// The codec of a list that may also be one word, which is read as `nil` and printed as that word.
+  package func orWord<Item>(_ word: String) -> SettingsCodec<[Item]?> where Value == [Item] {
+    let list = orNamed([(word, [])])
+    return SettingsCodec<[Item]?>(
+      shape: list.shape,
+      decode: { node, current, findings in
+        if case .text(word) = node.content { return .some(nil) }
+        return list.decode(node, current ?? [], &findings).map(Optional.some)
+      }, encode: { $0.map(list.encode) ?? .text(word) })
+  }
 }

@@ -14,13 +14,16 @@ package struct NginxMetrics: MetricGroup {
     .line(
       .warning,
       "nginx's inactive, not the disk, causes {} of the evictions at {where} (raise inactive, "
-        + "unless signed links must expire)"),
+        + "unless the origin checks access)"),
     .quiet(upTo: KeyZoneUse.notableShare)
   ) { $0.reduce(0) { max($0, $1.inactiveShare) } }
   package let zone = Measure<[KeyZoneUse]>(
     "keys_zone_eviction_share", "share of an nginx's evictions that a full keys_zone causes",
     in: [.summary, .eachSummary],
-    .line(.warning, "nginx's keys_zone, not the disk, causes {} of the evictions at {where} (raise keys-zone)"),
+    .line(
+      .warning,
+      "nginx's keys_zone, not the disk, causes {} of the evictions at {where} (raise keys-zone, "
+        + "unless the origin checks access)"),
     .quiet(upTo: KeyZoneUse.notableShare)
   ) { $0.reduce(0) { max($0, $1.zoneShare) } }
 }

@@ -30,7 +30,9 @@ public struct EdgeSettings: SettingsGroup, Equatable {
   /// The share of a log's hits and misses that the policy does not reproduce, where no known cache agrees with the log.
   package var logMismatch = 0.0
   /// The parts of requests that carry a signature, an expiry time or a token.
-  package var signedLinks: [String] = []
+  ///
+  /// It is empty if they are unknown, and `nil` if the scenario states that there are none.
+  package var signedLinks: [String]? = []
   /// The cache of one site.
   public var cache = CacheSettings()
   /// Factor on the disk of every site.
@@ -83,10 +85,11 @@ public struct EdgeSettings: SettingsGroup, Equatable {
       .marked(.assumption)
       .including(\.cache)
       .group("session_keys", \.cache.sessionKeys, "Sessions whose tokens or CMCD are part of the cache key.")
-      .texts(
-        "signed_links", \.signedLinks, 0...64,
-        "Parts of requests with a signature, an expiry time or a token, such as ?expires, path or cookie. If there "
-          + "are any, the server files of simrun compare do not raise inactive. simrun fit writes those that it finds."
+      .value(
+        "signed_links", \.signedLinks, SettingsCodec<[String]>.list(.text, 0...64, initial: "").orWord("none"),
+        "Write none if the content is public or the caches check access themselves; only then does simrun compare "
+          + "write server files that keep copies for longer. A list names the parts of requests with a signature, an "
+          + "expiry time or a token, such as ?expires or path, as simrun fit finds them. An empty list means unknown."
       )
       .number(
         "disk_factor", \.diskFactor, 0.001...1_000,

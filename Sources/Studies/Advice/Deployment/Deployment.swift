@@ -19,6 +19,7 @@ package struct Deployment {
     var saving: Double { hasSaving ? Deployment.saving(of: candidate, in: decision) : .nan }
   }
 
+  static let label = "Configure"
   private static let fileName = schema.fileName
 
   package static let schema = TableSchema(
@@ -38,18 +39,17 @@ package struct Deployment {
   private var directives: [(name: String, text: String)] = []
   private var plan: PlacementPlan?
   private var files: [String: ScenarioFile] = [:]
-  private var links: LinkExpiry?
-  private var areDesignsGiven = true
+  /// The scenario as the user gave it.
+  private var original: ScenarioFile?
 
   /// Nothing to deploy.
   package init() {}
 
   /// Of several decisions, it takes the one with the scenario's own assumptions, or else the first.
   ///
-  /// - Parameter areDesignsGiven: `false` if simrun chose the designs, and not the user.
   /// - Throws: `Interrupted`.
   package init(
-    _ choices: RankedChoices, of configurations: [Configuration], original: ScenarioFile?, areDesignsGiven: Bool,
+    _ choices: RankedChoices, of configurations: [Configuration], original: ScenarioFile?,
     isPlanRequested: Bool, previousPlan: PreviousPlan?
   ) throws {
     let own = choices.decisions.first { $0.members.contains(choices.results.own ?? -1) }
@@ -59,8 +59,7 @@ package struct Deployment {
     let ranked = choices.rows.compactMap { row in
       decision.runs.indices.first { decision.name($0) == choices.designs[row.design].name }
     }
-    self.areDesignsGiven = areDesignsGiven
-    links = files[decision.name(decision.reference)].flatMap { LinkExpiry($0.scenario) }
+    self.original = original
     addDirectives(ranked, of: decision)
     addPlayerSettings(of: decision)
     for candidate in ranked where plan == nil {
@@ -171,15 +170,9 @@ package struct Deployment {
     return setups.count == changed.count ? setups : []
   }
 
-  /// A candidate's changes as they are written; empty if they would prolong signed links without being asked to.
-  private func writtenChanges(by candidate: Int, in decision: Decision) -> [(tier: String, setup: ServerSetup)] {
-    var setups = changes(by: candidate, in: decision)
-    guard let links else { return setups }
-    for (index, (tier, setup)) in setups.enumerated() {
-      guard let retention = links.retention(of: setup, tier: tier, isGiven: areDesignsGiven) else { return [] }
-      setups[index].setup.retention = retention
-    }
-    return setups
+  /// Whether the user has stated that a candidate may keep copies for longer.
+  private func mayWrite(_ candidate: Int, in decision: Decision) -> Bool {
+    [original, files[decision.name(candidate)]].allSatisfy { $0.map(AccessRule.isMet) == true }
   }
 
   /// - Parameter ranked: the candidates, the best first.
@@ -197,7 +190,6 @@ package struct Deployment {
     let changing = ranked.filter {
       !changes(by: $0, in: decision).isEmpty && decision.objections[$0]?.has(.prefill) != true
     }
-    let possible = changing.filter { !writtenChanges(by: $0, in: decision).isEmpty }
     let today = files[decision.name(decision.reference)]?.scenario.cdn.tiers ?? []
     // LRU is the default, and says nothing about the software.
     let ownSoftware = today.filter { $0.cache.policy != "lru" }.compactMap { ServerSetup($0.cache)?.software }
@@ -211,13 +203,13 @@ package struct Deployment {
       )
     }
     // Lines that were run only with another key or lifetime may do harm with today's.
-    let measured = possible.filter { deployed($0, in: decision) != nil }
-    let candidates = (measured.isEmpty ? possible : measured).map { ($0, distance($0)) }.sorted { $0.1 < $1.1 }.map(\.0)
-    guard !changing.isEmpty else { return }
-    let best = candidates.first ?? decision.reference
+    let measured = changing.filter { deployed($0, in: decision) != nil }
+    let candidates = (measured.isEmpty ? changing : measured).map { ($0, distance($0)) }.sorted { $0.1 < $1.1 }.map(\.0)
+    guard let best = candidates.first else { return }
+    let isWithheld = !mayWrite(best, in: decision)
     var (written, names) = (Set<[String]>(), [String]())
-    for candidate in candidates {
-      for (tier, setup) in writtenChanges(by: candidate, in: decision)
+    for candidate in candidates where !isWithheld && mayWrite(candidate, in: decision) {
+      for (tier, setup) in changes(by: candidate, in: decision)
       where written.insert([tier, "\(setup.software)"]).inserted {
         let added = configurations(setup, tier: tier, of: candidate, in: decision)
         directives += added
@@ -228,13 +220,11 @@ package struct Deployment {
         }
       }
     }
-    let setups = writtenChanges(by: best, in: decision)
+    let setups = changes(by: best, in: decision)
     let servers = setups.map { $1.words + ($0 == "edge" ? "" : " at the \($0) tier") }
     let new = files[decision.name(best)]?.scenario.cdn.tiers ?? []
     let cures = zip(today, new).contains { $0.cache.refetches && $1.cache.revalidates } ? ["revalidation"] : []
-    var active = deployed(best, in: decision) ?? best
-    // With signed links, the only design that is left may be worse than today's.
-    if links != nil, !areDesignsGiven, Self.saving(of: active, in: decision) <= 0 { active = decision.reference }
+    let active = deployed(best, in: decision) ?? best
     let design = (servers + cures + otherChanges(best).map { SettingWords.setting($0.path, $0.value) }).joined(
       separator: ", ")
     let saving = Self.saving(of: active, in: decision)
@@ -245,31 +235,26 @@ package struct Deployment {
     if measured.isEmpty {
       text = "\(design) has an unknown saving, because it was not run with today's key and lifetime"
     }
-    let keepsPolicy = zip(today, new).allSatisfy { $0.cache.policy == $1.cache.policy }
-    if saving > 0, !keepsPolicy,
-      setups.contains(where: { $0.setup.software == .nginx && $0.setup.retention == .placeholder })
-    {
-      text += " if only max_size evicts"
-    }
     if let upgrade = decision.upgrades[active] { text += ", after adding \(upgrade.items)" }
     if let objection = decision.objections[active] { text += ", and is \(Objection.kinds(of: [objection]))" }
     if !decision.assumptions.isEmpty { text += ", with \(SettingWords.list(decision.assumptions))" }
     if keys(of: decision.reference, in: decision).token > 0, setups.contains(where: \.setup.delaysStoring) {
       text += "; caution: \(ServerSetup.tokenCaution)"
     }
-    if let links, setups.contains(where: { $0.setup.retention == .requested }) { text += "; caution: \(links.caution)" }
-    text += " (\(names.joined(separator: ", ")))"
-    let storesNothing = directives.isEmpty && !candidates.isEmpty
+    text += isWithheld ? "; \(AccessRule.remedy(for: original))" : " (\(names.joined(separator: ", ")))"
+    let storesNothing = setups.allSatisfy { tier, _ in
+      files[decision.name(best)].map { ServerDisk.all(ofTier: tier, in: $0).isEmpty } == true
+    }
     let keepsSettings = active == decision.reference
     if keepsSettings {
       text = "keep your settings"
       if keys(of: active, in: decision).share > 0 { text += " while the cache key stays as it is" }
-      if let links, possible != changing { text += "; keeping copies for longer would prolong \(links.words)" }
       directives = []
     }
     if storesNothing { text = "no directive helps a cache that stores nothing (its disk is 0 in the scenario)" }
     let hasSaving = keepsSettings || !measured.isEmpty
-    steps.append(Step(decision: decision, candidate: active, fact: Fact("Configure", text), hasSaving: hasSaving))
+    steps.append(Step(decision: decision, candidate: active, fact: Fact(Self.label, text), hasSaving: hasSaving))
+    if isWithheld, !storesNothing { addRevalidation(among: changing, of: decision) }
     let gains = keyGains(of: keepsSettings ? active : best, in: decision)
     var conditions = "but only use it if the edge checks access itself and responses do not differ by request headers"
     for case (let label, let part, let gain?) in [("CMCD", "it", gains.cmcd), ("Tokens", "them", gains.tokens)] {
@@ -279,22 +264,34 @@ package struct Deployment {
     }
   }
 
+  /// Adds nginx's revalidation if it saves money by itself, because it needs no statement about access.
+  private mutating func addRevalidation(among candidates: [Int], of decision: Decision) {
+    let alone = candidates.first { candidate in
+      decision.keys(thatDiffer: decision.reference, candidate).allSatisfy {
+        decision.settings.paths[$0].hasSuffix(".revalidate")
+      } && changes(by: candidate, in: decision).allSatisfy { $0.setup.software == .nginx }
+    }
+    guard let alone, case let saving = Self.saving(of: alone, in: decision), saving > 0 else { return }
+    let names = changes(by: alone, in: decision).map { "nginx-\($0.tier)-location.conf" }
+    directives = names.map { ($0, NginxIncludes.revalidation) }
+    let text =
+      "proxy_cache_revalidate alone saves \(decision.candidates.currency.text(saving)) a year, and keeps the origin's "
+      + "access checks (\(names.joined(separator: ", ")))"
+    steps.append(Step(decision: decision, candidate: alone, fact: Fact("Revalidate", text)))
+  }
+
   /// A file for each disk size that the servers of a tier have.
   private func configurations(_ setup: ServerSetup, tier: String, of candidate: Int, in decision: Decision)
     -> [(name: String, text: String)]
   {
     guard let file = files[decision.name(candidate)] else { return [] }
-    var whole = file.scenario
-    whole.scale.fraction = 1
-    let servers = Topology(whole).links.filter { $0.kind.rawValue == tier }.compactMap { link in
-      link.cache.map { (name: link.name, bytes: $0.diskBytes / Int64($0.servers)) }
-    }.filter { $0.bytes > 0 }
+    let servers = ServerDisk.all(ofTier: tier, in: file)
     // Keys of sessions take names too, but a cache that they leave nearly without hits loses nothing to a small key zone.
     let keepsHits = keys(of: decision.reference, in: decision).share <= 0.8
     let sized = keepsHits ? deployed(candidate, in: decision) ?? candidate : candidate
     let figures = MetricSummary(decision.candidates.configurations[sized].replications)
     let counted = servers.compactMap { server in
-      figures.mean(Metrics.nginx.names, entity: server.name).map { (bytes: server.bytes, names: $0) }
+      figures.mean(Metrics.nginx.names, entity: server.name).map { (bytes: server.disk.bytes, names: $0) }
     }
     // An LRU holds only the names of its files, and none of these is much smaller than a segment of the lowest rung.
     let catalog = file.catalog
@@ -303,7 +300,7 @@ package struct Deployment {
     let mostNames =
       keys(of: sized, in: decision).share > 0
       ? .infinity : Double(catalog.segmentCount) * (1 + catalog.requestsPerAudioObject)
-    let sizes = servers.map(\.bytes).withoutRepeats
+    let sizes = servers.map(\.disk).withoutRepeats
     let old = files[decision.name(decision.reference)]?.scenario.cdn.tiers.first { $0.key == "cdn.\(tier)" }?.cache
     let gains = keyGains(of: candidate, in: decision)
     let today = ServerSetup.Today(
@@ -312,17 +309,17 @@ package struct Deployment {
     let saves = deployed(candidate, in: decision).map { Self.saving(of: $0, in: decision) > 0 } == true
     let cautions =
       (saves ? [] : ["# The comparison showed no saving for the active lines."])
-      + setup.cautions(hasSignedLinks: links != nil)
-    return sizes.flatMap { bytes in
-      let names = counted.filter { $0.bytes == bytes }.map(\.names).max() ?? namesPerByte * Double(bytes)
-      let places = servers.filter { $0.bytes == bytes }.map(\.name)
+      + setup.cautions
+    return sizes.flatMap { disk in
+      let names = counted.filter { $0.bytes == disk.bytes }.map(\.names).max() ?? namesPerByte * Double(disk.bytes)
+      let places = servers.filter { $0.disk == disk }.map(\.name)
       let listed = places.count > 3 && sizes.count == 1 ? ["all \(places.count) \(tier) caches"] : places
-      let size = Quantity.text(baseUnits: bytes, .byteSize)
+      let size = Quantity.text(baseUnits: disk.bytes, .byteSize)
       let heading =
         ["# \(setup.words), for each server with \(size) at:"] + listed.map { "#   \(Self.comment($0))" }
-      let stem = "\(setup.software)-\(tier)\(sizes.count == 1 ? "" : "-\(size)")"
-      return setup.directives(diskBytes: bytes, names: min(names, mostNames), today: today).map {
-        ("\(stem)\($0.ending).conf", (heading + cautions + $0.lines).joined(separator: "\n") + "\n")
+      let stem = "\(setup.software)-\(tier)\(sizes.count == 1 ? "" : "-\(disk.name)")"
+      return setup.directives(disk: disk, names: min(names, mostNames), today: today).map {
+        ("\(stem)\($0.ending).conf", (heading + disk.cautions + cautions + $0.lines).joined(separator: "\n") + "\n")
       }
     }
   }

@@ -1,3 +1,4 @@
+import AccessLogs
 import Findings
 import Platform
 package import Reporting
@@ -20,6 +21,9 @@ package struct PlacementPlan {
   /// What the summary says about the plan of a record.
   private var remarks: [String] = []
 
+  /// When the record began, in seconds since 1970, if its paths were signed. Fits up to 0.11 kept those signatures.
+  private var signingTime: Int64?
+
   /// Beyond about so many files, the plan is made only on request; one of generated titles is only an example.
   private static let mostFiles = (listed: 300_000.0, generated: 50_000.0)
 
@@ -41,6 +45,9 @@ package struct PlacementPlan {
     guard isWanted || files * min(1, share) * Double(scenario.simulatedEdgeSites) <= limit else { return }
     let date = Self.night(after: scenario)
     self.date = date ?? ""
+    if scenario.cdn.edge.signedLinks?.contains(SignedLinks.path) == true {
+      signingTime = (scenario.viewers.record.day ?? 0) / 1_000_000
+    }
     night = try ComingNight(
       after: scenario, pattern: file.pattern, identity: RunIdentity(seed: UInt64(scenario.seed)),
       disks: { sites in date.map { previous?.files(at: sites, before: $0) ?? sites.map { _ in [] } } },
@@ -70,13 +77,24 @@ package struct PlacementPlan {
       && !path.contains { $0.properties.generalCategory == .control || $0 == "\u{FFFD}" }
   }
 
-  private mutating func describe(_ files: [ComingNight.File]) {
+  private func hasSignature(_ file: ComingNight.File) -> Bool {
+    guard let signingTime else { return false }
+    return Array("\(file.title)/\(file.path)".utf8).withUnsafeBytes {
+      SignedLinks.isSigned(path: $0[...], at: signingTime)
+    }
+  }
+
+  private mutating func describe(_ all: [ComingNight.File]) {
+    let files = all.filter { !hasSignature($0) }
     let safe = files.filter(Self.isSafe)
     let added = DisplayNumber.amount(safe.reduce(0) { $0 + ($1.action == .add ? Double($1.bytes) : 0) }, "bytes")
     let start = safe.allSatisfy { $0.action == .add } ? "empty disks" : "those of the night before"
     remarks = ["it adds \(added) to \(start)"]
     if case let unsafe = files.count - safe.count, unsafe > 0 {
       remarks.append("left out for '..' or control characters in the path: \(unsafe)")
+    }
+    if files.count < all.count {
+      remarks.append("left out for a signature in the path: \(all.count - files.count) (repeat simrun fit)")
     }
     let wanted = safe.filter { $0.action != .remove }
     if case let unknown = wanted.count(where: \.path.isEmpty), unknown > 0 {
@@ -100,7 +118,7 @@ package struct PlacementPlan {
     var writer = TableWriter(empty.columns, as: .csv, to: output)
     for (site, name) in night.siteNames.enumerated() {
       var rows = empty
-      for file in night.files(ofSite: site) where Self.isSafe(file) {
+      for file in night.files(ofSite: site) where Self.isSafe(file) && !hasSignature(file) {
         rows.append(name)
         rows.append(file.title)
         rows.append(file.rendition)

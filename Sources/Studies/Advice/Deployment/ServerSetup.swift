@@ -35,7 +35,6 @@ package struct ServerSetup {
 
   let software: Software
   let cache: CacheSettings
-  var retention = LinkExpiry.Retention.simulated
   private let arguments: PolicyArguments
   /// The options of Traffic Server's `cache_promote`.
   private let promotion: [String]
@@ -69,67 +68,45 @@ package struct ServerSetup {
   /// For a sentence: `nginx with proxy_cache_min_uses 3 and inactive=30d`.
   var words: String {
     switch software {
-    case .nginx:
-      "nginx with proxy_cache_min_uses \(minUses) and "
-        + (retention == .placeholder ? "your own inactive" : "inactive=\(writtenInactive)")
+    case .nginx: "nginx with proxy_cache_min_uses \(minUses) and inactive=\(inactive)"
     case .varnish: "Varnish"
     case .trafficserver: "Traffic Server \(promotion.isEmpty ? "without" : "with") cache_promote"
     }
   }
 
-  /// The limits that an nginx policy has besides its disk, in nanoseconds and bytes.
-  var inactive: Int64? { software == .nginx && cache.policy != "lru" ? arguments.nanoseconds("inactive") : nil }
-  var zoneBytes: Int64? { software == .nginx && arguments.isGiven("keys-zone") ? arguments.bytes("keys-zone") : nil }
-
-  private var writtenInactive: String {
-    retention == .placeholder ? "YOUR_INACTIVE" : Self.time(arguments.nanoseconds("inactive"))
-  }
-
-  /// The same nginx policy with another `min-uses`; `nil` for other policies.
-  package func policy(minUses: Int) -> String? {
-    inactive.map {
-      "nginx:inactive=\(Quantity.text(baseUnits: $0, .duration)),min-uses=\(minUses)"
-        + (zoneBytes.map { ",keys-zone=\(Quantity.text(baseUnits: $0, .byteSize))" } ?? "")
-    }
-  }
-
-  var minUses: Int { software == .nginx ? arguments.integer("min-uses") : 1 }
+  private var inactive: String { Self.time(arguments.nanoseconds("inactive")) }
+  package var minUses: Int { software == .nginx ? arguments.integer("min-uses") : 1 }
   /// Whether a first miss may not be stored.
   var delaysStoring: Bool { minUses > 1 || !promotion.isEmpty }
 
   static let tokenCaution = "if viewers share tokens that change, this admission rule can lose most hits"
 
   /// What every file says first.
-  func cautions(hasSignedLinks: Bool) -> [String] {
-    var expiry: [String] = []
-    if retention == .requested {
-      expiry = ["# Caution: signed links and tokens keep working after they expire, while the cache has the copy."]
-    } else if hasSignedLinks, software == .nginx {
-      expiry = ["# With signed links or tokens, inactive must not exceed your present value (10m if you set none)."]
-    }
-    return [
+  var cautions: [String] {
+    [
+      "# Use this file only if the content is public or the cache checks access itself, as the scenario states.",
       "# Keep your own cache key and lifetime. A hit skips the origin's access checks until the copy expires",
       "# or is evicted. "
         + (software == .nginx ? "A longer inactive prolongs this, for the whole zone." : "More storage prolongs this."),
-    ] + expiry + (delaysStoring ? ["# Caution with tokens in the key: \(Self.tokenCaution)."] : []) + [""]
+    ] + (delaysStoring ? ["# Caution with tokens in the key: \(Self.tokenCaution)."] : []) + [""]
   }
 
   /// The lines for one server, by the endings of their files' names.
   ///
   /// - Parameter names: the most names that it holds.
-  func directives(diskBytes: Int64, names: Double, today: Today) -> [(ending: String, lines: [String])] {
-    let disk =
-      diskBytes >= 1 << 30 || diskBytes % (1 << 20) == 0 ? "\(diskBytes >> 20)m" : "\(max(1, diskBytes >> 10))k"
+  func directives(disk server: ServerDisk, names: Double, today: Today) -> [(ending: String, lines: [String])] {
+    let (disk, diskBytes) = (server.written, server.bytes)
     switch software {
     case .nginx:
       // A zone that was simulated is kept, so that the server gives the compared result.
       let zone =
-        zoneBytes.map { "\(($0 + 1_023) >> 10)k" }
-        ?? "\(Int64((KeyZoneUse.zoneBytes(for: names * Self.zoneMargin) / 0x1p20).rounded(.up)))m"
+        arguments.isGiven("keys-zone")
+        ? "\((arguments.bytes("keys-zone") + 1_023) >> 10)k"
+        : "\(Int64((KeyZoneUse.zoneBytes(for: names * Self.zoneMargin) / 0x1p20).rounded(.up)))m"
       // A log with keys of sessions may not show the server's own value.
       let keepsOwn = today.keys.share > 0 && today.minUses == 1 && !arguments.isGiven("min-uses")
       let includes = NginxIncludes(
-        sizes: "\(zone) max_size=\(disk) inactive=\(writtenInactive)",
+        sizes: "\(zone) max_size=\(disk) inactive=\(inactive)",
         admission: keepsOwn ? "# Keep your own proxy_cache_min_uses." : "proxy_cache_min_uses \(minUses);",
         cache: cache, today: today)
       let policy = [
@@ -146,14 +123,7 @@ package struct ServerSetup {
         "-s file,YOUR_PATH,\(disk)",
         "-p lru_interval=\(NumberText.shortest(Double(arguments.nanoseconds("lru-interval")) / 1e9))",
       ]
-      let keep =
-        ["# Keeps expired objects for revalidation, without serving them."]
-        + (retention == .simulated
-          ? ["-p default_keep=2592000"]
-          : [
-            "# YOUR_KEEP is your own value. With the default of 0, nothing is revalidated.",
-            "-p default_keep=YOUR_KEEP",
-          ])
+      let keep = ["# Keeps expired objects for revalidation, without serving them.", "-p default_keep=2592000"]
       let revalidates = cache.timeToLive > .zero && cache.revalidates
       let cmcd = [
         "# In vcl_recv, take CMCD out of the key:",

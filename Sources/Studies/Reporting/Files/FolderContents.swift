@@ -4,33 +4,31 @@ import TextFormats
 struct FolderContents {
   let folder: String
   let checksums: OutputChecksums
-  /// The files of earlier releases.
-  ///
-  /// They have no checksums, and count as unchanged.
-  private var legacy: [String: ResultKind] = [:]
-  private let legacyResults: [LegacyResults]
 
-  /// - Parameter presumed: the kind of an earlier release's tables, if nothing in the folder names their command.
-  init(of folder: String, presuming presumed: ResultKind = .run) {
+  init(of folder: String) {
     self.folder = folder
     checksums = OutputChecksums(in: folder)
-    legacyResults = LegacyResults.all(in: folder, besides: checksums, presuming: presumed)
-    for results in legacyResults {
-      for name in results.names + results.unlisted where checksums.entries[name] == nil { legacy[name] = results.kind }
-    }
   }
 
-  /// The kind of result that a file belongs to; `nil` if simrun did not write it.
-  func kind(of name: String) -> ResultKind? { checksums.entries[name]?.kind ?? legacy[name] }
+  var unrecorded: UnrecordedResult? { UnrecordedResult(in: folder, besides: checksums) }
 
-  /// The files that a result of one kind lists, in alphabetical order.
-  func names(of kind: ResultKind) -> [String] {
-    Set(checksums.entries.keys).union(legacyResults.flatMap(\.names)).filter { self.kind(of: $0) == kind }.sorted()
-  }
+  /// The kind of result that a file belongs to; `nil` if it has no checksum.
+  func kind(of name: String) -> ResultKind? { checksums.entries[name]?.kind }
+
+  /// The files of a result of one kind, in alphabetical order.
+  func names(of kind: ResultKind) -> [String] { checksums.entries.filter { $0.value.kind == kind }.keys.sorted() }
 
   /// Whether a file is as simrun wrote it.
-  func isUnchanged(_ name: String) -> Bool {
-    legacy[name] != nil || checksums.entries[name].map { $0.checksum == checksum(of: name) } == true
+  func isUnchanged(_ name: String) -> Bool { checksums.entries[name].map { $0.checksum == checksum(of: name) } == true }
+
+  /// The files without checksums that a new result displaces, if they lie beside a run.json of its kind.
+  func unrecordedFiles(displacedBy names: [String], of kind: ResultKind, supersedes: (String) -> Bool) -> [String] {
+    guard let unrecorded, unrecorded.kind == kind || Overwriting.isForced && names.contains("run.json") else {
+      return []
+    }
+    return Set(names + unrecorded.names.filter(supersedes)).sorted().filter {
+      self.kind(of: $0) == nil && OpenedFile(at: "\(folder)/\($0)") != nil && !OpenedFiles.isInput("\(folder)/\($0)")
+    }
   }
 
   /// Refuses to go on if a result of this kind may not replace one of these files, unless `--force` is given.

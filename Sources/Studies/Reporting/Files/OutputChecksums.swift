@@ -14,12 +14,15 @@ struct OutputChecksums {
 
   /// The entries by path, relative to the folder.
   var entries: [String: Entry] = [:]
+  /// Whether the folder has a list in a format that this release does not know.
+  let isOfLaterRelease: Bool
 
   /// Reads the list of a folder.
   ///
   /// A list that is missing, damaged or of a later version vouches for no file.
   init(in folder: String) {
     let json = Self.json(at: "\(folder)/\(Self.fileName)")
+    isOfLaterRelease = json?[FormatVersion.key] ?? Self.version != Self.version
     guard json?[FormatVersion.key] == Self.version, case .object(let files)? = json?["files"] else { return }
     for file in files where !file.key.split(separator: "/").contains("..") {
       guard case .text(let command)? = file.value["command"], case .text(let checksum)? = file.value["checksum"] else {

@@ -1,26 +1,26 @@
 // How a command's result gets into a folder. It replaces only files that the same command wrote, and that nobody has
-// changed since; `OutputChecksums` lists them. A file that gets the same bytes again needs no entry there.
+// changed since; `OutputChecksums` lists them. A file that gets the same bytes again needs no entry there, and
+// a result without checksums moves to a backup.
 
 package import TextFormats
 
 extension OutputDirectory {
   /// The file that describes the tables of a result.
   package static let descriptionName = "datapackage.json"
+  /// The name that this file gives to the results of a simulation.
+  package static let packageName = "simrun-results"
 
   /// Refuses a folder before a long computation, if `store` would refuse it afterwards.
   ///
   /// - Parameters:
   ///   - names: the files that the result will certainly have.
   ///   - supersedes: as for `store`.
-  ///   - isRepeat: whether the result in the folder has the same inputs, so that files without a checksum may stay the same.
   package func checkReplaceable(
-    _ names: [String], by kind: ResultKind, supersedes: (String) -> Bool = { _ in true }, backedUp: [String] = [],
-    isRepeat: Bool = false
+    _ names: [String], by kind: ResultKind, supersedes: (String) -> Bool = { _ in true }, backedUp: [String] = []
   ) throws(FileError) {
-    let contents = FolderContents(of: path, presuming: kind)
-    try check(names, by: kind, supersedes: supersedes, backedUp: backedUp, in: contents) {
-      isRepeat && contents.kind(of: $0) == nil
-    }
+    let contents = FolderContents(of: path)
+    let displaced = contents.unrecordedFiles(displacedBy: names, of: kind, supersedes: supersedes)
+    try check(names, by: kind, supersedes: supersedes, backedUp: backedUp + displaced, in: contents) { _ in false }
   }
 
   /// Stores a result in place of the earlier one of its kind: all of its files, or none.
@@ -36,14 +36,23 @@ extension OutputDirectory {
     _ kind: ResultKind, supersedes: (String) -> Bool = { _ in true }, backup: Backup? = nil, temporary: [String] = [],
     last: String? = nil, _ write: (OutputDirectory) throws -> Result
   ) throws -> Result {
-    try replace(last: last ?? OutputChecksums.fileName, write) { stage, written in
-      let contents = FolderContents(of: path, presuming: kind)
+    var backup = backup
+    var isUnrecorded = false
+    let result = try replace(last: last ?? OutputChecksums.fileName, write) { stage, written in
+      let contents = FolderContents(of: path)
+      func staysTheSame(_ name: String) -> Bool {
+        stage.contains(name) && contents.checksum(of: name) == OutputChecksums.checksum(of: stage.path(of: name))
+      }
+      // The user's own description is kept, not displaced.
+      let displaced = contents.unrecordedFiles(
+        displacedBy: written.filter { $0 != Self.descriptionName }, of: kind, supersedes: supersedes)
+      if backup == nil, !displaced.allSatisfy(staysTheSame) {
+        (backup, isUnrecorded) = (Backup(of: displaced, named: "results", in: self), true)
+      }
       let backedUp = backup?.names ?? []
       if !backedUp.contains(Self.descriptionName) { try dropDescriptionIfTaken(from: stage, by: kind, in: contents) }
       let staged = written.filter(stage.contains)
-      try check(staged, by: kind, supersedes: supersedes, backedUp: backedUp, in: contents) { name in
-        staged.contains(name) && contents.checksum(of: name) == OutputChecksums.checksum(of: stage.path(of: name))
-      }
+      try check(staged, by: kind, supersedes: supersedes, backedUp: backedUp, in: contents, losesNothing: staysTheSame)
       var earlier = contents.names(of: kind).filter(supersedes)
       // After --force, no tables of another command may stay beside the new run.json.
       if staged.contains("run.json"), let other = contents.kind(of: "run.json"), other != kind, other != .singleFile {
@@ -61,27 +70,25 @@ extension OutputDirectory {
       let outdated = earlier.filter { !staged.contains($0) && (Overwriting.isForced || contents.isUnchanged($0)) }
       return outdated + backedUp + temporary
     }
+    if isUnrecorded, let backup {
+      WarningLog.post(
+        RunWarning("output", "the earlier files had no checksums, so they were moved to \(path(of: backup.folder))"))
+    }
+    return result
   }
 
   /// Adds files to the result in the folder, such as its page or its comparison with a baseline.
   package func addToResult(
     supersedes: (String) -> Bool = { _ in false }, _ write: (OutputDirectory) throws -> Void
   ) throws {
-    let kind =
-      FolderContents(of: path).kind(of: "summary.csv")
-      ?? OutputChecksums.json(at: path(of: "run.json")).flatMap(LegacyResults.kind)
+    let contents = FolderContents(of: path)
+    let kind = contents.kind(of: "summary.csv") ?? contents.unrecorded?.kind
     try store(kind == .singleFile ? .run : kind ?? .run, supersedes: supersedes, write)
   }
 
   /// Whether the checksums of the folder show that all of these files are as simrun wrote them.
   package func areUnchanged(_ names: [String]) -> Bool {
-    let contents = FolderContents(of: path)
-    return names.allSatisfy { contents.checksums.entries[$0] != nil && contents.isUnchanged($0) }
-  }
-
-  /// Whether a file is there as some release of simrun wrote it.
-  package func isOwnAndUnchanged(_ name: String) -> Bool {
-    contains(name) && FolderContents(of: path).isUnchanged(name)
+    names.allSatisfy(FolderContents(of: path).isUnchanged)
   }
 
   /// Whether the checksums of the folder list a file.
@@ -100,9 +107,10 @@ extension OutputDirectory {
     package let names: [String]
     package let folder: String
 
-    package init(of names: [String], in folder: String) {
+    /// The subfolder is `NAME.backup`, or the first free one of `NAME.backup-2` and so on.
+    package init(of names: [String], named name: String, in directory: OutputDirectory) {
       self.names = names
-      self.folder = folder
+      folder = String(Overwriting.backupPath(for: directory.path(of: name)).dropFirst(directory.path(of: "").count))
     }
   }
 

@@ -18,6 +18,7 @@ package final class OutputDirectory: Sendable {
   /// Makes the folder with its parents, locks it, and finishes or removes what a killed run left behind.
   /// - Throws: `FileError` when the folder cannot be made or written, or when another run holds it.
   package init(_ path: String) throws(FileError) {
+    guard !path.isEmpty else { throw FileError(.write, path: "''", reason: "the name of the folder is empty") }
     var trimmed = path[...]
     while trimmed.count > 1, trimmed.last == "/" { trimmed = trimmed.dropLast() }
     let folder = String(trimmed)

@@ -110,7 +110,7 @@ struct OptionalKeys {
     guard !platform.sites.isEmpty else { return }
     drawCache("cdn.edge")
     if maybe("cdn.edge.session_keys.token", "0.1", chance: 0.1) {
-      maybe("cdn.edge.signed_links", #"["?expires"]"#, chance: 0.5)
+      maybe("cdn.edge.signed_links", #"["?expires"]"#, "none", chance: 0.5)
     }
     set("cdn.edge.forecaster", "nightly", "nightly", "demand", "average")
     if maybe("cdn.edge.policy", "hot-title-placement", "hot-title-placement:pinned-share=0.5") {

@@ -26,8 +26,6 @@ package struct CompareStudy {
   package var addsBounds = false
   /// The scenario as it was given, before anything was varied.
   package var original: ScenarioFile?
-  /// `false` if simrun chose the designs, and not the user.
-  package var areDesignsGiven = true
   /// The columns and the criterion of the ranking, which select the finalists.
   package var metrics: [Metric] = []
   package var rankedBy: Metric?
@@ -175,7 +173,7 @@ package struct CompareStudy {
   ) throws -> ComparisonResults {
     let scenario = configurations[baseline].file.scenario
     let runs = runs
-    try writer.check(for: scenario, sources: runs.request.sources)
+    try writer.check(for: scenario)
     try scheduler.announce(scenario.name, expectedRequests(after: runs.request))
     let found = try runs.run(on: scheduler, title: scenario.name)
     let all = ComparisonResults(configurations: zip(configurations, found).map { $0.results($1) }, baseline: baseline)

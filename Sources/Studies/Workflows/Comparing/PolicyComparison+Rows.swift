@@ -1,3 +1,4 @@
+import Advice
 import CDNModel
 import ScenarioFiles
 import Scenarios
@@ -36,7 +37,8 @@ extension PolicyComparison {
       servers = ["none", "promote", "promote:buckets=\(buckets)"].map { [admission: $0] }
     } else if hasTokens ? !["lru", "varnish"].contains(name) || cache.admission != "none" : cache.sessionKeys.cmcd > 0 {
       let resets = Dictionary(uniqueKeysWithValues: variations.map { ($0.path, $0.values[0]) })
-      let nginx = !hasTokens ? tunedNginx : name == "nginx" ? cache.policy : "nginx:inactive=30d"
+      let minUses = ServerSetup(cache)?.minUses ?? 1
+      let nginx = hasTokens ? "nginx:inactive=30d" + (minUses > 1 ? ",min-uses=\(minUses)" : "") : tunedNginx
       servers = [resets.merging([policy: nginx]) { $1 }]
     }
     guard !cures.isEmpty || !servers.isEmpty else { return [] }

@@ -33,9 +33,7 @@ package struct PolicyComparison {
       ("spread", "file", isEdge && cache.spread == .segment),
       ("forecaster", "nightly", isEdge && edge.placesFiles && edge.forecasterKind != .nightly),
     ].filter(\.2).map { (path: "\(tier).\($0.0)", values: [$0.1]) }
-    // With signed links, an nginx keeps its inactive and its key zone.
-    let ownNginx = LinkExpiry(scenario) == nil ? nil : ServerSetup(cache)?.policy(minUses: Self.tunedMinUses)
-    let tunedNginx = ownNginx ?? "nginx:inactive=30d,min-uses=\(Self.tunedMinUses)"
+    let tunedNginx = "nginx:inactive=30d,min-uses=\(Self.tunedMinUses)"
     let policies =
       (resets.isEmpty ? [cache.policy] : []) + ["lru", tunedNginx, "s3fifo", "video-aware"]
       + (isEdge ? ["hot-title-placement"] : [])

@@ -14,7 +14,7 @@ package struct DataPackage: Sendable {
   private let description: String
 
   package init(
-    _ tables: [TableSchema], name: String = "simrun-results",
+    _ tables: [TableSchema], name: String = OutputDirectory.packageName,
     description: String = "Results of simrun. An empty field was not simulated or not observed."
   ) {
     (self.tables, self.name, self.description) = (tables, name, description)
@@ -49,7 +49,7 @@ package struct DataPackage: Sendable {
   ) throws {
     var resources: [JSONValue] = []
     for table in tables {
-      let isKept = result?.isOwnAndUnchanged(table.fileName) == true
+      let isKept = result?.areUnchanged([table.fileName]) == true
       guard let source = folder.contains(table.fileName) ? folder : isKept ? result : nil else { continue }
       resources.append(try Self.resource(table, at: source.path(of: table.fileName), in: currency))
     }

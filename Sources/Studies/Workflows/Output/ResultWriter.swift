@@ -51,7 +51,7 @@ package struct ResultWriter {
   ///
   /// Every file is checked again when it is replaced.
   /// - Throws: `FileError`; `InputError` for results in a newer format.
-  package func check(for scenario: Scenario? = nil, sources: [RunSource] = []) throws {
+  package func check(for scenario: Scenario? = nil) throws {
     var names =
       kind == .headroom ? HeadroomStudy.fileNames : ["summary.csv", "timeseries.csv", "cdn.csv", "sessions.csv"]
     names.append(ResultFiles.manifestName)
@@ -59,12 +59,9 @@ package struct ResultWriter {
     if scenario?.cdn.edge.listed.isEmpty == false { names.append("sites.csv") }
     if kind == .whatIf { names += WhatIfStudy.scenarioNames }
     if hasPage { names.append(ReportFiles.pageName) }
-    var isRepeat = false
-    if kind != .headroom, case .array(let runs)? = try RunManifest.readIfIntact(in: directory.path)?.root.value["runs"]
-    {
-      isRepeat = !runs.isEmpty && Set(runs.map { $0["input_sha256"]?.plainText ?? "" }) == Set(sources.map(\.input))
-    }
-    try directory.checkReplaceable(names, by: kind, isRepeat: isRepeat)
+    // This refuses the results of a later release.
+    _ = try RunManifest.readIfIntact(in: directory.path)
+    try directory.checkReplaceable(names, by: kind)
   }
 
   /// Whether partial results may go into the folder: it has no complete results, and no finished run that they lack.

@@ -17,6 +17,8 @@ package struct CompareReport {
   private let metrics: [Metric]
   private let name: String
   private let timeline: ScenarioTimeline
+  /// The resolved scenario.
+  private let scenario: JSONValue?
 
   /// Alternatives up to which a forest plot shows one of them with all metrics; beyond, one metric with all of them.
   private static let forestsByConfiguration = 3
@@ -42,6 +44,7 @@ package struct CompareReport {
     self.metrics =
       choices.showsBill ? metrics : (choices.columns.prefix(1) + metrics).withoutRepeats.filter { !$0.isOfBill }
     self.name = name
+    self.scenario = scenario
     settings = choices.settings
     timeline = ScenarioTimeline(scenario: scenario)
   }
@@ -87,7 +90,8 @@ package struct CompareReport {
       details = decision?.sections { figure($0, "stress", data: AdviceFiles.stress) } ?? []
     }
     if choices.decisions.count > 1 || recommendations.isEmpty { opening += pictures.map(ReportPage.Item.picture) }
-    let deployment = (try? Deployment.facts(storedIn: folder)) ?? []
+    var deployment = (try? Deployment.facts(storedIn: folder)) ?? []
+    deployment += AccessRule.caution(about: deployment, scenario: scenario)
     opening.append(.facts(deployment + (results.backTest.map { [$0.fact] } ?? []) + choices.assumed()))
     if !choices.doubts.isEmpty { opening.append(.remark(choices.doubts.joined(separator: " "))) }
     opening += (stored + choices.warnings).withoutRepeats.pageItems(naming: choices.subject)

@@ -38,7 +38,6 @@ struct RunOpening {
     let audience = try folder.records(PlatformResults.audienceTableName + ".csv")
     var menu = sites?.menu(audience: audience.filter { $0["configuration"] == configuration })
     let whole = try wholeTimeline(&plotter, spans: spans)
-    if let whole { charts.append(.init(name: "timeline", chart: whole)) }
 
     let day = try busiestDay()
     if let day { charts.append(.init(name: "busiest-day", chart: day)) }
@@ -52,6 +51,8 @@ struct RunOpening {
     var platform: [ReportPage.Item] = []
     let drawn = try incident.flatMap { isOverlay ? nil : try picture(of: $0, sites: sites, spans: spans) }
     let isClusterAlone = summary.figures.mean(Metrics.arrivals.sessions) == nil && !isOverlay
+    let opensWithCluster = drawn == nil && isClusterAlone && !cluster.isEmpty
+    if let whole, !opensWithCluster { charts.append(.init(name: "timeline", chart: whole)) }
     menu?.firstName = "the whole platform"
     let wholeItems: [ReportPage.Item] = whole.map { [.wide($0, menu: menu)] } ?? []
     opening += [.facts([advice].compactMap(\.self))]
@@ -62,7 +63,7 @@ struct RunOpening {
     } else {
       opening += [measured.map { .markedTable($0.table) } ?? .keyFigures(verdict.keyFigures)]
       opening += [.facts(caveats)] + folder.warnings.pageItems() + firstChart
-      opening += isClusterAlone && !cluster.isEmpty ? cluster.map(ReportPage.Item.picture) : wholeItems
+      opening += opensWithCluster ? cluster.map(ReportPage.Item.picture) : wholeItems
     }
     let events = events(repeatsHeadline: incident == nil && (measured != nil || effects.worst?.lateTitles == nil))
     let sessions = try runs.first.flatMap { try SessionPicture.section(of: folder, run: $0, timeline: timeline) }

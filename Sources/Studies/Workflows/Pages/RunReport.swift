@@ -109,7 +109,7 @@ package struct RunReport {
     return .figure(chart, remark: remark, dataFile: data, chartFile: "charts/\(name).svg")
   }
 
-  /// - Parameter replaced: the charts that a picture replaces, which are only written as files.
+  /// - Parameter replaced: the charts that a picture replaces.
   private func section(
     _ layout: SectionLayout, without replaced: [String], _ plotter: inout ReportPlotter,
     _ charts: inout [ReportFiles.NamedChart]
@@ -125,9 +125,9 @@ package struct RunReport {
       case nil: break
       case .sentence(let sentence): sentences.append(sentence)
       case .table(let title, let table): tablesShown += [.paragraph(title), .table(table)]
+      case .chart where replaced.contains(figure.file): break
       case .chart(let chart, let remark):
-        let item = Self.figure(chart, figure.file, figure.form.dataFile, remark: remark, &charts)
-        if !replaced.contains(figure.file) { figures.append(item) }
+        figures.append(Self.figure(chart, figure.file, figure.form.dataFile, remark: remark, &charts))
       }
     }
     guard !figures.isEmpty || !sentences.isEmpty || !tablesShown.isEmpty else { return nil }

@@ -42,7 +42,7 @@ package struct RunStudy {
   /// - Throws: `Interrupted` if partial results would replace finished ones; `FileError`, `BrokenInvariants`, `UnknownMetric`.
   package func run(on scheduler: RunScheduler, writer: ResultWriter) throws -> Outcome {
     let source = RunSource(name: configuration, file: file)
-    try writer.check(for: file.scenario, sources: [source])
+    try writer.check(for: file.scenario)
     var writer = writer
     if testsRecord || isPlanRequested { writer.previousPlan = try PreviousPlan(in: writer.directory, for: [file]) }
     var base = ResultFiles.Configuration(file, name: configuration)

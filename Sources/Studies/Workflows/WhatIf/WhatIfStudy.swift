@@ -111,7 +111,7 @@ package struct WhatIfStudy {
   /// Runs both sides, and writes their tables, their scenarios and the page.
   package func run(on scheduler: RunScheduler, writer: ResultWriter) throws -> DifferenceAnswer {
     let sources = zip(Self.names, sides).map { RunSource(name: $0, file: $1) }
-    try writer.check(for: sides[0].scenario, sources: sources)
+    try writer.check(for: sides[0].scenario)
     let keys = ChangedKeys(from: sides[0].scenario, to: sides[1].scenario)
     let events = Self.newEvents(of: sides[1].scenario, beside: sides[0].scenario)
     let needsPlayers = playCommand == nil || !events.isEmpty || keys.areOfChannel || keys.areOfBackEnd
