@@ -204,7 +204,7 @@ extension SettingsCodec<Bool> {
 
 extension SettingsCodec<String> {
   /// Text without control characters, at most 1000 scalars.
-  static var text: SettingsCodec {
+  package static var text: SettingsCodec {
     SettingsCodec(
       shape: .text,
       decode: { node, _, findings in
