@@ -67,6 +67,7 @@ package struct UnusedKeys {
   private var hasOriginFailure: Bool {
     scenario.failures.contains { $0.kind is OriginFailure || $0.kind.cutsOffOrigin }
   }
+  private var hasRefusedSegments: Bool { scenario.live.contains { $0.tooEarly == .refused } }
   private var hasDowntime: Bool { scenario.failures.contains { $0.kind.cutsOffSites || $0.kind is ProviderFailure } }
 
   private mutating func addModes() {
@@ -98,7 +99,7 @@ package struct UnusedKeys {
     let reason = "the platform has no sites"
     let used = ["sites", "owned", "live"] + (scenario.cdn.shield == nil ? [] : ["signed_links"])
     let edge = EdgeSettings.settings.leafPaths.filter { !used.contains(where: $0.hasPrefix) }
-    add(edge, in: "cdn.edge", reason)
+    add(edge + ["live.coalescing", "live.not_found_ttl"], in: "cdn.edge", reason)
     add(["today.byte_hit_ratio"], "it is that of own sites; a vendor has cdn.providers[].hit_ratio")
     if scenario.today?.byteHitRatio != nil { contradicted.append("today.byte_hit_ratio") }
     for site in scenario.cdn.edge.listed.indices {
@@ -263,9 +264,7 @@ package struct UnusedKeys {
     let players = scenario.player.models
     add(["cdn.edge.live", "viewers.live_weight"], "nobody watches a live channel", if: !hasLiveViewers)
     add(["cdn.edge.live.coalescing"], "cdn.edge.coalescing is off", if: !scenario.cdn.edge.cache.coalesces)
-    add(
-      ["cdn.edge.live.not_found_ttl"], "no channel has \"too_early\": \"refused\"",
-      if: !scenario.live.contains { $0.tooEarly == .refused })
+    add(["cdn.edge.live.not_found_ttl"], "no channel has \"too_early\": \"refused\"", if: !hasRefusedSegments)
     for (number, channel) in scenario.live.enumerated() {
       let key = "live[\(number)]"
       add(
@@ -301,7 +300,8 @@ package struct UnusedKeys {
     add(["player.buffer"], "every player states its own", if: stated.allSatisfy { $0.buffer != nil })
     add(["player.startup_buffer"], "every player states its own", if: stated.allSatisfy { $0.startupBuffer != nil })
     add(["player.inference"], "no player has a learned ABR algorithm", if: !isLearned)
-    add(["request_timeout", "request_retries"], in: "player", "no site or vendor fails", if: !hasDowntime)
+    add(["player.request_timeout"], "no site or vendor fails", if: !hasDowntime)
+    add(["player.request_retries"], "no request fails", if: !hasDowntime && !hasOriginFailure && !hasRefusedSegments)
     add(["viewers.services"], "there are no 'services'", if: scenario.services == nil)
     add(
       ["viewers.patience.return_delay"], "'viewers.patience.return_share' is 0",

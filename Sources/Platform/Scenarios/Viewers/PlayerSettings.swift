@@ -82,7 +82,7 @@ public struct PlayerSettings: SettingsGroup, Equatable {
       )
       .value(
         "request_retries", \.requestRetries, .optional(.integer(0...100), initial: 3),
-        "Retries of such a request before a fatal error; if omitted, the preset's own logic, or no limit."
+        "Retries of a failed request before a fatal error; if omitted, the preset's own logic, or no limit."
       )
       .value(
         "inference", \.inference, InferenceSettings.codec,
