@@ -141,6 +141,12 @@ struct SignedLinkTests {
     #expect(try compare("").lines.isEmpty)
   }
 
+  @Test("the line to add is never broken", .long, arguments: [60, 70, 80, 90, 100])
+  func slowTierWholeLine(width: Int) throws {
+    let output = try shell("COLUMNS=\(width) simrun compare s.json -j 1 --replications 1 --no-html -o a")
+    #expect(output.contains(#""signed_links": "none""#))
+  }
+
   @Test("only none is a statement")
   func otherWords() throws {
     #expect(

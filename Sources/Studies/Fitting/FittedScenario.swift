@@ -300,7 +300,7 @@ struct FittedScenario {
     if !isAllLive { lines += causes.findings + disks.policy.findings }
     if !isAllLive, !log.signedLinks.isEmpty {
       let parts = log.signedLinks.joined(separator: ", ").shortened(to: 44)
-      lines.append("links       signed (\(parts)), which a hit does not check")
+      lines.append("links       signed (\(parts)); a hit skips the origin's check")
     }
     lines += ["recorded    \(record.days)"] + (isAllLive ? [] : record.findings + disksInWords)
     if catalog.assumesSegmentS {

@@ -118,12 +118,12 @@ package struct Screen: Sendable {
     "billion",
   ]
 
-  /// The pieces between which a line may break: an amount stays with its unit and its interval.
+  /// The pieces between which a line may break: an amount stays with its unit and its interval, and a JSON key with its value.
   private static func words(_ text: String) -> [String] {
     var words: [String] = []
     for word in text.safeForTerminal.split(whereSeparator: { $0 == " " || $0 == "\n" || $0 == "\t" }) {
       let isUnit = words.last?.last?.isNumber == true && units.contains(word.prefix { !",;:.)".contains($0) })
-      if !words.isEmpty, isUnit || word == "+-" || words.last?.hasSuffix("+-") == true {
+      if !words.isEmpty, isUnit || word == "+-" || ["+-", "\":"].contains(where: (words.last ?? "").hasSuffix) {
         words[words.count - 1] += " " + word
       } else {
         words.append(String(word))
