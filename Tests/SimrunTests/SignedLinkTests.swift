@@ -93,10 +93,8 @@ struct SignedLinkTests {
 
   @Test("a signature that is the only name of its title is masked", arguments: ["", "--cache-key host"])
   func masked(options: String) throws {
-    try writeLog("/FILE")
-    let titles = try shell("\(Self.fit) | grep -o '^titles *[0-9]* seen'")
     try writeLog("/eyJHASH/r0/SEGMENT")
-    #expect(try shell("\(Self.fit) \(options) > said; \(Self.plan); cat said").contains(titles.dropLast()))
+    #expect(try shell("\(Self.fit) \(options) > said; \(Self.plan); cat said").contains("13 seen"))
     #expect(try shell("grep -rl a3f9c1e7b5 said m p || true").isEmpty)
     #expect(try scratch.rows("p/placement.csv").allSatisfy { $0["path"] == "" })
   }

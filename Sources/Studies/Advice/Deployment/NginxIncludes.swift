@@ -9,7 +9,7 @@ struct NginxIncludes {
   let cache: CacheSettings
   let today: ServerSetup.Today
 
-  /// The file for the location if nothing else may change. The origin checks a revalidation like any other request.
+  /// The file for the location if nothing else may change; the origin checks a revalidation like any other request.
   static let revalidation = """
     # Include this file in the location that already caches segments, and keep all your other directives.
     # It keeps no copy for longer, and needs ETag or Last-Modified from the origin.

@@ -21,7 +21,7 @@ package struct PlacementPlan {
   /// What the summary says about the plan of a record.
   private var remarks: [String] = []
 
-  /// When the record began, in seconds since 1970, if its paths were signed. Fits up to 0.11 kept those signatures.
+  /// When the record began, in seconds since 1970, if its paths were signed; fits up to 0.11 kept those signatures.
   private var signingTime: Int64?
 
   /// Beyond about so many files, the plan is made only on request; one of generated titles is only an example.

@@ -7,7 +7,7 @@ import TextFormats
 /// The disk of one cache server.
 struct ServerDisk: Hashable {
   let bytes: Int64
-  /// Whether the size is a default or a guess of `fit`. A server with a smaller disk would fill its file system.
+  /// Whether the size is a default or a guess of `fit`, with which a server with a smaller disk would fill its file system.
   let isAssumed: Bool
 
   /// The servers of a tier that store anything, by the names of their caches.

@@ -50,7 +50,8 @@ struct FolderContents {
 
   private func objection(toReplacing name: String, by kind: ResultKind) -> String? {
     guard let checksum = checksum(of: name), !OutputChecksums.isEmpty(checksum) else { return nil }
-    return switch self.kind(of: name) {
+    let owner = self.kind(of: name) ?? unrecorded.flatMap { $0.kind != kind && $0.names.contains(name) ? $0.kind : nil }
+    return switch owner {
     case nil: "it exists, and simrun has no record of writing it"
     case kind: isUnchanged(name) ? nil : "it has been changed since simrun wrote it"
     case .singleFile: "it is the output of another command"
