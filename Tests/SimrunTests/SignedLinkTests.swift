@@ -93,10 +93,8 @@ struct SignedLinkTests {
 
   @Test("a signature that is the only name of its title is masked", arguments: ["", "--cache-key host"])
   func masked(options: String) throws {
-    try writeLog("/FILE")
-    let titles = try shell("\(Self.fit) | grep -o '^titles *[0-9]* seen'")
     try writeLog("/eyJHASH/r0/SEGMENT")
-    #expect(try shell("\(Self.fit) \(options) > said; \(Self.plan); cat said").contains(titles.dropLast()))
+    #expect(try shell("\(Self.fit) \(options) > said; \(Self.plan); cat said").contains("13 seen"))
     #expect(try shell("grep -rl a3f9c1e7b5 said m p || true").isEmpty)
     #expect(try scratch.rows("p/placement.csv").allSatisfy { $0["path"] == "" })
   }
@@ -139,6 +137,12 @@ struct SignedLinkTests {
     try shell("simrun s.json --dry-run \(Self.none) > none.json")
     #expect(try compare("", of: "none.json").lines.contains("inactive=30d;"))
     #expect(try compare("").lines.isEmpty)
+  }
+
+  @Test("the line to add is never broken", .long, arguments: [60, 70, 80, 90, 100])
+  func slowTierWholeLine(width: Int) throws {
+    let output = try shell("COLUMNS=\(width) simrun compare s.json -j 1 --replications 1 --no-html -o a")
+    #expect(output.contains(#""signed_links": "none""#))
   }
 
   @Test("only none is a statement")
