@@ -36,8 +36,8 @@ enum WhatIfVerb {
     "what-if", "Show today beside a change: growth, an event, an outage, a codec or a vendor.",
     discussion: """
       Options can be combined. Both sides are cache runs with the same viewers and days. An event or an outage happens \
-      once a month, by default at the busiest time of the platform or of what fails. Players are simulated through an \
-      event, an outage or a full upstream link until it is over, and for a changed live channel, failover or back end. \
+      once a month, by default at the busiest time of the platform or of what fails. Unless only prices change, players are \
+      simulated too: through that event or outage, or else in the scenario's own failure and in the busiest hour. \
       Writes difference.csv, the scenarios today.json and changed.json, the tables of both runs, the runs with players \
       in played/, and report.html, in which prices can be edited.
       """,
@@ -46,7 +46,7 @@ enum WhatIfVerb {
     ],
     options: questions + ScenarioOptions.options.filter { !["until", "exact"].contains($0.name) }
       + PluginOptions.options + [
-        .flag("play", "Simulate the players for any change, however long that takes."),
+        .flag("play", "Simulate the players however long that takes."),
         .value("out", "DIR", short: "o", completion: .folder, "Output folder; reports/NAME-what-if by default."),
         ForceOption.folder, .flag("no-html", "No report.html and no chart."),
         .flag("quiet", short: "q", "No progress and no summary."), SummaryOption.verbose,

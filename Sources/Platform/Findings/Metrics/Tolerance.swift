@@ -21,6 +21,7 @@ package struct Tolerance: Sendable {
   package static let failedShare = Tolerance(absolute: 0.001, relative: 0.1)
   /// Of lost viewers or plays among all sessions, where the varied part exists to prevent that loss.
   package static let lostSessions = Tolerance(relative: failedShare.bounds.absolute)
+  package static let viewingHours = Tolerance(relative: 0.02)
   /// Of late or unpublished titles among all titles.
   package static let lateTitles = Tolerance(absolute: 1, relative: 0.05)
 }

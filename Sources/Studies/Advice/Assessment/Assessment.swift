@@ -16,6 +16,8 @@ struct Assessment {
   let harms: [(harm: Harm, text: String)]
   /// Why the results of the design cannot be had in practice.
   let doubts: [(kind: Objection.Kind, text: String)]
+  /// `nil` unless the design was compared in cache runs, and then played.
+  let played: PlayedCheck?
   private let prefill: Sides<PrefillCheck>
 
   /// One for each design, today's included.
@@ -37,10 +39,13 @@ struct Assessment {
         (.work, Objection.unfinishedReshard(in: runs[design])),
         (.prefill, dependents.contains(design) ? "lives on its prefill" : nil),
       ]
+      let played = PlayedCheck(of: results.configurations[design].name, in: results.extra)
+      let own = design == today ? [] : harms.compactMap { harm in harm.excess(design, today).map { (harm, $0) } }
       return Assessment(
         results: results, design: design, upgrades: (upgrades[today], upgrades[design]),
-        harms: design == today ? [] : harms.compactMap { harm in harm.excess(design, today).map { (harm, $0) } },
-        doubts: doubts.compactMap { kind, text in text.map { (kind, $0) } }, prefill: (prefill[today], prefill[design]))
+        harms: (played?.harms ?? []) + own,
+        doubts: doubts.compactMap { kind, text in text.map { (kind, $0) } }, played: played,
+        prefill: (prefill[today], prefill[design]))
     }
   }
 

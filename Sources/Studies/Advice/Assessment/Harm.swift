@@ -23,7 +23,7 @@ extension ComparisonResults {
     if variedPaths.contains(where: { $0.isEmpty || $0.hasPrefix("cluster") }) { harms.append(openOutage) }
     if guardsViewers || variesServices { harms.append(lostAtStart) }
     if guardsViewers { harms += undoneWork + [lostPlays, lowerQuality, rebuffering, lostInPlayback, missingLive] }
-    return harms + [throttledViewers]
+    return harms + [throttledViewers] + (comparesViewingHours ? [lostHours] : [])
   }
 
   /// In points of 100.
@@ -135,6 +135,30 @@ extension ComparisonResults {
       guard ViewerHarm.isHigher(shares, beyond: .throttling) else { return nil }
       return "\(Self.percent(shares.other)) of the traffic throttled at the worst time"
     }
+  }
+
+  /// Only designs that differ in choices have the same audience, with the same wish to watch.
+  private var comparesViewingHours: Bool {
+    !ignoresViewingHours && !variedPaths.isEmpty
+      && variedPaths.allSatisfy { !$0.isEmpty && ScenarioKey($0).role == .choice }
+  }
+
+  /// Viewers who leave save traffic and raise the means of those who stay, so no criterion may profit from that.
+  private var lostHours: Harm {
+    let metric = contains(Metrics.cacheRuns.cachesOnly) ? Metrics.usage.hours : Metrics.playback.hoursPlayed
+    let hours = values(of: metric)
+    let unserved = unservedViewers
+    return Harm(
+      kind: .viewers, metric: metric,
+      excess: { design, standard in
+        let players = configurations[standard].replications.reduce(0) {
+          $0 + ($1.value(Metrics.arrivals.sessions) ?? 0) / max(1, $1.value(Metrics.viewerSample.rate) ?? 1)
+        }
+        guard unserved.excess(design, standard) == nil,
+          let share = ViewerHarm.lostShare(ofHours: (hours[standard], hours[design]), sessions: players)
+        else { return nil }
+        return "\(DisplayNumber.percent(share, digits: 2)) fewer viewing hours"
+      })
   }
 
   private var lostPlays: Harm {

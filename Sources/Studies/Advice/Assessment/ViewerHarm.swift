@@ -53,6 +53,17 @@ enum ViewerHarm {
     return exceedsInterval || exceedsNoise && zip(counts.best, counts.other).allSatisfy(<) ? more - fewer : nil
   }
 
+  /// The share of the viewing hours that is lost; `nil` within the tolerance or the noise.
+  ///
+  /// Designs with other sites draw other viewers. A sum of sessions whose lengths vary as much as their mean has a relative
+  /// variance of 2 / sessions, and the difference of two sums twice that.
+  static func lostShare(ofHours hours: Pair, sessions: Double) -> Double? {
+    guard let (usual, change) = certainChange(hours), -change > Tolerance.viewingHours.amount(at: usual) else {
+      return nil
+    }
+    return -change / usual > poissonDeviations * (4 / max(1, sessions)).squareRoot() ? -change / usual : nil
+  }
+
   /// `nil` unless late publication loses more plays.
   ///
   /// Late titles are rare and lose many plays at once, so the mean counts even if its interval includes zero.

@@ -2,6 +2,7 @@ import CDNModel
 package import Findings
 package import Reporting
 package import Runs
+import ScenarioFiles
 package import SimEngine
 package import TextFormats
 
@@ -23,10 +24,14 @@ package struct ComparisonResults: Sendable {
   package var hasUnlikeSites = false
   /// Whether a release before 0.10 stored them; a new page must then have the mean bills and the winner of its tables.
   var hasEarlierRanking = false
+  /// Whether a release before 0.12 stored them, whose winner could have fewer viewing hours.
+  var ignoresViewingHours = false
   /// The bills in the tables of release 0.10, by configuration; it scaled those of the repetitions.
   var storedBills: [String: Double] = [:]
   /// The configurations that were left out because a plug-in failed, each with the reason.
   package private(set) var failures: [RunWarning] = []
+  /// A warning for each winner of cache runs whose players could not be simulated.
+  var notPlayed: [RunWarning] = []
   package var replications: Int { configurations[baseline].replications.count }
   /// One row a metric and configuration.
   package let rows: [Row]
@@ -100,6 +105,10 @@ package struct ComparisonResults: Sendable {
     }
     self.rows = rows
     self.metrics = metrics
+  }
+
+  package mutating func markAsNotPlayed(_ design: String) {
+    notPlayed.append(RunWarning(RunWarning.notPlayed, configuration: design, Recommendation.notPlayedText))
   }
 
   /// Why a plug-in of a configuration failed, if one did.

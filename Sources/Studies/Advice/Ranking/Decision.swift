@@ -3,6 +3,7 @@ package import Runs
 import ScenarioFiles
 import Scenarios
 package import SimEngine
+import TextFormats
 
 /// The choice among the configurations that share their assumptions.
 package struct Decision {
@@ -93,6 +94,8 @@ package struct Decision {
       candidates.redrawsTitles = results.redrawsTitles
       candidates.hasUnlikeSites = results.hasUnlikeSites
       candidates.hasEarlierRanking = results.hasEarlierRanking
+      candidates.ignoresViewingHours = results.ignoresViewingHours
+      candidates.notPlayed = results.notPlayed
       candidates.storedBills = results.storedBills
       let assumed = roles.part(.assumption, of: configurations[0].settings)
       return Decision(candidates, members: members, assumptions: assumed, by: criterion)
@@ -163,6 +166,17 @@ package struct Decision {
       contenders.append(reference)
     }
     rivals = contenders.withoutRepeats.filter { $0 != best && !($0 == reference && beatsReference) }
+  }
+
+  /// Whether the winner's players were needed, and could not be simulated.
+  var lacksPlayers: Bool { candidates.notPlayed.contains { $0.configuration == winner.map(name) } }
+
+  /// The name of a winner whose viewers have yet to be checked; a user who chooses the criterion weighs their harm.
+  package var unplayedWinner: String? {
+    guard let winner, winner != reference, !firstRanking.isSame, assessments[winner].played == nil, !lacksPlayers,
+      criterion.guardsViewers || criterion.metric == candidates.playerCriterion
+    else { return nil }
+    return name(winner)
   }
 
   /// The monthly saving up to which no change is recommended.

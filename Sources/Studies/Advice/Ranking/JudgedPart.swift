@@ -115,8 +115,15 @@ extension ComparisonResults {
     return !paths.isEmpty && paths.allSatisfy { $0 == "player" || $0.hasPrefix("player.") }
   }
 
-  /// What viewers see, if that is so.
+  /// Whether all choices are settings of live channels.
+  private var variesChannelsOnly: Bool {
+    let paths = decidingPaths
+    return !paths.isEmpty && paths.allSatisfy { $0.hasPrefix("live.") && ScenarioKey($0).role == .choice }
+  }
+
+  /// What viewers see, if all choices are settings of the player or of live channels.
   var playerOutcomes: [Metric] {
+    if variesChannelsOnly { return [Metrics.live.median, Metrics.playback.rebufferRatio].filter(isKnownForAll) }
     guard variesPlayersOnly else { return [] }
     return [Metrics.playback.opinion, Metrics.playback.rebufferRatio, Metrics.startupDelays.mean].filter(contains)
   }
@@ -127,10 +134,15 @@ extension ComparisonResults {
     return (variedParts.flatMap(\.purposes) + clusterOutcomes + ofViewers).filter(contains)
   }
 
-  /// What ranks designs that differ only in parts without a price; `nil` for other designs.
+  /// What ranks designs that differ only in parts without a price, or in live settings of equal cost; `nil` for other designs.
   ///
   /// It is the first result in which they differ. A design that loses data does not win by its speed.
   var partCriterion: Metric? {
+    if variesChannelsOnly, isKnownForAll(Metrics.live.median),
+      !differs(in: Metrics.monthlyCost.total, by: Tolerance.bill.bounds.relative)
+    {
+      return Metrics.live.median
+    }
     let parts = variedParts
     let arePartsOnly = decidingPaths.allSatisfy { path in
       path.hasPrefix("cluster.") || parts.contains { $0.isSet(by: path) }

@@ -83,6 +83,7 @@ extension ComparisonResults {
   package mutating func takeScope(scenario: JSONValue?, warnings: [RunWarning]) {
     redrawsTitles = scenario?["catalog"]?["redrawn"] == .flag(true)
     hasUnlikeSites = warnings.contains { $0.code == RunWarning.unlikeSites }
+    notPlayed = warnings.filter { $0.code == RunWarning.notPlayed }
   }
 
   /// The comparison that was written to a folder, and what it was ranked by; `nil` for the folder of anything else.
@@ -100,8 +101,10 @@ extension ComparisonResults {
     results.unchanged = advice.filter { $0["reference_is_scenario"] == "1" }
       .map { ResultFiles.Configuration(named: $0["reference"], in: folder.manifest) }
     results.extra = try ExtraRuns(folder)
-    results.hasEarlierRanking = folder.manifest?["tool_version"]?.plainText.starts(with: #/0\.[0-9]\./#) ?? true
-    if folder.manifest?["tool_version"]?.plainText.hasPrefix("0.10.") == true {
+    let release = folder.manifest?["tool_version"]?.plainText ?? "0.1.0"
+    results.hasEarlierRanking = release.starts(with: #/0\.[0-9]\./#)
+    results.ignoresViewingHours = release.starts(with: #/0\.([0-9]|1[01])\./#)
+    if release.hasPrefix("0.10.") {
       for row in advice { results.storedBills[row["reference"]] = row.number("reference_cost_per_month") }
       for row in ranking {
         let ranked = row.number("ranked_cost_per_month")

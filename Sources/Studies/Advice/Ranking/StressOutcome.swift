@@ -42,6 +42,7 @@ package struct StressOutcome {
     var results = ComparisonResults(configurations: finalists.map { all[$0] }, baseline: reference)
     results.own = decision.isAgainstScenario ? reference : nil
     results.hasEarlierRanking = decision.candidates.hasEarlierRanking
+    results.ignoresViewingHours = decision.candidates.ignoresViewingHours
     let stressed = Decision(results, members: finalists, assumptions: decision.assumptions, by: decision.criterion)
     upgrade = stressed.upgrades[chosen]
     objection = stressed.objections[chosen]?.text ?? upgrade?.text

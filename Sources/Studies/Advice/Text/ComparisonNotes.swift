@@ -23,7 +23,7 @@ extension ComparisonResults {
       "a link was full, so viewers would request less than in the cache runs that rank the designs. Compare without "
         + "--shadow")
     let decisions = contains(Metrics.monthCaches.prefillShare) ? Decision.all(of: self, by: .cost) : []
-    return failures + (hasShadows && wasLinkFull ? [fullLink] : []) + (backTest?.warnings ?? [])
+    return failures + notPlayed + (hasShadows && wasLinkFull ? [fullLink] : []) + (backTest?.warnings ?? [])
       + PrefillCheck.warnings(of: decisions.flatMap(\.assessments)) + configurations.flatMap(\.warnings)
   }
 

@@ -78,7 +78,7 @@ extension RankedChoices {
     if Self.ofMonth.contains(where: { $0.measured == metric && columns.contains($0.month) }) { return false }
     if JudgedPart.gatewayMetrics.contains(metric) { return !results.contains(Metrics.serviceUse.wait) }
     return showsBill || JudgedPart.heading(metric) != nil
-      || (results.outcomeColumns + Metrics.earlyPlays.all).contains(metric)
+      || (results.outcomeColumns + results.playerOutcomes + Metrics.earlyPlays.all).contains(metric)
   }
 
   /// Whether the table marks the designs that may be the best.
@@ -128,7 +128,7 @@ extension RankedChoices {
       Metrics.origin.bytes: "origin", Metrics.upstream.bytes: "upstream", Metrics.playback.opinion: "MOS",
       Metrics.playback.rebufferRatio: "rebuffering", Metrics.playback.pictureQuality: "est. quality",
       Metrics.startupDelays.mean: "start-up", Metrics.playback.meanBitrate: "bit rate",
-      Metrics.player.switches: "switches",
+      Metrics.player.switches: "switches", Metrics.live.median: "latency",
     ]
     let measured = results.values(of: Metrics.cost.hours).joined().first(where: \.isFinite).map {
       DisplayNumber.duration($0 * 3_600)

@@ -15,6 +15,8 @@ package struct Recommendation {
   /// With fewer replications, Student's intervals are too wide to say that a difference is small.
   private static let fewReplications = 5
 
+  static let notPlayedText = "its players were not simulated, so check it with 'simrun what-if --play'"
+
   private var results: ComparisonResults { decision.candidates }
   private var ranking: Ranking { decision.firstRanking }
   private var reference: Int { decision.reference }
@@ -36,7 +38,9 @@ package struct Recommendation {
   }
 
   /// Whether the runs do not show that the winner is better than the reference.
-  var isTentative: Bool { lacksReplications || results.hasUnlikeSites || decision.rivals.contains(reference) }
+  var isTentative: Bool {
+    lacksReplications || decision.lacksPlayers || results.hasUnlikeSites || decision.rivals.contains(reference)
+  }
 
   package var headline: String {
     guard let winner else {
@@ -196,13 +200,14 @@ package struct Recommendation {
     guard decision.showsBill, best != reference,
       results.contains(Metrics.edge.byteHitRatio) || results.contains(Metrics.providers.bytes)
     else { return nil }
-    let notable = decision.assessments[best].viewerChanges.map {
+    let played = decision.assessments[best].played
+    let notable = (played?.changes ?? decision.assessments[best].viewerChanges).map {
       "\($0.metric.phrase) \($0.verb)"
         + ($0.today > 0 ? " by \(DisplayNumber.percent(abs($0.design / $0.today - 1), digits: 2))" : "")
     }
     if !notable.isEmpty { return notable.joined(separator: ", ") }
     // The doubts of the comparison say where viewers were not simulated.
-    guard decision.change(Metrics.playback.rebufferRatio, to: best) != nil else { return nil }
+    guard played != nil || decision.change(Metrics.playback.rebufferRatio, to: best) != nil else { return nil }
     let points = decision.figures(of: Metrics.playback.pictureQuality)
     return "no significant change in rebuffering"
       + (ViewerHarm.differ([points[best], points[reference]])
@@ -211,6 +216,7 @@ package struct Recommendation {
 
   /// `nil` where the marks of the table say it all.
   private var certainty: String? {
+    if decision.lacksPlayers { return Self.notPlayedText }
     if results.hasUnlikeSites { return "the simulated sites are unlike the others, so another design may win" }
     if lacksReplications {
       let count = results.replications

@@ -6,7 +6,7 @@ import TextFormats
 extension DifferenceAnswer {
   private static let mostWords = 40
 
-  /// What is overloaded or lost, the largest change for viewers, and then the money.
+  /// What is overloaded or lost, what else viewers notice, and then the money.
   ///
   /// What does not fit into the first sentence follows in a second.
   package var sentence: String {
@@ -29,11 +29,11 @@ extension DifferenceAnswer {
   }
 
   private var items: [String] {
-    var effects = losses + namedChanges.map(words)
+    var effects = losses + gain + namedChanges.map(words) + otherChanges
     if effects.isEmpty, overload == nil, assessment.harms.isEmpty, let played, played.extent.hasLikeAudiences,
       played.extent.hasWholeChange
     {
-      effects = ["viewers see no difference\(played.scope)"]
+      effects = ["viewers see no difference" + (alsoPlayed == nil ? played.scope : "")]
     }
     return effects + [month.priceSheet.clause + doubt]
   }
@@ -65,18 +65,39 @@ extension DifferenceAnswer {
     return losses
   }
 
-  /// The largest change, and the largest loss if that change is a gain.
-  private var namedChanges: [ViewerChange] {
-    let ofMonth = assessment.pictureHarms
-    // A lower bit rate is the cause of such a harm, and no further one.
-    let ofPlayers = (played?.changes ?? []).filter {
-      $0.metric != Metrics.playback.meanBitrate || !assessment.isHarmed(in: Metrics.playback.pictureQuality)
-    }
+  private var gain: [String] {
+    guard let played, let kept = played.keptViewers else { return [] }
+    let count = ViewerLoss.count(kept)
+    return ["about \(count) fewer \(count == "1" ? "viewer gives" : "viewers give") up\(played.scope)"]
+  }
+
+  /// All that viewers notice in the month and in the main played period, the largest change first.
+  private var changes: [ViewerChange] { (assessment.pictureHarms + noticed(in: played)).sorted { $0.size > $1.size } }
+
+  private func noticed(in played: PlayedDifference?) -> [ViewerChange] {
     // Where viewers are lost, the means of those who stay can improve; their latency does not.
     let hasLosses = !losses.isEmpty || overloadsLink
-    let all = (ofMonth + ofPlayers).filter { $0.isWorse || !hasLosses || $0.metric == Metrics.live.median }
-      .sorted { $0.size > $1.size }
-    return all.prefix(1).filter { !$0.isWorse } + all.filter(\.isWorse).prefix(1)
+    return (played?.changes ?? []).filter { change in
+      // A lower bit rate is the cause of a lower video quality, and no further harm.
+      let isCause =
+        change.metric == Metrics.playback.meanBitrate && assessment.isHarmed(in: Metrics.playback.pictureQuality)
+      return !isCause && (change.isWorse || !hasLosses || change.metric == Metrics.live.median)
+    }
+  }
+
+  /// Those that get figures: the largest change, and the largest loss if that change is a gain.
+  private var namedChanges: [ViewerChange] {
+    changes.prefix(1).filter { !$0.isWorse } + changes.filter(\.isWorse).prefix(1)
+  }
+
+  /// The direction of each smaller change, and of those that only the second played period has.
+  private var otherChanges: [String] {
+    let (changes, named) = (changes, namedChanges.map(\.metric))
+    let smaller = changes.filter { !named.contains($0.metric) }.map { "\($0.words) \($0.verb)" }
+    let elsewhere = noticed(in: alsoPlayed).filter { other in
+      !changes.contains { $0.metric == other.metric && $0.isWorse == other.isWorse }
+    }
+    return smaller + elsewhere.map { "\($0.words) \($0.verb)\(alsoPlayed?.scope ?? "")" }
   }
 
   private func words(for change: ViewerChange) -> String {

@@ -13,6 +13,8 @@ package struct DifferenceAnswer {
   package private(set) var overloads: [Overload] = []
   package var played: PlayedDifference? { didSet { loss = played.flatMap(ViewerLoss.init) } }
   private(set) var loss: ViewerLoss?
+  /// A second period with players, in which they notice less.
+  package var alsoPlayed: PlayedDifference?
   /// When the played trouble was over, in the time of the cache runs; or else when the players stopped.
   package var playedRecovery: (at: SimTime, isOver: Bool)?
   /// The command that simulates players, if that would have taken too long.
@@ -51,7 +53,7 @@ package struct DifferenceAnswer {
   /// Whether the sides differ in what their caches hold.
   package var changesCaches: Bool { assumptions.topics.contains(.cacheChoice) }
   /// Whether the change overloads a link, or adds to its overload; players do not feel the ratings of hardware.
-  package var overloadsLink: Bool {
+  var overloadsLink: Bool {
     assessment.overloads.contains { $0.isWorse && !Metrics.hardware.all.contains($0.load.metric) }
   }
 
@@ -101,10 +103,13 @@ package struct DifferenceAnswer {
     let payback = new.paybackMonths(from: old).map { "; paid back in \(Recommendation.months($0))" } ?? ""
     let harms = assessment.harms.filter { !namedHarms.contains($0.harm.metric) }.map(\.text)
     let purchases = purchases
+    let isFull =
+      month.changed.loads.contains(where: \.isFull) || played?.runs.changed.loads.contains(where: \.isFull) == true
     let advice = loss?.advice(
-      isStranded: assessment.isHarmed(in: Metrics.unserved.share), hasPurchase: purchases != nil)
+      isStranded: assessment.isHarmed(in: Metrics.unserved.share), isFull: isFull, hasPurchase: purchases != nil)
     let facts: [(String, String?)] = [
-      ("Changes", isSubjectTooLong ? subject : nil), ("Cause", loss?.text), ("Advice", advice), ("Recovery", recovery),
+      ("Changes", isSubjectTooLong ? subject : nil), ("Cause", loss?.text(isFull: isFull)), ("Advice", advice),
+      ("Recovery", recovery),
       (bill.label, bill.differs() ? nil : bill.text(bill.today)), ("Harm", harms.isEmpty ? nil : Purchase.list(harms)),
       ("Investment", investment > 0 ? "\(bill.text(investment)), written off in the bill\(payback)" : nil),
       ("To buy", purchases),

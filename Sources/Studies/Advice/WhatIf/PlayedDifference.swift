@@ -35,6 +35,23 @@ package struct PlayedDifference {
   var scope: String { extent.part.map { " \($0)" } ?? "" }
   var changes: [ViewerChange] { extent.hasLikeAudiences ? runs.assessment.viewerChanges : [] }
 
+  /// How many fewer people give up with the change; `nil` within the tolerance or the noise.
+  var keptViewers: Double? {
+    guard extent.hasLikeAudiences else { return nil }
+    let results = runs.assessment.results
+    let growth = results.audience(of: 1) / results.audience(of: 0)
+    let gaveUp = results.values(of: Metrics.people.gaveUp)
+    return results.moreViewers((gaveUp[1], gaveUp[0].map { $0 * growth }), in: 1).map { $0 * extent.shareOfPlatform }
+  }
+
+  /// Orders periods by what viewers notice: people who give up come first, and harms before gains.
+  package func isMoreNotable(than other: PlayedDifference) -> Bool { notability > other.notability }
+
+  private var notability: (lost: Double, kept: Double, harm: Double, change: Double) {
+    let sizes = (worse: changes.filter(\.isWorse).map(\.size), all: changes.map(\.size))
+    return (ViewerLoss(self)?.gaveUp ?? 0, keptViewers ?? 0, sizes.worse.max() ?? 0, sizes.all.max() ?? 0)
+  }
+
   /// The changes, or for unlike audiences what the viewers of the changed side get.
   var rows: [RunDifference.Row] {
     let changed = changes.map(\.metric)

@@ -45,10 +45,12 @@ struct ViewerLoss {
   static func count(_ viewers: Double) -> String { DisplayNumber.count(viewers.rounded(.up).rounded(toDigits: 2)) }
 
   /// `failover 79 %, capacity 21 %`, and what becomes of these people.
-  var text: String {
+  ///
+  /// - Parameter isFull: whether any link or server was full.
+  func text(isFull: Bool) -> String {
     let named = causes.filter { $0.share >= Self.leastShare }
     let parts = named.map {
-      words(for: $0.cause) + (named.count > 1 ? " \(DisplayNumber.percent($0.share, digits: 2))" : "")
+      words(for: $0.cause, isFull: isFull) + (named.count > 1 ? " \(DisplayNumber.percent($0.share, digits: 2))" : "")
     }
     let outcomes = [
       returned >= 1 ? "\(Self.count(returned)) return, and \(Self.count(gaveUp - returned)) are lost" : nil,
@@ -57,10 +59,10 @@ struct ViewerLoss {
     return ([parts.joined(separator: ", ")] + outcomes.compactMap(\.self)).joined(separator: "; ")
   }
 
-  private func words(for cause: Cause) -> String {
+  private func words(for cause: Cause, isFull: Bool) -> String {
     switch cause {
     case .failover: played.extent.failsOver ? "failover" : "the outage"
-    case .delivery: "capacity"
+    case .delivery: isFull ? "capacity" : "slow or failed downloads"
     case .backEnd: "back end"
     }
   }
@@ -68,7 +70,7 @@ struct ViewerLoss {
   /// What helps against the largest part.
   ///
   /// - Parameter isStranded: whether viewers have no other place even after the failover.
-  func advice(isStranded: Bool, hasPurchase: Bool) -> String {
+  func advice(isStranded: Bool, isFull: Bool, hasPurchase: Bool) -> String {
     switch causes[0].cause {
     case .failover where !played.extent.failsOver:
       "nothing takes over from what fails, so shorten the outage"
@@ -76,6 +78,8 @@ struct ViewerLoss {
       "give the viewers another place to go to (cdn.steering or cdn.overflow)"
     case .failover:
       "shorten the failover (cdn.steering.ttl and detection); capacity does not help there"
+    case .delivery where !isFull:
+      "no link is full, so look at the origin's delays and errors, and at the player's settings"
     case .delivery:
       hasPurchase
         ? "add the capacity below, or lower the bit rates" : "add capacity ('simrun headroom' gives the sizes)"

@@ -13,7 +13,7 @@ import TextFormats
 package struct RunScheduler: Sendable {
   package let jobs: Int
   /// `nil` if nothing is saved or reused.
-  package let store: RunStore?
+  package var store: RunStore?
   let isQuiet: Bool
   var memory = MemoryBudget.machine
   let steps = ExpectedSteps()

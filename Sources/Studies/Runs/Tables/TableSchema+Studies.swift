@@ -94,7 +94,8 @@ extension TableSchema {
 
   package static let extraRuns = TableSchema(
     "recommendation_runs", "the metrics of the extra runs behind a recommendation",
-    notes: "These are repetitions of the finalists, stress tests, and today's design if it was not compared.",
+    notes:
+      "These are repetitions of the finalists, the winner's players, stress tests, and today's design if it was not compared.",
     fields: runKey + ofExtraRun + metricValue
       + [Field.integer("subsample", "If it is set, the value is the deviation of this subsample.")])
 

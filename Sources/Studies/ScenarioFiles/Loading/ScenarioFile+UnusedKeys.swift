@@ -8,8 +8,9 @@ extension ScenarioFile {
   package static func warningsOfUnusedOverrides(in configurations: [ScenarioFile], besides played: [ScenarioFile] = [])
     -> [String]
   {
-    let unused = configurations.map { file in
-      let keys = UnusedKeys(file.scenario)
+    func unusedOverrides(of file: ScenarioFile, among keys: UnusedKeys) -> [(
+      key: String, reason: String, option: String
+    )] {
       let overridden = keys.all.compactMap { key, reason in
         let source = file.document.override(within: key)?.source
         return file.overrides.first { $0.origin == source }.map { (key: key, reason: reason, option: $0.origin) }
@@ -20,14 +21,19 @@ extension ScenarioFile {
       return overridden + written.map { (key: $0.key, reason: $0.reason, option: file.path) }
     }
     func contains(_ group: String, _ key: String) -> Bool { [".", "["].contains { (key + ".").hasPrefix(group + $0) } }
-    // what-if may also simulate the players of a cache run.
-    lazy var withoutEffect = configurations.flatMap { file in
+    let asGiven = configurations.map { UnusedKeys($0.scenario) }
+    // what-if may also simulate the players of a cache run, which use some keys of a group that it omits.
+    let withPlayers = zip(configurations, asGiven).map { file, keys in
+      guard file.scenario.runsCachesOnly else { return keys }
       var played = file.scenario
-      if played.runsCachesOnly { played.mode = .fast }
-      return [UnusedKeys(file.scenario), UnusedKeys(played)]
+      played.mode = .fast
+      return UnusedKeys(played)
     }
+    let withoutEffect = asGiven + withPlayers
+    let unused = zip(configurations, asGiven).map(unusedOverrides)
+    let candidates = (unused + zip(configurations, withPlayers).map(unusedOverrides)).joined()
     var warnings: [(key: String, text: String)] = []
-    for (key, reason, option) in unused.joined() where !warnings.contains(where: { contains($0.key, key) }) {
+    for (key, reason, option) in candidates where !warnings.contains(where: { contains($0.key, key) }) {
       // An option that spells out its key, such as --change, counts even if only some configurations have it.
       let isTyped = configurations.contains {
         $0.overrides.contains { $0.origin == option && option.contains($0.path + "=") }

@@ -112,6 +112,7 @@ package enum SliceCheck {
 
 extension RunWarning {
   package static let unlikeSites = "unlike-sites"
+  package static let notPlayed = "not-played"
 }
 
 extension Scenario {

@@ -8,15 +8,15 @@ import Scenarios
 import SimEngine
 import TextFormats
 
-/// Makes the extra runs of a finished comparison: the unchanged scenario, the repetitions, the stress tests, and the
-/// parts of a record.
+/// Makes the extra runs of a finished comparison: the unchanged scenario, the winner's players, the repetitions, the
+/// stress tests, and the parts of a record.
 struct FollowUpStudy {
-  private let study: CompareStudy
-  private let scheduler: RunScheduler
-  private var known: [String: Configuration]
+  let study: CompareStudy
+  let scheduler: RunScheduler
+  private(set) var known: [String: Configuration]
   /// The references of a comparison of cache settings that see other requests, and so keep their own sampling rate.
   private var unpaired: Set<String> = []
-  private(set) var results: ComparisonResults
+  var results: ComparisonResults
 
   init(_ study: CompareStudy, results: ComparisonResults, on scheduler: RunScheduler) {
     self.study = study
@@ -26,15 +26,18 @@ struct FollowUpStudy {
   }
 
   /// Only those with a choice to make.
-  private var decisions: [Decision] {
+  var decisions: [Decision] {
     RankedChoices(results, metrics: study.metrics, rankedBy: study.rankedBy).decisions.filter { $0.runs.count > 1 }
   }
 
   /// - Parameter references: the unchanged scenarios that are not among the configurations.
   mutating func run(references: [Configuration]) throws {
     try simulate(references.map { try add(reference: $0) }, 0..<study.replications, for: "today's design")
+    try playWinners()
     if study.mayRepeat || study.replications > 1 { try runShapes() }
     if study.repeatsFinalists { try repeatFinalists() }
+    // The repetitions may have changed the winner.
+    try playWinners()
     if study.stresses { try stressFinalists() }
     guard (study.configurations + references).contains(where: { $0.file.scenario.viewers.recording != nil }) else {
       return

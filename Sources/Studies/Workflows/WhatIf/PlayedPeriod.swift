@@ -26,10 +26,8 @@ struct PlayedPeriod {
   ///   - events: those to play; without any, the worst overload is played, or else the month's busiest hour.
   ///   - overloads: those that the change causes, the worst first.
   ///   - load: that of the cache run with the change.
-  ///   - withArrivals: whether the busiest hour is extended to the start of its live events, when their viewers log in.
   init(
-    of events: [Occurrence], overloads: [Overload], sides: [Scenario], load: MonthLoad, atMost limit: SimDuration,
-    withArrivals: Bool
+    of events: [Occurrence], overloads: [Overload], sides: [Scenario], load: MonthLoad, atMost limit: SimDuration
   ) {
     let demand = load.series()
     let spans = events.map {
@@ -50,7 +48,9 @@ struct PlayedPeriod {
     } else {
       let start = load.busiestStart(for: Self.hour) ?? .zero + sides[1].warmup
       let crowds = Self.occurrences(of: sides[1], in: start..<start + Self.hour).filter { $0.event.kind == .live }
-      measured = (withArrivals ? crowds.map(\.span.lowerBound) : []).reduce(start, min)..<start + Self.hour
+      // The back end is busiest when the viewers of a live event log in.
+      let hasBackEnd = sides.contains { $0.services != nil || $0.cluster != nil }
+      measured = (hasBackEnd ? crowds.map(\.span.lowerBound) : []).reduce(start, min)..<start + Self.hour
     }
     let reach = measured.lowerBound..<measured.lowerBound + Self.longest
     self.overloads = overloads.filter { $0.span.overlaps(reach) }
@@ -68,7 +68,7 @@ struct PlayedPeriod {
 
   var time: String { "\(clock(measured.lowerBound)) to \(clock(measured.upperBound))" }
 
-  private func covers(_ span: Range<SimTime>) -> Bool {
+  func covers(_ span: Range<SimTime>) -> Bool {
     span.lowerBound >= measured.lowerBound && span.upperBound <= measured.upperBound + Self.margin
   }
 

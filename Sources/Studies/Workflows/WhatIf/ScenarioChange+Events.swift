@@ -19,13 +19,15 @@ extension ScenarioChange {
   /// Today's scenario, and where to run the month that gives a default time.
   package typealias Today = (file: ScenarioFile, scheduler: RunScheduler)
 
-  /// Adds a live event that is packaged like the first channel.
+  /// Adds a live event that is a copy of the first channel, with its own name, time and audience.
   package mutating func addEvent(viewers: Int64, _ time: EventTime, today: Today) throws {
     let taken = scenario.live.map(\.name)
     let name = (1...).lazy.map { $0 == 1 ? "event" : "event-\($0)" }.first { !taken.contains($0) } ?? ""
-    let model = file.document.root["live"]?.value.listItems.first ?? ["segment": "4s", "latency": "20s"]
-    var event: JSONValue = ["name": .text(name), "audience": ["viewers": .integer(viewers)]]
-    for key in ["segment", "chunk", "delay", "window", "latency", "delivery", "parts"] { event[key] = model[key] }
+    var event = file.document.root["live"]?.value.listItems.first ?? ["segment": "4s", "latency": "20s"]
+    // Ad breaks have times of day, like the channel itself.
+    for key in ["start", "day", "length", "every", "advertising"] { event[key] = nil }
+    event["name"] = .text(name)
+    event["audience"] = ["viewers": .integer(viewers)]
     let words = "a live event of \(DisplayNumber.count(Double(viewers))) viewer\(viewers == 1 ? "" : "s")"
     try add(
       event, as: "live.\(taken.count)", timeKeys: ("start", "length"), time, atPeakOf: .init(), words, today: today)

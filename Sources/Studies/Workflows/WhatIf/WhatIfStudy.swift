@@ -112,22 +112,22 @@ package struct WhatIfStudy {
   package func run(on scheduler: RunScheduler, writer: ResultWriter) throws -> DifferenceAnswer {
     let sources = zip(Self.names, sides).map { RunSource(name: $0, file: $1) }
     try writer.check(for: sides[0].scenario)
-    let keys = ChangedKeys(from: sides[0].scenario, to: sides[1].scenario)
     let events = Self.newEvents(of: sides[1].scenario, beside: sides[0].scenario)
-    let needsPlayers = playCommand == nil || !events.isEmpty || keys.areOfChannel || keys.areOfBackEnd
+    let needsPlayers = !changesOnlyPrices
     let runs = try scheduler.leavingProgress(needsPlayers ? Self.playedShareOfTime : 0) {
       try Self.run(sources, on: scheduler)
     }
     let results = results(of: runs)
     var answer = DifferenceAnswer(
-      Purchase.list(change.phrases), self.results(of: runs, differingIn: keys.keys),
+      Purchase.list(change.phrases), self.results(of: runs, differingIn: changedKeys),
       addsOutage: events.contains { $0.event.kind == .failure })
     answer.remarks += change.remarks
     if sides[0].scenario.cdn.edge.sites != sides[1].scenario.cdn.edge.sites, sides[0].scenario.has(.drawnViewers) {
       answer.remarks.append("Other sites draw other viewers, so small differences are chance.")
     }
-    let played = try play(events, changing: keys, after: runs, on: scheduler, into: &answer)
-    for warning in ScenarioFile.warningsOfUnusedOverrides(in: sides, besides: played?.files ?? []) {
+    var budget = playCommand == nil ? .infinity : PlayedPair.budget(for: sides)
+    let played = try needsPlayers ? play(events, after: runs, on: scheduler, budget: &budget, into: &answer) : nil
+    for warning in ScenarioFile.warningsOfUnusedOverrides(in: sides, besides: played?.pair.files ?? []) {
       WarningLog.post(RunWarning("unused-key", warning))
     }
     let content = ResultWriter.Content(
@@ -142,13 +142,13 @@ package struct WhatIfStudy {
         let (scenario, path) = (sides[0].scenario, writer.directory.path(of: Self.playedFolder))
         let subfolder = try OutputDirectory(Self.playedFolder, in: folder)
         try OutputDirectory.make(path)
-        try Self.write(played.files, to: subfolder, for: path)
+        try Self.write(played.pair.files, to: subfolder, for: path)
         _ = try RunTables(played.results, scenario: scenario.name, seed: UInt64(scenario.seed)).write(to: subfolder)
         try DataPackage.simulation.write(to: subfolder, in: Currency(of: scenario))
         if writer.hasPage, !events.isEmpty {
           incident = IncidentPicture(
             played: try ResultFolder(subfolder, title: path, holding: played.results),
-            timelines: played.files.map { ScenarioTimeline(scenario: Scenario.settings.resolved($0.scenario)) },
+            timelines: played.pair.files.map { ScenarioTimeline(scenario: Scenario.settings.resolved($0.scenario)) },
             dataFile: "\(Self.playedFolder)/\(TableSchema.timeseries.fileName)")
         }
       }
