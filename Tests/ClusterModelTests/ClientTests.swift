@@ -59,7 +59,7 @@ struct ClientTests {
     cluster.advance(through: .seconds(10))
     let owners = try ClusterLayout(masters: 3).owners
     let plan = try SlotPlan(resharding: owners, count: 1000, to: 0)
-    var mover = SlotMover(plan, keysPerSlot: 9, start: cluster.now)
+    var mover = SlotMover(plan, masters: [0, 1, 2], keys: 9 * 16_384, start: cluster.now)
     var load = Load(cluster, clients: 10)
     let start = cluster.now
     var finished = start
@@ -125,7 +125,7 @@ struct ClientTests {
     timing.pipeline = 1
     var plan = SlotPlan()
     plan.moves = [SlotMove(slot: 0, source: 0, destination: 1)]
-    var mover = SlotMover(plan, keysPerSlot: 1, timing: timing, start: cluster.now)
+    var mover = SlotMover(plan, masters: Array(0..<5), keys: 16_384, timing: timing, start: cluster.now)
     var refusal: CommandError?
     while let step = mover.nextStep {
       cluster.advance(through: step)

@@ -118,6 +118,20 @@ struct StoreTests {
     #expect(store.cluster.isConverged == true)
   }
 
+  @Test(
+    "redis-cli stops at the next slot after it has drained a master, unless that stays a master",
+    arguments: [(1, true, 0), (2, true, 1), (2, false, 0)])
+  func drainedMasters(leaving: Int, becomeReplicas: Bool, stops: Int) throws {
+    var store = try store([StoreOperation(at: .seconds(20), .scaleIn(masters: leaving))], masters: 6) {
+      $0.cluster.allowsReplicaMigration = becomeReplicas
+    }
+    store.advance(through: .seconds(120))
+    let reasons = store.events.filter { $0.kind == .reshardStopped }.map(\.reason)
+    #expect(reasons == Array(repeating: CommandError.drainedMaster.description, count: stops))
+    #expect(store.events.contains { $0.kind == .reshardFinished } && store.cluster.isConverged == true)
+    #expect((0..<12).count { store.cluster.isRunning($0) } == 12 - 2 * leaving)
+  }
+
   @Test("a reshard that a death interrupts goes on once the cluster agrees again", .long, arguments: 0..<6)
   func slowTierInterruptedGrowth(seed: Int) throws {
     var store = try store(

@@ -72,6 +72,11 @@ struct WarningTests {
     #expect(warnings.count == 1, "\(warnings)")
     #expect(warnings.first?.hasPrefix("layer1: output channel 3 reaches 30.0 times") == true, "\(warnings)")
     #expect(warnings.first?.contains("and in 2 more layers") == true)
+    let zeros = Tensor(shape: [100, 4], values: [Float](repeating: 0, count: 400))
+    let alike = try EvaluationStudy(network, rows: DataRows(inputs: rows), calibrationRows: zeros).warnings([
+      configuration
+    ])
+    #expect(alike.count == 2 && alike[0].hasSuffix("with scale 1; likewise 2 more: h0, h1"), "\(alike)")
   }
 }
 

@@ -54,11 +54,38 @@ struct ByteRangeTests {
     #expect(try replay("--slice 1MB").megabytes == [30 + Double(segments) / 10])
   }
 
+  @Test("one eviction does not make slices of whole files")
+  func eviction() throws {
+    try writeLog { $0 == 0 || $0 == 15 ? "MISS" : "HIT" }
+    let (megabytes, said) = try replay()
+    #expect(megabytes.last == 100 && said.contains("may store slices"), "\(said)")
+  }
+
   @Test("mixed answers name --slice")
   func slices() throws {
     try writeLog { $0.isMultiple(of: 10) ? "MISS" : $0.isMultiple(of: 3) ? "MISS" : "HIT" }
     #expect(try replay().said.contains("give their size with --slice"))
     #expect(try !replay("--slice 1MB").said.contains("warning"))
+  }
+
+  @Test("a short log of an nginx with slices fetches those slices")
+  func shortSlicedLog() throws {
+    // Each viewer reads 20 ranges of 300 kB, and one jumps ahead. nginx logs the status of a response's first slice.
+    var (lines, stored) = (["time,client,url,status,bytes,content_range,cache_status"], Set<[Int]>())
+    for (film, first) in [(0, 0), (1, 0), (2, 0), (0, 28)] {
+      for step in first..<first + 20 {
+        let (start, end) = (step * 300_000, step * 300_000 + 299_999)
+        let status = stored.contains([film, start >> 20]) ? "HIT" : "MISS"
+        stored.formUnion([[film, start >> 20], [film, end >> 20]])
+        lines.append(
+          "\(1_772_409_600 + lines.count),10.0.0.1,/vod/film\(film).mp4,206,300000,bytes \(start)-\(end)/50000000,\(status)"
+        )
+      }
+    }
+    _ = try scratch.write(lines.joined(separator: "\n"), to: "edge.log")
+    let (megabytes, said) = try replay()
+    #expect(megabytes.last == Double(stored.count << 20) / 1e6 && said.contains("slice of 1MiB"), "\(said)")
+    #expect(said.contains("give their size with --slice"))
   }
 
   @Test("without cache statuses, only CloudFront keeps ranges apart", arguments: [false, true])

@@ -21,7 +21,40 @@ struct ClusterAnswerTests {
     #expect(
       finished.contains(#/Reshard took [34]\d(\.\d)? s, 4,096 slots migrated Clients no slot was/#), "\(finished)")
     #expect(finished.contains(#/\d MOVED/#) && finished.contains("0 acknowledged writes lost"))
-    #expect(try said("simrun run c.json --no-html --set cluster.pipeline=1").contains("Reshard did not finish"))
+  }
+
+  @Test(
+    "a reshard that outlasts the run says how far it got, and when it would end",
+    arguments: [
+      "cluster.pipeline=1", "cluster.migration=atomic --set cluster.key_bytes=100kB --set cluster.bandwidth=2Gbit/s",
+    ])
+  func unfinished(setting: String) throws {
+    func value(_ metric: String, after duration: String) throws -> (seconds: Double, text: String) {
+      let text = try said(
+        "simrun run c.json --no-html --set \(setting) --set duration=\(duration) -o r; cat r/summary.csv")
+      return (
+        try #require(
+          text.firstMatch(of: Regex<(Substring, Substring)>("\(metric),s,([\\d.]+)")).flatMap { Double($0.1) }), text
+      )
+    }
+    let (left, text) = try value("cluster_reshard_left_s", after: "90s")
+    #expect(text.contains(#/did not finish \([\d,]+ of 4,096 slots migrated; it would end about .* after the run/#))
+    #expect(abs(try value("cluster_reshard_s", after: "5min").seconds - (80 + left)) < 1)
+  }
+
+  @Test("a scale-in names the stops of redis-cli, and the setting that avoids them")
+  func scaleIn() throws {
+    let run =
+      "simrun run c.json --no-html --set cluster.masters=8 --set cluster.keys=1000 --set "
+      + #"'cluster.events=[{"at": "00:00:10", "action": "scale-in", "masters": 4}]'"#
+    let stopped = try said(run)
+    #expect(
+      stopped.contains("redis-cli stopped 3 times") && stopped.contains("cluster-allow-replica-migration no"),
+      "\(stopped)")
+    let avoided = try said(run + " --set cluster.replica_migration=false")
+    #expect(
+      !avoided.contains(/redis-cli|died/) && [stopped, avoided].allSatisfy { $0.contains("8,192 slots migrated") },
+      "\(avoided)")
   }
 
   @Test("a comparison ranks reshards by their time, and rules out one that does not finish")

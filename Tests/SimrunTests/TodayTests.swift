@@ -114,6 +114,19 @@ struct TodayTests {
     try call("test ! -e m.json")
   }
 
+  @Test("without viewers on demand, a refusal names the live audience", arguments: ["", #", "viewing_hours": 1000"#])
+  func liveOnly(hours: String) throws {
+    let text = """
+      {"name": "s", "fidelity": "caches", "duration": "2d", "warmup": "1d", "today": {"traffic": "50TB"\(hours)},
+       "catalog": {"manifest": "none", "rungs": ["3Mbps"], "titles": 2, "lengths": [{"share": 1, "mean": "5min"}]},
+       "viewers": {"memberships": 0, "access": [{"share": 1, "rate": "50Mbps"}]},
+       "live": [{"name": "tv", "audience": {"viewers": 100}}]}
+      """
+    _ = try scratch.write(text, to: "s.json")
+    let errors = try scratch.shell("simrun fit s.json -o m.json").errors.unwrapped
+    #expect(errors.contains(#/the live audiences give at least .* live\[\].audience by 0\.5\d? or less/#), "\(errors)")
+  }
+
   @Test("a measured curve is only checked, and capped devices keep their players")
   func ownSettings() throws {
     try write(

@@ -119,12 +119,38 @@ struct ViewerTableTests {
       ["time,country,News,Sport", "@,DE,<,0", "@,AT,0,>"], ["time,channel,value", "@,One,<", "@,Two,>"],
       ["time,id,value", "@,1,<", "@,2,>"],
       ["time,server,channel,viewers", "@:01,a,One,<", "@:02,b,One,>"], ["time,Channel M,Top 1000", "@,<,>"],
+      ["_time,dc(session_id)", "@,+"], ["@timestamp per 10 minutes,Unique count of session_id", "@,+"],
+      ["time,count(distinct viewer_id)", "@,+"], [#"Time,"viewers{stream_id=""7""}""#, "@,+"],
+      ["time,News viewers,Sport viewers,step", "@,<,>,600"],
+      [" time | channel | viewers\n------+---------+--------", " @ | News | <", " @ | Sport | >"],
       ["Id,m1,m2\nFull label,ConcurrentViews a,ConcurrentViews b\nLabel,Final,Studio", "@,<,>"],
     ])
   func layouts(layout: [String]) throws {
     let found = try fit(table(layout))
     #expect(found.output.contains(/peak viewers +400 in the file/), "\(found.output.prefix(900))")
     #expect(found.errors == "")
+  }
+
+  @Test("a constant beside an audience is no channel, unless a sum or its name says so")
+  func constants() throws {
+    let found = try fit(table(["_time,News,Sport,_span,limit", "@,<,>,600,5000"]))
+    #expect(found.channels == ["News", "Sport"] && found.errors.contains("'_span', 'limit': left out as a constant"))
+    #expect(try fit(table(["time,News viewers,Kiosk viewers", "@,<,50"])).channels.count == 2)
+    let summed = [100, 300, 500, 400, 200, 100].enumerated().map { "2026-03-04 18:\($0)0,\($1),50,\($1 + 50)\n" }
+      .joined()
+    #expect(try fit("time,News,Kiosk,Total\n" + summed).channels == ["News", "Kiosk"])
+  }
+
+  @Test(
+    "a table that cannot be fitted is refused with its cause",
+    arguments: [
+      ("time,channel,concurrent_viewers\n", "no rows"), ("Viewers\n\ntime;news\n;\n", "no rows"), ("\n", "no rows"),
+      (" time | viewers\n------+--------\n(0 rows)\n", "no rows"),
+      ("@timestamp per hour,Count\n2026-03-04 18:00,5\n2026-03-04 19:00,7\n", "--columns viewers=Count"),
+    ])
+  func causes(text: String, cause: String) throws {
+    let errors = try fit(text).errors
+    #expect(errors.contains(cause), "\(errors)")
   }
 
   @Test("two breakdowns of one audience without a total are named")
@@ -139,7 +165,7 @@ struct ViewerTableTests {
   @Test(
     "channels do not exceed their total",
     arguments: [
-      ["time,News,Sport,TV,Mobile,Total", "@,<,>,>,<,+"], ["time,News,Sport,Mobile,Total", "@,<,>,30,+"],
+      ["time,News,Sport,TV,Mobile,Total", "@,<,>,>,<,+"], ["time,News,Sport,Mobile,Total", "@,<,>,<,+"],
       ["time,Sport,Mobile,Total", "@,>,>,+"], ["time,stream,ccv", "@,News,<", "@,Sport,>", "@,Mobile,30", "@,Total,+"],
     ])
   func breakdowns(layout: [String]) throws {

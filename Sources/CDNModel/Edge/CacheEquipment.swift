@@ -8,6 +8,10 @@ package struct CacheEquipment: Sendable, Equatable {
   package var spread = SegmentScope.file
   /// Memory of the whole site in bytes; 0 for none.
   package var memoryBytes: Int64 = 0
+  /// Only smaller objects are copied into memory.
+  package var memoryCutoff = Int64.max
+  /// By how much the audio of a sampled cache is larger than it really is.
+  package var audio = AudioSampling()
   /// Hits on disk that bring an object into memory: 1 or 2.
   package var promotionHits = 1
   /// Share of the bytes for placed files that holds further copies of the most popular ones, on other servers.

@@ -32,7 +32,7 @@ package struct CacheLoad: Sendable {
 
 /// Audio segments are small, so a sampled cache sees fewer of them, each as much larger.
 @usableFromInline
-package struct AudioSampling: Sendable {
+package struct AudioSampling: Sendable, Equatable {
   /// The files of a title from this number on are audio.
   @usableFromInline package var firstFile = Int.max
   /// The factor on their sampling rate and their sizes.

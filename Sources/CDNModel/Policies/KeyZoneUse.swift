@@ -12,6 +12,8 @@ package struct KeyZoneUse: Sendable, Equatable {
   var evictions: Int { byDisk + byInactive + byZone }
   package var inactiveShare: Double { Double(byInactive) / Double(max(1, evictions)) }
   package var zoneShare: Double { Double(byZone) / Double(max(1, evictions)) }
+  /// Whether the key zone or `inactive` limits the cache, so that its disk may never fill.
+  package var limitsCache: Bool { max(inactiveShare, zoneShare) > Self.notableShare }
 
   static func names(inZoneOf bytes: Int64) -> Double { Double(bytes) / 1_024 * namesPerKiB - reservedNames }
   package static func zoneBytes(for names: Double) -> Double { (names + reservedNames) / namesPerKiB * 1_024 }

@@ -3,7 +3,9 @@ struct TrafficServerPolicy: CopyablePolicy, ~Copyable {
   static let description = PolicyDescription(
     "trafficserver", "Traffic Server's disk: FIFO, with 2.6 kB of metadata for each object and blocks of 4 KiB",
     source: "measured on Apache Traffic Server 9.2"
-  ).with(writeOverhead: ObjectOverhead(header: 2_600, block: 4_096))
+  ).with(writeOverhead: ObjectOverhead(header: 2_600, block: 4_096), memoryCutoff: ramCacheCutoff)
+  /// The default of `proxy.config.cache.ram_cache_cutoff`.
+  private static let ramCacheCutoff: Int64 = 4 << 20
 
   let capacity: Int64
   private let overhead: ObjectOverhead

@@ -59,6 +59,8 @@ public struct PolicyDescription: Sendable, Equatable {
   /// Evicted objects that the policy remembers at most, for each resident one; the memory estimate counts them.
   package private(set) var ghostsPerResident = 0.0
   private(set) var writeOverhead = ObjectOverhead()
+  /// The server keeps only smaller objects in memory.
+  package private(set) var memoryCutoff = Int64.max
 
   /// A description.
   public init(_ name: String, _ summary: String, source: String, parameters: [PolicyParameter] = []) {
@@ -92,9 +94,9 @@ struct ObjectOverhead: Sendable, Equatable {
 
 extension PolicyDescription {
   /// The same policy, which writes more than the content.
-  func with(writeOverhead: ObjectOverhead) -> PolicyDescription {
+  func with(writeOverhead: ObjectOverhead, memoryCutoff: Int64 = .max) -> PolicyDescription {
     var description = self
-    description.writeOverhead = writeOverhead
+    (description.writeOverhead, description.memoryCutoff) = (writeOverhead, memoryCutoff)
     return description
   }
 

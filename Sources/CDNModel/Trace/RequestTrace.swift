@@ -26,6 +26,8 @@ public struct RequestTrace: Sendable {
   var sentBytes: Int64?
   /// Whether the objects are slices, which are always fetched whole.
   var isSliced = false
+  /// The size of the slices that the cache of a log stores, as far as its answers show.
+  package internal(set) var loggedSliceBytes: Int64?
   /// Requests at the beginning that fill caches and are not counted.
   package var warmUpCount = 0
   /// Requests of size zero that were left out.

@@ -7,6 +7,8 @@ protocol SlotMoving {
   /// When the next step is due; `nil` once all is done.
   var nextStep: SimTime? { get }
   var movedSlots: Int { get }
+  /// The slots that have not moved yet, and the seconds that they take if nothing fails.
+  var remainder: (slots: Int, seconds: Double) { get }
   /// The nodes that the last step keeps from other commands, and for how long.
   var busyNodes: [(node: Int, time: SimDuration)] { get }
   mutating func step(_ cluster: inout Cluster) throws(CommandError)
@@ -151,10 +153,25 @@ package struct AtomicSlotMover: SlotMoving {
       all.allSatisfy({ cluster.owner(of: $0, for: owner) == owner })
     else { return Self.retryPeriod }
     source = Party(owner, cluster)
-    let keys = keysPerSlot * Double(all.count)
-    let work = keys * (Self.cost.key + Self.cost.byte * timing.keyBytes)
-    phase = .snapshot(left: Self.cost.start + max(work, timing.transferSeconds(keys: keys)))
+    phase = .snapshot(left: snapshotSeconds(slots))
     return timing.command + timing.extraRoundTrip
+  }
+
+  private func snapshotSeconds(_ slots: SlotSet) -> Double {
+    let keys = keysPerSlot * Double(slots.count)
+    let work = keys * (Self.cost.key + Self.cost.byte * timing.keyBytes)
+    return Self.cost.start + max(work, timing.transferSeconds(keys: keys))
+  }
+
+  var remainder: (slots: Int, seconds: Double) {
+    var left = imports.map { (slots: $0.slots.count, seconds: snapshotSeconds($0.slots) + Self.handover.seconds) }
+    switch phase {
+    case .connecting: break
+    case .snapshot(let seconds): left[0].seconds = seconds + Self.handover.seconds
+    case .paused: left[0].seconds = Self.handover.seconds
+    case .taken: left.removeFirst()
+    }
+    return left.reduce((0, 0)) { ($0.0 + $1.slots, $0.1 + $1.seconds) }
   }
 
   private mutating func send(

@@ -44,7 +44,7 @@ struct SlotOnTheMove: Sendable {
 
 /// Carries out a plan on a running cluster, slot by slot.
 ///
-///     var mover = SlotMover(plan, keysPerSlot: 9)
+///     var mover = SlotMover(plan, masters: [0, 1, 2], keys: 100_000, start: cluster.now)
 ///     while let next = mover.nextStep {
 ///       cluster.advance(through: next)      // and clients meanwhile
 ///       try mover.step(&cluster)
@@ -58,6 +58,8 @@ struct SlotMover: Sendable, SlotMoving {
   private(set) var movedKeys = 0
 
   private let moves: [SlotMove]
+  /// The masters when the tool started; it never looks again.
+  private let masters: [Int]
   /// Keys of all slots together, which share them as evenly as whole numbers allow.
   private let keys: Int64
   private let timing: MigrationTiming
@@ -86,12 +88,10 @@ struct SlotMover: Sendable, SlotMoving {
   private static let noticeable = SimDuration.milliseconds(20)
 
   /// A plan to be carried out from `start` on; the owners of the plan are nodes by their numbers.
-  init(_ plan: SlotPlan, keysPerSlot: Int, timing: MigrationTiming = MigrationTiming(), start: SimTime) {
-    self.init(plan, keys: Int64(keysPerSlot) * Int64(HashSlot.count), timing: timing, start: start)
-  }
-
-  /// The same for a number of keys in the whole cluster.
-  init(_ plan: SlotPlan, keys: Int64, timing: MigrationTiming, start: SimTime) {
+  ///
+  /// - Parameter keys: the keys of the whole cluster.
+  init(_ plan: SlotPlan, masters: [Int], keys: Int64, timing: MigrationTiming = MigrationTiming(), start: SimTime) {
+    self.masters = masters
     moves = plan.moves
     self.keys = keys
     self.timing = timing
@@ -114,6 +114,19 @@ struct SlotMover: Sendable, SlotMoving {
       throw error
     }
     if movedSlots == moves.count { nextStep = nil }
+  }
+
+  var remainder: (slots: Int, seconds: Double) {
+    func batch(_ keys: Int) -> Double {
+      keys == 0 ? 0 : (timing.command + timing.duration(keys: keys) + timing.extraRoundTrip).seconds
+    }
+    let seconds = moves[movedSlots...].reduce(0.0) { sum, move in
+      let (full, rest) = keys(inSlot: move.slot).quotientAndRemainder(dividingBy: timing.pipeline)
+      // Two commands open the slot, one finds it empty, and every master is told its owner.
+      return sum + Double(full) * batch(timing.pipeline) + batch(rest) + Double(3 + masters.count)
+        * timing.command.seconds
+    }
+    return (moves.count - movedSlots, seconds)
   }
 
   private func keys(inSlot slot: Int) -> Int {
@@ -157,19 +170,24 @@ struct SlotMover: Sendable, SlotMoving {
       return timing.command
     case .telling(.source):
       cluster.slotOnTheMove = nil
-      try cluster.setSlot(move.slot, .node(move.destination), at: move.source)
+      // redis-cli accepts the refusal of a source that has already heard of losing its last slot.
+      try cluster.checkRunning(move.source)
+      if cluster.isMaster(move.source) { try cluster.setSlot(move.slot, .node(move.destination), at: move.source) }
       stage = .telling(.others)
       return timing.command
     case .telling(.others):
-      var others: Int64 = 0
-      for node in 0..<cluster.nodeCount where node != move.source && node != move.destination {
-        guard cluster.isMaster(node), cluster.isRunning(node) else { continue }
-        try cluster.setSlot(move.slot, .node(move.destination), at: node)
-        others += 1
-      }
       movedSlots += 1
+      for node in masters where node != move.source && node != move.destination {
+        if cluster.isRunning(node), cluster.masterOf(node).map(masters.contains) == true { throw .drainedMaster }
+        try cluster.setSlot(move.slot, .node(move.destination), at: node)
+      }
       stage = .importing
-      return timing.command * others
+      return timing.command * Int64(masters.count - 2)
     }
   }
+}
+
+extension CommandError {
+  /// redis-cli still tells a master about each slot after that has lost its last one.
+  package static let drainedMaster = CommandError("a drained master became a replica and refused SETSLOT")
 }

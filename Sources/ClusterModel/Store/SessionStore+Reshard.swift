@@ -2,6 +2,8 @@
 
 import SimEngine
 
+package typealias ReshardProgress = (movedSlots: Int, slotsLeft: Int, secondsLeft: Double)
+
 /// A change of the number of masters on its way.
 struct Reshard {
   enum Direction {
@@ -135,12 +137,7 @@ extension SessionStore {
       let isJoinerDown = joiners.contains { !cluster.isRunning($0) }
       guard !isJoinerDown, cluster.coveredSlots() == HashSlot.count
       else { return agenda.add(.reshard(index), at: now + Self.pollingPeriod) }
-      let (moves, timing) = (plan(reshards[index]), settings.migration)
-      if timing.isAtomic {
-        reshards[index].mover = AtomicSlotMover(moves, keys: settings.keys, timing: timing, start: now)
-      } else {
-        reshards[index].mover = SlotMover(moves, keys: settings.keys, timing: timing, start: now)
-      }
+      reshards[index].mover = mover(for: reshards[index])
     }
     do throws(CommandError) {
       try reshards[index].mover?.step(&cluster)
@@ -166,6 +163,21 @@ extension SessionStore {
       agenda.add(.reshard(index), at: now + Self.pollingPeriod)
       if reshards[index].isDone { end(index) }
     }
+  }
+
+  private func mover(for reshard: Reshard) -> any SlotMoving {
+    let (moves, timing) = (plan(reshard), settings.migration)
+    if timing.isAtomic { return AtomicSlotMover(moves, keys: settings.keys, timing: timing, start: now) }
+    return SlotMover(moves, masters: masters, keys: settings.keys, timing: timing, start: now)
+  }
+
+  /// How far the first unfinished reshard is; `nil` if it has no plan yet, or waits for slots that nobody serves.
+  package mutating func reshardProgress() -> ReshardProgress? {
+    guard let reshard = reshards.first(where: { !$0.isDone }), reshard.stage != .joining, reshard.stage != .replicating,
+      cluster.coveredSlots() == HashSlot.count
+    else { return nil }
+    let mover = reshard.mover ?? mover(for: reshard)
+    return (reshard.movedSlots + mover.movedSlots, mover.remainder.slots, mover.remainder.seconds)
   }
 
   private func plan(_ reshard: Reshard) -> SlotPlan {

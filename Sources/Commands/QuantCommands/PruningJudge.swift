@@ -22,7 +22,7 @@ final class PruningJudge {
     comparesRates = invocation.list("rate").count > 1
     hasVerdict = TerminalSummary.isWanted(invocation)
     reference = rows.map { ReferenceOutputs(network, rows: $0, kind: kind) }
-    summary.warnings = reference?.warnings ?? []
+    summary.warnings.add(reference?.warnings.first)
     summary.maxDrop = try invocation.number("max-drop", in: 0...1)
   }
 
@@ -51,7 +51,7 @@ final class PruningJudge {
     } else {
       try OutputFormat.show(table, invocation)
     }
-    for warning in summary.warnings { complain("warning: \(warning)") }
+    for warning in summary.warnings.texts { complain("warning: \(warning)") }
   }
 
   /// Adds a pruned network to the verdict, and returns its accuracy; empty without labels.
@@ -77,7 +77,7 @@ final class PruningJudge {
     if score.canHideLoss { note("simrun: pruning \(name) \(QuantSummary.loss(score, limit: summary.limit))") }
     // A verdict on several rates already applies the limit.
     if !hasVerdict || !comparesRates, let warning = summary.limit.warning(score, of: "pruning \(name)") {
-      summary.warnings.append(warning)
+      summary.warnings.add(warning, about: "pruning \(name)")
     }
     return score.total == 0 ? .empty : .number(score.accuracy)
   }

@@ -18,7 +18,7 @@ struct PruningSummary {
 
   var candidates: [Candidate] = []
   var facts: [Fact] = []
-  var warnings: [String] = []
+  var warnings = AlikeWarnings()
   /// The limit that a search kept to.
   var maxDrop: Double?
 

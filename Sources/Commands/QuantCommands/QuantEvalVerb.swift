@@ -132,8 +132,12 @@ enum QuantEvalVerb {
     if export != nil, let score = choice.chosen.deployedScore {
       scored.append(("\(choice.chosen.outcome.configuration.name) (exported)", score))
     }
-    let losses =
-      scored.compactMap { PartColumns.warning($0.score, of: $0.name) } + choice.warnings + study.reference.warnings
+    var lostParts = AlikeWarnings()
+    // The warning gives the details of the export, or else of the first variant.
+    for (name, score) in scored.dropFirst(outcomes.count) + scored.prefix(outcomes.count) {
+      lostParts.add(PartColumns.warning(score, of: name), about: name, kind: "parts")
+    }
+    let losses = lostParts.texts + choice.warnings + study.reference.warnings
     let byOutput = OutputTables(study.reference) { QuantTables.grid(study, choice, export: export, output: $0) }
     let failures = conditions.flatMap { $0.failures(in: byOutput, names: scored.map(\.name)) }
     for warning in losses { complain("warning: \(warning)") }

@@ -194,9 +194,9 @@ enum QuantPruneVerb {
       "\(pruned.nodes[$0.layer].name) (\(DisplayNumber.percent($0.sparsity, decimals: 1)) zeros)"
     }
     guard !layers.isEmpty else { return }
-    judge.summary.warnings.append(
+    judge.summary.warnings.add(
       "pruning \(what) globally nearly empties \(layers.joined(separator: ", ")); "
-        + "--scope layer prunes the same share of every layer")
+        + "--scope layer prunes the same share of every layer", about: what, kind: "emptied")
   }
 
   /// Fine-tuning that leaves zeros alone; nothing where no passes are asked for.
@@ -222,8 +222,8 @@ enum QuantPruneVerb {
       guard !invocation.isGiven("max-drop") else { return result.network }
       let subject = "fine-tuning (learning rate \(DisplayNumber.significant(Double(result.rate), digits: 2)))"
       if result.epoch == 0 {
-        judge.summary.warnings.append(
-          "\(subject) was worse or no better on the held-back rows; the untrained model is kept")
+        judge.summary.warnings.add(
+          "\(subject) was worse or no better on the held-back rows; the untrained model is kept", about: subject)
       } else {
         judge.note("simrun: \(subject) kept epoch \(result.epoch) of \(epochs), the best on the held-back rows")
       }
@@ -242,7 +242,7 @@ enum QuantPruneVerb {
     if let rate = try invocation.number("learning-rate", in: 0...10) { settings.rate = Float(rate) }
     let trained = try GateTraining(network, rows: rows.training(invocation), settings: settings)
     if let score = judge.score(trained.network), score.correct < score.originalCorrect {
-      judge.summary.warnings.append(
+      judge.summary.warnings.add(
         "the trained model is worse on the held-back rows: \(score.correct) of \(score.total) correct, "
           + "\(score.originalCorrect) before; a smaller --lambda prunes less")
     }

@@ -232,59 +232,62 @@ public struct EvaluationStudy: Sendable {
 
   /// - Parameter quantizesTables: Whether the export stores embedding tables in bytes.
   package func warnings(_ configurations: [EvaluationConfiguration], quantizesTables: Bool) -> [String] {
-    var warnings = network.floatLayerWarning(quantizesTables: quantizesTables).map { [$0] } ?? []
+    var warnings = AlikeWarnings()
+    warnings.add(network.floatLayerWarning(quantizesTables: quantizesTables))
     let hasConvolutions = network.quantizableNodes.contains { !network.nodes[$0].operation.isDense }
     if hasConvolutions, configurations.contains(where: { $0.blockSize != nil }) {
-      warnings.append("per-block quantizes only dense layers; convolutions stay in floating point")
+      warnings.add("per-block quantizes only dense layers; convolutions stay in floating point")
     }
-    func add(_ text: String) { if !warnings.contains(text) { warnings.append(text) } }
     for configuration in configurations where configuration.method == .easyQuant {
       if configuration.isGuardedEasyQuant {
         guard calibration.rowCount < EasyQuant.minimumGuardedRows else { continue }
-        add(
+        warnings.add(
           "easyquant:guarded needs \(EasyQuant.minimumGuardedRows) calibration rows to hold some back; it keeps min-max"
         )
       } else if configuration.granularity == .perChannel, network.nodes.contains(where: \.operation.isDense) {
-        add("easyquant gives each dense layer one scale, even with per-channel weights; easyquant:guarded does not")
+        warnings.add(
+          "easyquant gives each dense layer one scale, even with per-channel weights; easyquant:guarded does not")
       }
     }
     for configuration in configurations {
       guard case .range(let method) = configuration.method, configuration.inputBits <= 8 else { continue }
       for index in network.quantizableNodes {
-        let tensor = calibration[network.nodes[index].inputs[0]]
-        if let warning = tensor.flatMap({ method.choice(for: $0, bits: configuration.inputBits).warning }) {
-          add("\(configuration.methodName): \(warning)")
-        }
+        guard let tensor = calibration[network.nodes[index].inputs[0]],
+          let warning = method.choice(for: tensor, bits: configuration.inputBits).warning
+        else { continue }
+        let kind = String(warning.trimmingPrefix(tensor.name).filter { !$0.isNumber })
+        warnings.add("\(configuration.methodName): \(warning)", about: tensor.name, kind: kind)
       }
     }
     guard configurations.contains(where: { $0.granularity == .perTensor && $0.weightBits <= 8 }) else {
-      return warnings
+      return warnings.texts
     }
     var outliers: [(layer: String, channel: Int, reach: Float)] = []
     for index in network.quantizableNodes {
+      let name = network.nodes[index].name
       let ranges = QuantizedWeight.thresholds(network.weight(of: index), .perChannel)
       let sorted = ranges.filter { $0 > 0 }.sortedOutOfLine()
       guard let largest = sorted.last else {
-        add("every weight of \(network.nodes[index].name) is zero")
+        warnings.add("every weight of \(name) is zero", about: name, kind: "zero weights")
         continue
       }
       let median = sorted[sorted.count / 2]
       if largest > 8 * median, let channel = ranges.firstIndex(of: largest) {
-        outliers.append((network.nodes[index].name, channel, Float(largest / median)))
+        outliers.append((name, channel, Float(largest / median)))
       }
       if network.nodes[index].operation.isGroupedConvolution, largest > 4 * sorted[0] {
-        add(
-          "\(network.nodes[index].name) is depthwise: its channels have ranges of their own, one scale for all of them "
-            + "is the usual reason of a collapse; use per-channel weights or equalisation")
+        warnings.add(
+          "\(name) is depthwise: its channels have ranges of their own, one scale for all of them "
+            + "is the usual reason of a collapse; use per-channel weights or equalisation", about: name)
       }
     }
     if let worst = outliers.max(by: { $0.reach < $1.reach }) {
       let others = outliers.count > 1 ? " (and in \(outliers.count - 1) more layers one more than 8 times)" : ""
-      add(
+      warnings.add(
         "\(worst.layer): output channel \(worst.channel) reaches \((10 * worst.reach).rounded() / 10) times as far as the "
           + "median channel\(others); one scale for all leaves the others few levels: use per-channel weights or "
           + "equalisation")
     }
-    return warnings
+    return warnings.texts
   }
 }

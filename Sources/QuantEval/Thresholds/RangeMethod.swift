@@ -103,7 +103,7 @@ public enum RangeMethod: Sendable, Hashable {
     let isSane = threshold.isFinite && threshold > 0
     return Choice(
       quantizer: .symmetric(threshold: Double(isSane ? threshold : largest), bits: bits),
-      warning: isSane ? nil : "the method finds no threshold for \(tensor.name); min-max is used instead")
+      warning: isSane ? nil : "\(tensor.name) gets no threshold from the method; min-max is used instead")
   }
 
   private var isGuardedDivergence: Bool {

@@ -8,9 +8,17 @@ extension FitStudy {
   func openFirst() throws -> (input: TextInput, isViewingData: Bool)? {
     guard let path = logs.first?.path else { return nil }
     let input = try TextInput(path: path)
+    let (sample, isWhole) = try input.sample()
+    // Rotation leaves empty files among the logs of a server.
+    if isWhole,
+      logs.count == 1 || exportOptions.kbps != nil && !ExportOptions.isViewingData(sample: sample, byDefault: false),
+      ExportOptions.lacksRows(sample)
+    {
+      throw InputError(
+        InputPlace(source: path), "the file has no rows of data", suggestion: "check the period of the export")
+    }
     if columns.map(ExportOptions.describesViewing) == true || exportOptions.rows != nil { return (input, true) }
     guard logOptions.format == nil else { return (input, false) }
-    let sample = try input.sample().text
     if sample.lazy.filter({ $0 > 0x20 }).starts(with: "[{".utf8) {
       throw InputError(
         InputPlace(source: path), "this is a JSON array, not JSON Lines", suggestion: "convert it: jq -c '.[]' FILE")

@@ -184,9 +184,9 @@ enum CacheVerb {
     }
   }
 
-  /// Applies `--slice`, and says how partial responses count.
+  /// Applies `--slice` or the slices that a log shows, and says how partial responses count.
   private static func applySlices(to trace: inout RequestTrace, _ invocation: Invocation) throws {
-    guard let length = try invocation.quantity("slice", .byteSize, in: 1_024...1 << 40) else {
+    guard let length = try invocation.quantity("slice", .byteSize, in: 1_024...1 << 40) ?? trace.loggedSliceBytes else {
       guard trace.parts.count * 100 > trace.count else { return }
       return complain(
         "simrun: \(trace.parts.count) responses are parts of files or empty; a miss fetches the whole file unless "

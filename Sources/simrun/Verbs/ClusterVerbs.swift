@@ -129,6 +129,10 @@ enum ClusterVerbs {
     let plan = try refusing(invocation) { () throws(PlanRefusal) in
       try SlotPlan(rebalancing: layout.owners, by: rule)
     }
+    if plan.moves.contains(where: { rule.weights[$0.source] == 0 && $0.source != plan.moves.last?.source }) {
+      complain(
+        "simrun: warning: redis-cli stops after each drained master, unless cluster-allow-replica-migration is no")
+    }
     try SlotPlanOutput(plan: plan, state: state).show(invocation, ifEmpty: "No slot moves: the cluster is balanced")
     return .success
   }

@@ -11,13 +11,20 @@ enum ColdCacheWarnings {
     var warnings: [String] = []
     // Smaller caches fill sooner, and static-top starts full.
     let filling = finished.filter { !$0.policy.entry.placesFiles && !$0.policy.entry.needsCensus }.map(\.row)
-    if let row = filling.max(by: { $0.capacity < $1.capacity }),
-      let cold = ColdStart(trace, capacity: row.capacity, ignoringSizes: row.ignoresSizes)
-    {
+    func warn(of size: String, _ capacity: Int64, ignoringSizes: Bool) {
+      guard let cold = ColdStart(trace, capacity: capacity, ignoringSizes: ignoringSizes) else { return }
       warnings.append(
-        "a cache of \(size(row)) was \(DisplayNumber.percent(cold.occupancy, digits: 2)) full when counting began; \(remedy(cold, trace))"
+        "a cache of \(size) was \(DisplayNumber.percent(cold.occupancy, digits: 2)) full when counting began; \(remedy(cold, trace))"
       )
     }
+    if let row = filling.filter({ !isLimited($0) }).max(by: { $0.capacity < $1.capacity }) {
+      warn(of: size(row), row.capacity, ignoringSizes: row.ignoresSizes)
+    }
+    // A limited nginx is full with the most keys that it has held, and at the latest after `inactive`.
+    let keys = finished.filter {
+      isLimited($0.row) && trace.times[trace.warmUpCount] < $0.policy.arguments.nanoseconds("inactive") / 1_000
+    }.compactMap(\.row.counts.keyZoneUse?.names).max().map { min(Int64($0), Int64(trace.objectCount)) }
+    if let keys { warn(of: "\(keys) keys", keys, ignoringSizes: true) }
     if let refill = finished.filter(\.policy.entry.placesFiles).map({ $0.policy.arguments.nanoseconds("refill") })
       .max(),
       trace.times[trace.warmUpCount] < refill / 1_000
@@ -25,7 +32,7 @@ enum ColdCacheWarnings {
       let period = Quantity.text(baseUnits: refill, .duration)
       warnings.append("hot-title-placement holds nothing before its first placement; use --warmup \(period) or more")
     }
-    for (row, _) in finished {
+    for (row, _) in finished where !isLimited(row) {
       guard let rise = row.hitRatioRise else { continue }
       warnings.append(
         "the daily byte hit ratio of \(row.policy) at \(size(row)) still rose by \(DisplayNumber.significant(rise * 100, digits: 2)) "
@@ -33,6 +40,8 @@ enum ColdCacheWarnings {
     }
     return warnings
   }
+
+  private static func isLimited(_ row: CacheStudyRow) -> Bool { row.counts.keyZoneUse?.limitsCache == true }
 
   private static func remedy(_ cold: ColdStart, _ trace: RequestTrace) -> String {
     guard let requests = cold.requestsToFill else {

@@ -191,9 +191,10 @@ public struct TraceReader: Sendable {
     }
     if reader.hasCacheServer { requests.confirmCache() }
     reader.judgeRanges(isSliced: isSliced)
-    let trace = try requests.finish(
+    var trace = try requests.finish(
       reader.objects, keepsRangesApart: reader.report.ranges?.keepsRangesApart == true,
       addresses: keepsFiles ? learner.addresses(of: reader.objects) : nil)
+    trace.loggedSliceBytes = reader.report.ranges?.sliceBytes
     let skipped = reader.leftOut.adding(requests.leftOut)
     summary?(reader.report.summary + [requests.order.note, requests.versionNote].compactMap { $0 })
     leftOut?(skipped.texts)

@@ -118,23 +118,24 @@ enum QuantCompareVerb {
   }
 
   private static func warnings(_ original: ComparedModel, _ models: [ComparedModel]) -> [String] {
-    var warnings: [String] = []
+    var warnings = AlikeWarnings()
     if original.format.isQuantized {
-      warnings.append("the original, \(original.path), is itself quantized (\(original.format.name))")
+      warnings.add("the original, \(original.path), is itself quantized (\(original.format.name))")
     }
     for model in models {
-      if let warning = PartColumns.warning(model.score, of: model.path) { warnings.append(warning) }
-      if let warning = LossLimit.standard.warning(model.score, of: model.path) { warnings.append(warning) }
-      if let warning = QuantData.saturationWarning(model.format, path: model.path) { warnings.append(warning) }
+      let path = model.path
+      warnings.add(PartColumns.warning(model.score, of: path), about: path, kind: "parts")
+      warnings.add(LossLimit.standard.warning(model.score, of: path), about: path)
+      warnings.add(QuantData.saturationWarning(model.format, path: path), about: path, kind: "saturation")
       let overflow = model.layers.first { !$0.graphwise.isFinite }
       let nonFinite = model.score.outputs.reduce(0) { $0 + $1.nonFinite }
       if nonFinite > 0 {
-        warnings.append(
-          "\(model.path) overflows: \(nonFinite) output values are infinite or NaN"
-            + (model.layers.isEmpty ? "; --out shows where" : ""))
+        warnings.add(
+          "\(path) overflows: \(nonFinite) output values are infinite or NaN"
+            + (model.layers.isEmpty ? "; --out shows where" : ""), about: path)
       }
-      if let overflow { warnings.append("\(model.path) first overflows at \(overflow.layer) (\(overflow.operation))") }
+      warnings.add(overflow.map { "\(path) first overflows at \($0.layer) (\($0.operation))" }, about: path)
     }
-    return warnings
+    return warnings.texts
   }
 }

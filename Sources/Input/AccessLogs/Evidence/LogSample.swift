@@ -44,7 +44,9 @@ enum LogSample {
     guard input.source != "-", stat(input.source, &status) == 0, status.st_mode & S_IFMT == S_IFREG,
       input.stream.fileBytes > 0, status.st_size >= input.stream.fileBytes
     else { return nil }
-    return try? TextInput(path: input.source)
+    let again = try? TextInput(path: input.source)
+    // A sample finds out whether it is a printed table.
+    return (try? again?.sample(bytes: 1 << 15)) == nil ? nil : again
   }
 }
 

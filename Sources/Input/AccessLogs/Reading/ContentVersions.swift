@@ -2,8 +2,8 @@ internal import TextFormats
 
 /// Finds the addresses of a log that are used again for new content, as a live packager does when it restarts.
 ///
-/// After a silence, such an address has another size. An aborted response has another size too, so a change has to be
-/// confirmed by a second response or by changes of the neighbouring segments, and many addresses of the log have to change.
+/// After a silence, such an address has another size. An aborted response has another size too, so a size has to be
+/// confirmed: by a second response, by changes of the neighbouring segments, or by exceeding a size that is confirmed.
 package struct ContentVersions {
   /// The time is in microseconds, and `bytes` is 0 if the response says nothing about the size.
   package typealias Response = (object: Int, begin: Int64, bytes: Int64, answer: LoggedAnswer)
@@ -28,6 +28,8 @@ package struct ContentVersions {
   }
 
   static let silence: Int64 = 60_000_000
+  /// So many segments have to change together if no other address lies between them, and so many in any case suffice.
+  private static let neighbours = 3...8
   /// Some logs count the headers of a response, whose length varies.
   package static let headerBytes: Int64 = 1_000
 
@@ -36,14 +38,14 @@ package struct ContentVersions {
     var open = [Stretch](repeating: Stretch(), count: objects)
     // The stretches at which the size of an address changes, after its first one.
     var closed: [Int: [Stretch]] = [:]
-    var last = open
+    var (last, keptSize) = (open, [Bool](repeating: false, count: objects))
     func close(_ object: Int) {
       let (stretch, before) = (open[object], last[object])
       guard stretch.first >= 0 else { return }
       if before.first >= 0, Self.differ(before.bytes, stretch.bytes) {
         closed[object, default: [before]].append(stretch)
       } else if before.first >= 0 {
-        last[object].isConfirmed = true
+        (last[object].isConfirmed, keptSize[object]) = (true, true)
         if let count = closed[object]?.count { closed[object]?[count - 1].isConfirmed = true }
         return
       }
@@ -64,8 +66,7 @@ package struct ContentVersions {
       open[object].lastBegin = response.begin
     }
     for object in 0..<objects { close(object) }
-    Self.confirmByNeighbours(&closed)
-    var certain = 0
+    Self.confirmByNeighbours(&closed, keptSize: keptSize)
     for object in closed.keys.sortedOutOfLine() {
       // An address that keeps returning to its largest size had aborted responses in between.
       let own = closed[object] ?? []
@@ -73,20 +74,21 @@ package struct ContentVersions {
       let shorter = own.filter { Self.differ($0.bytes, largest) }
       if own.count - shorter.count > 1, shorter.count(where: \.isConfirmed) * 2 <= shorter.count { continue }
       var versions: [Stretch] = []
-      for stretch in own where stretch.isConfirmed || stretch.firstAnswer == .miss {
+      guard let least = shorter.filter(\.isConfirmed).map(\.bytes).min() else { continue }
+      for stretch in own where stretch.isConfirmed || stretch.bytes > least && stretch.firstAnswer != .hit {
         if versions.last.map({ Self.differ($0.bytes, stretch.bytes) }) ?? true { versions.append(stretch) }
       }
-      guard versions.count > 1, versions.contains(where: \.isConfirmed) else { continue }
-      if versions.count(where: \.isConfirmed) > 1 { certain += 1 }
+      guard versions.count > 1 else { continue }
       starts += versions.map { ($0.first, $0.bytes) }
       changes += versions.count - 1
     }
     starts = starts.sortedOutOfLine { $0.request < $1.request }
-    if certain < 10 || certain * 200 < objects { (starts, changes) = ([], 0) }
   }
 
   /// Confirms the changes that only one viewer saw: after a restart, successive segments all change after the same time.
-  private static func confirmByNeighbours(_ stretches: inout [Int: [Stretch]]) {
+  ///
+  /// - Parameter keptSize: by object, whether it came back unchanged, as the segments between aborted ones do.
+  private static func confirmByNeighbours(_ stretches: inout [Int: [Stretch]], keptSize: [Bool]) {
     var changes: [(object: Int, index: Int, time: Int64, age: Int64)] = []
     for (object, own) in stretches.sortedOutOfLine(by: { $0.key < $1.key }) {
       for index in 1..<own.count where own[index].firstAnswer != .hit {
@@ -95,11 +97,13 @@ package struct ContentVersions {
     }
     changes = changes.sortedOutOfLine { $0.time < $1.time }
     for (place, change) in changes.enumerated() {
-      let alike = changes[max(0, place - 24)...].prefix(49).count {
+      let alike = changes[max(0, place - 24)...].prefix(49).filter {
         abs($0.time - change.time) <= 2 * silence && abs($0.age - change.age) <= silence / 6
           && abs($0.object - change.object) <= 500
-      }
-      guard alike >= 8 else { continue }
+      }.map(\.object)
+      guard alike.count >= neighbours.lowerBound, let first = alike.min(), let last = alike.max(),
+        alike.count >= min(neighbours.upperBound, neighbours.lowerBound + keptSize[first...last].count { $0 })
+      else { continue }
       stretches[change.object]?[change.index - 1].isConfirmed = true
       stretches[change.object]?[change.index].isConfirmed = true
     }

@@ -52,12 +52,13 @@ package struct TableHeader {
           place: place, message: "the column '\(name)' is missing",
           suggestion: near ?? "the header has \(names.prefix(12).joined(separator: ", ").shortened(to: 200))"))
     }
-    var unknown: [InputDiagnostic] = []
-    for (index, name) in names.enumerated() where !found.contains(index) && unknown.count + findings.count < 20 {
+    var unknown: [(name: String, warning: InputDiagnostic)] = []
+    for (index, name) in names.enumerated() where !found.contains(index) && findings.count < 20 {
       let (place, shown) = (self.place(index), name.shortened(to: 40))
       if name.isEmpty {
         guard hasValues(index) else { continue }
-        unknown.append(InputDiagnostic(place: place, message: "a column without a name is not used"))
+        unknown.append(
+          ("column \(index + 1)", InputDiagnostic(place: place, message: "a column without a name is not used")))
       } else if keys.contains(TableLayout.key(name)) {
         findings.append(InputDiagnostic(place: place, message: "the column '\(shown)' appears twice"))
       } else if others != .ignore {
@@ -66,12 +67,14 @@ package struct TableHeader {
         let finding = InputDiagnostic(
           place: place, message: "the column '\(shown)' \(isRefused ? "is not allowed here" : "is not used")",
           suggestion: near ?? "known: \(known.joined(separator: ", "))")
-        if isRefused { findings.append(finding) } else { unknown.append(finding) }
+        if isRefused { findings.append(finding) } else { unknown.append(("'\(shown)'", finding)) }
       }
     }
     guard findings.isEmpty else { throw InputError(findings) }
-    for warning in unknown where others != .ignore {
-      InputWarnings.post(warning.place, warning.message, suggestion: warning.suggestion)
+    while let first = unknown.first?.warning, others != .ignore {
+      let alike = unknown.dropFirst().filter { $0.warning.suggestion == first.suggestion }.map(\.name)
+      InputWarnings.post(first.place, first.message + AlikeWarnings.likewise(alike), suggestion: first.suggestion)
+      unknown.removeAll { $0.warning.suggestion == first.suggestion }
     }
     return (found.prefix(required.count).compactMap { $0 }, Array(found.dropFirst(required.count)))
   }

@@ -141,9 +141,9 @@ package struct TableLayout: Sendable {
     return rows
   }
 
-  /// Whether a line begins with `#`, or is the fence of a Markdown code block.
+  /// Whether a line begins with `#`, is the fence of a Markdown code block, or counts the rows of a query.
   static func isComment(_ line: UnsafeRawBufferPointer) -> Bool {
-    line.first == UInt8(ascii: "#") || line.starts(with: "```".utf8)
+    line.first == UInt8(ascii: "#") || line.starts(with: "```".utf8) || PrintedTable.countsRows(line)
   }
 
   private static func names(_ header: Row) -> [String] {

@@ -26,6 +26,8 @@ package final class TableReader {
   /// Cells of the header, 0 without one.
   private let width: Int
   private let totalsLine: Int
+  /// The rows that are named like sums, and were read as data.
+  private var totals: [(place: InputPlace, label: String)] = []
   /// First byte of the header line, to recognise it again in concatenated files.
   private let headerStart: UInt8?
 
@@ -62,11 +64,15 @@ package final class TableReader {
   ///
   /// - Throws: `InputError` for malformed quoting and a row that is longer than the header.
   package func next() throws -> CSVRow? {
-    guard let cells = try nextCells() else { return nil }
-    let row = row(cells)
-    if cells[0].first == UInt8(ascii: "T"), TableLayout.isTotalsLabel(row[0]) {
-      InputWarnings.post(row.place(0), "the row '\(row[0])' is read as data", suggestion: "remove it if it is a sum")
+    guard let cells = try nextCells() else {
+      guard let first = totals.first else { return nil }
+      let others = AlikeWarnings.likewise(totals.dropFirst().map { "line \($0.place.line ?? 0)" })
+      InputWarnings.post(
+        first.place, "the row '\(first.label)' is read as data" + others, suggestion: "remove it if it is a sum")
+      return nil
     }
+    let row = row(cells)
+    if cells[0].first == UInt8(ascii: "T"), TableLayout.isTotalsLabel(row[0]) { totals.append((row.place(0), row[0])) }
     return row
   }
 
@@ -83,7 +89,7 @@ package final class TableReader {
     while let cells = try records.next() {
       let start = records.text[0]
       // Nearly every row has a first cell, the header's width and nothing that could make it a comment.
-      let isRegular = !cells[0].isEmpty && (cells.count == width || width == 0) && start > 0x23 && start != 0x60
+      let isRegular = !cells[0].isEmpty && (cells.count == width || width == 0) && start > 0x28 && start != 0x60
       if isRegular && start != headerStart && records.line != totalsLine { return cells }
       if let cells = try dataCells(cells) { return cells }
     }

@@ -29,6 +29,10 @@ package enum ForeignFormat {
       found = ("compressed with LZ4", "decompress it: lz4 -d \(file)")
     } else if start.starts(with: [0x37, 0x7A, 0xBC, 0xAF, 0x27, 0x1C]) {
       found = ("a 7z archive", "unpack it: 7z x \(file)")
+    } else if has("-[ RECORD 1 ]") || has("*************************** 1. row") {
+      throw InputError(
+        InputPlace(source: source), "this is the expanded output of psql or mysql, with a line for each value",
+        suggestion: "run the query without \\x or \\G")
     } else if let encoding = utf16(start) {
       throw notUTF8("the text is UTF-16, not UTF-8", source: source, encoding: encoding)
     } else {

@@ -5,6 +5,7 @@ internal import Glibc
 /// The UTF-8 text of a file, a pipe or memory, whatever its compression and line endings.
 ///
 /// Every reader of text gets its bytes here. Lines end in LF, CRLF or CR. Byte order marks are dropped.
+/// A `PrintedTable` becomes tab-separated for the readers that begin with a `sample`, as those of tables and logs do.
 ///
 /// ```swift
 /// let input = try TextInput(path: "edge.log.xz")
@@ -43,6 +44,7 @@ package final class TextInput {
 
   @exclusivity(unchecked) private var cursor = Cursor()
   private var hasBegun = false
+  private var printedTable: PrintedTable?
 
   /// Reads a stream from its present position.
   package init(_ stream: ByteStream) { self.stream = stream }
@@ -130,6 +132,7 @@ package final class TextInput {
     var wanted = bytes
     while true {
       while !cursor.isComplete && cursor.end - cursor.start < wanted { try read(wanted - (cursor.end - cursor.start)) }
+      if lineNumber == 0, printedTable == nil { try findPrintedTable() }
       let text = cursor.buffer[cursor.start..<cursor.end]
       if cursor.isComplete && text.count <= wanted { return (Array(text), true) }
       let head = text.prefix(wanted)
@@ -174,11 +177,33 @@ package final class TextInput {
     let fresh = try stream.read(
       into: UnsafeMutableRawBufferPointer(rebasing: cursor.buffer[cursor.end...].prefix(count)))
     // The last chunk may have cut off a mark.
-    let unsearched = max(cursor.start, cursor.end - 2)
+    let (unsearched, unread) = (max(cursor.start, cursor.end - 2), cursor.end)
     cursor.end += fresh
     dropByteOrderMarks(from: unsearched)
     (cursor.isComplete, cursor.needsCheck) = (fresh < count, true)
     (cursor.feed, cursor.carriageReturn) = (-1, -1)
+    if printedTable != nil { try rewriteLines(from: lineStart(before: min(unread, cursor.end))) }
+  }
+
+  private func findPrintedTable() throws {
+    printedTable = PrintedTable(start: Array(cursor.buffer[cursor.start..<cursor.end].prefix(1 << 15)))
+    if printedTable != nil { try rewriteLines(from: cursor.start) }
+  }
+
+  /// The start of the line that is not known to be whole at a position of the buffer.
+  private func lineStart(before end: Int) -> Int {
+    (cursor.start..<end).last { cursor.buffer[$0] == 0x0A || cursor.buffer[$0] == 0x0D }.map { $0 + 1 } ?? cursor.start
+  }
+
+  /// Replaces the whole lines of a printed table from a position on.
+  private func rewriteLines(from start: Int) throws {
+    let end = cursor.isComplete ? cursor.end : lineStart(before: cursor.end)
+    let lines = try printedTable?.rewritten(Array(cursor.buffer[start..<end]), source: source) ?? []
+    let text = lines + cursor.buffer[end..<cursor.end]
+    cursor.end = start
+    reserve(text.count)
+    UnsafeMutableRawBufferPointer(rebasing: cursor.buffer[cursor.end...]).copyBytes(from: text)
+    cursor.end += text.count
   }
 
   /// Concatenated files have marks in the middle, too.

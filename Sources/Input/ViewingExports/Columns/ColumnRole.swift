@@ -118,6 +118,8 @@ package enum ColumnRole: String, CaseIterable, Sendable {
       else { continue }
       return (known.role, unit, known.rank)
     }
+    // Kibana adds the interval.
+    if name.hasPrefix("@timestamp per ") { return meanings["timestamp"] }
     return meaning(of: TableLayout.key(name))
   }
 

@@ -54,7 +54,16 @@ struct ColumnSample {
   }
 
   var filledShare: Double { Double(filled.count) / Double(max(1, values.count)) }
-  var isNamedAsID: Bool { ["id", "key", "guid", "uuid"].contains(where: key.hasSuffix) }
+  var isNamedAsID: Bool { ["id", "key", "guid", "uuid"].contains(where: key.hasSuffix) && !isNamedAsQuery }
+
+  /// Whether its name is a query that counts or selects ids: `dc(session_id)`, `Unique count of id` or `viewers{id="7"}`.
+  var isNamedAsQuery: Bool {
+    name.contains("{")
+      || words.dropLast().contains(where: ["count", "dcount", "cardinality", "by"].contains)
+        && words.count > 2
+      || ["dc(", "count(", "uniq(", "uniqexact(", "distinct values"].contains(where: name.lowercased().hasPrefix)
+  }
+
   var hasWholeNumbers: Bool { content == .number && numbers.allSatisfy { $0.isNaN || $0 >= 0 && $0 == $0.rounded() } }
 
   /// Whether it says yes or no, in words, or as 0 and 1 under a name like `watched` or `is_live`.

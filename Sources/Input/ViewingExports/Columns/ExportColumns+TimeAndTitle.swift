@@ -184,6 +184,11 @@ extension ExportColumns {
     }
     let time = sample(.time) ?? unnamedTimes.first
     let title = sample(.title) ?? unnamedTitles.first
+    if time != nil, title == nil, samples.count == 2, let count = sample(.plays) {
+      return InputError(
+        place, "the table has no titles, and '\(count.name)' may count requests, plays or concurrent viewers",
+        suggestion: "for concurrent viewers, give --columns viewers=\(count.option); plays need a column of titles")
+    }
     let choices = missing.map {
       (role: $0, unit: StatedUnit?.none, column: ($0 == .time ? time : title)?.option ?? "COLUMN")
     }

@@ -26,6 +26,15 @@ extension ExportOptions {
     return hasViewing || roles.contains(.title) || byDefault && isTable && !first.joined().contains(where: isLogText)
   }
 
+  /// Whether a whole text is empty, or has only the header of a table.
+  package static func lacksRows(_ text: [UInt8]) -> Bool {
+    guard let rows = try? TextInput(decoded: text).exportRows(givenNames: []) else {
+      return text.allSatisfy { $0 <= 0x20 }
+    }
+    return rows.sample.isEmpty && !rows.names.isEmpty
+      && !rows.names.contains { isLogText($0) || Double($0) != nil || ExportTimes.isDate($0) }
+  }
+
   /// Whether a row has the URL of a media segment, or any URL and the status of a successful response.
   private static func isRequest(_ cells: [String]) -> Bool {
     let urls = cells.filter { $0.hasPrefix("/") || $0.hasPrefix("http") || $0.hasPrefix("GET ") }

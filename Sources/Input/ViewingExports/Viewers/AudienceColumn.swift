@@ -65,7 +65,8 @@ struct AudienceColumn: Sendable {
       }
     let first = sample.filled.prefix(50)
     guard first.count(where: { DecimalMarks.isNumber(Self.split($0).number) }) * 2 >= first.count,
-      !has("id"), !["channel", "stream", ""].contains(sample.key) || sample.key.isEmpty && sample.index > 0,
+      !has("id") || sample.isNamedAsQuery,
+      !["channel", "stream", ""].contains(sample.key) || sample.key.isEmpty && sample.index > 0,
       !sample.hasTimes && !sample.isIndex || rank < .unknown
     else { return nil }
     (index, name, self.words, self.rank) = (sample.index, sample.name, words, rank)
@@ -123,7 +124,13 @@ struct AudienceColumn: Sendable {
   func differsInKind(from all: [AudienceColumn]) -> Bool {
     let others = all.filter { $0.index != index }
     if hasFractions { return others.count { !$0.hasFractions && $0.swing > 0 } * 2 > others.count }
-    return 0.001..<0.35 ~= swing && others.contains { $0.swing > 0.6 } || swing == 0 && isNamedAsOtherUnit
+    return 0.001..<0.35 ~= swing && others.contains { $0.swing > 0.6 }
+  }
+
+  /// Whether nine in ten rows have the same number above 0, as the length of an interval has, or a limit.
+  var isConstant: Bool {
+    guard let usual = values.dropFirst(values.count / 2).first else { return false }
+    return usual > 0 && values.count { $0 == usual } * 10 >= values.count * 9
   }
 
   /// The range of its values, as a share of the largest.

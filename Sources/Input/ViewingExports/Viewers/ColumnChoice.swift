@@ -18,7 +18,12 @@ struct ColumnChoice {
       let isCertain = column.isBitRate || all.contains(where: \.isNamedAsAudience)
       leaveOut(column, isCertain ? nil : Self.doubtfulUnit)
     }
-    removeSums(wantsOne: wantsOne)
+    let parts = removeSums(wantsOne: wantsOne)
+    // An audience rises and falls, so a constant beside one describes the query, unless its name or a sum says otherwise.
+    for column in columns where column.isConstant && !column.isNamedAsAudience && !parts.contains(column.index) {
+      guard columns.contains(where: { !$0.isConstant && $0.largest > 0 }) else { break }
+      leaveOut(column, all.contains(where: \.isNamedAsAudience) ? nil : "left out as a constant, and no audience")
+    }
     totals += columns.filter { AudienceSums.isWhole($0.name) }
     chooseMeasure()
     for column in columns where columns.count > 1 && column.differsInKind(from: columns) {
@@ -40,7 +45,9 @@ struct ColumnChoice {
     if let doubt { doubts.append((column.name, doubt)) }
   }
 
-  private mutating func removeSums(wantsOne: Bool) {
+  /// - Returns: the indices of the columns that are part of a sum.
+  private mutating func removeSums(wantsOne: Bool) -> [Int] {
+    var summed: [Int] = []
     for column in columns {
       let others = columns.filter { $0.index != column.index }
       let isNamed = AudienceSums.isNamedAsSum(column.name) || column.subject.isEmpty
@@ -49,6 +56,7 @@ struct ColumnChoice {
         continue
       }
       let parts = found.map { others[$0] }
+      if !column.isConstant { summed += parts.map(\.index) }
       // New and returning viewers are no channels.
       if column.isPlainAudience, wantsOne || parts.contains(where: \.subject.isEmpty) {
         for part in parts where !part.isPlainAudience { leaveOut(part) }
@@ -57,6 +65,7 @@ struct ColumnChoice {
         totals.append(column)
       }
     }
+    return summed
   }
 
   private mutating func chooseMeasure() {

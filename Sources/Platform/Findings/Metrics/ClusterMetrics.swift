@@ -12,6 +12,8 @@ package struct ClusterSpan: Sendable {
   var busiestNode = ResourceUse()
   /// How long reshards were under way in the whole run, and how many did not finish; `nil` if the scenario has none.
   var reshards: (seconds: Double, unfinished: Int)?
+  var reshardProgress: ReshardProgress?
+  var drainStops = 0
   var openOutage: OpenOutage?
 
   init(_ totals: StoreTotals, nodes: Int) {
@@ -179,6 +181,18 @@ package struct ClusterMetrics: MetricGroup {
   package let unfinishedReshards = Measure<ClusterSpan>(
     "cluster_unfinished_reshards", "reshards that did not finish", better: .less,
     when: { $0.reshards != nil }, value: { Double($0.reshards?.unfinished ?? 0) })
+  package let reshardedSlots = Measure<ClusterSpan>(
+    "cluster_reshard_slots_done", "slots that an unfinished reshard had moved by the end of the run",
+    when: { $0.reshardProgress != nil }, value: { Double($0.reshardProgress?.movedSlots ?? 0) })
+  package let plannedSlots = Measure<ClusterSpan>(
+    "cluster_reshard_slots_planned", "slots that this reshard moves in all", when: { $0.reshardProgress != nil },
+    value: { span in span.reshardProgress.map { Double($0.movedSlots + $0.slotsLeft) } ?? 0 })
+  package let reshardTimeLeft = Measure<ClusterSpan>(
+    "cluster_reshard_left_s", "time that its other slots would take, without stops or faults", unit: "s", better: .less,
+    when: { $0.reshardProgress != nil }, value: { $0.reshardProgress?.secondsLeft ?? 0 })
+  package let drainStops = Measure<ClusterSpan>(
+    "cluster_drain_stops", "stops of redis-cli at a drained master that had become a replica", better: .less,
+    when: { $0.drainStops > 0 }, value: { Double($0.drainStops) })
   package let openOutage = Measure<ClusterSpan>(
     "cluster_open_outage_s", "length so far of an outage that had not ended with the run", unit: "s", better: .less
   ) { $0.openOutage?.seconds ?? 0 }

@@ -12,6 +12,7 @@ struct CacheLives: Sendable {
     /// The running totals of the two begin at the start of the history, and at the start of the run.
     let history: [CacheMark]
     let run: [CacheMark]
+    let keys: KeyZoneUse?
   }
 
   /// Edge sites, regional caches, shield.
@@ -32,7 +33,9 @@ struct CacheLives: Sendable {
     caches = links.compactMap { number in
       let (link, marks) = (topology.links[number], counters.marks(of: number))
       return link.cache.map {
-        Life(tier: link.kind.rawValue, name: link.name, settings: $0, history: marks.history, run: marks.run)
+        Life(
+          tier: link.kind.rawValue, name: link.name, settings: $0, history: marks.history, run: marks.run,
+          keys: counters.keyZoneUse(of: number))
       }
     }
     (history, warmup) = (scenario.cdn.history, scenario.warmup)
@@ -109,12 +112,17 @@ struct CacheLives: Sendable {
     let measuredFrom = life.run.map(\.at).endOfWarmup(warmup).map { life.run[$0] }
     // Without a warm-up or a history, the first window stands for the start.
     let start = measuredFrom ?? life.history.last ?? life.run[0]
-    let (disk, requested) = (Double(life.settings.diskBytes), last.requestedBytes - (measuredFrom?.requestedBytes ?? 0))
+    let requested = last.requestedBytes - (measuredFrom?.requestedBytes ?? 0)
+    // A limited nginx is full with the most that it has held, and any nginx is full after `inactive`.
+    let most = life.keys?.limitsCache == true ? (life.history + life.run).map(\.residentBytes).max() : nil
+    let disk = Double(most ?? life.settings.diskBytes)
+    let nginx = life.keys == nil ? nil : try? PolicyRegistry.standard.choice(life.settings.policy)
+    let inactiveDays = nginx.map { .nanoseconds($0.arguments.nanoseconds("inactive")) / SimDuration.day } ?? .infinity
     // A disk that a failure has emptied would gain nothing from a longer history.
     let hasFilled = (life.history + life.run).contains {
       $0.at <= start.at && Double($0.residentBytes) >= Self.full * disk
     }
-    guard !hasFilled, requested > 0,
+    guard !hasFilled, requested > 0, (start.at.sinceStart + history) / .day < inactiveDays,
       Double(last.residentBytes - start.residentBytes) > Self.leastGrowth * Double(requested),
       !growsOnlyByNewTitles(life)
     else { return nil }
@@ -133,7 +141,8 @@ struct CacheLives: Sendable {
       needed = end.days * DeterministicMath.pow(Self.full / end.occupancy, 1 / exponent)
     }
     return ColdCaches(
-      unfilled: 1, occupancy: Double(start.residentBytes) / disk, neededDays: Self.rounded(needed ?? end.days))
+      unfilled: 1, occupancy: Double(start.residentBytes) / disk,
+      neededDays: Self.rounded(min(needed ?? end.days, inactiveDays)))
   }
 
   /// An estimate has no more than two digits, and is rounded up.

@@ -34,7 +34,8 @@ extension ClusterRecord {
     }
     span.busiestNode.peak = steps.map(busiestNode).max() ?? .nan
     span.openOutage = openOutage
-    span.reshards = reshards(of: scenario)
+    (span.reshards, span.reshardProgress) = (reshards(of: scenario), reshardProgress)
+    span.drainStops = events.count { $0.reason == CommandError.drainedMaster.description }
     let reasons = notes.filter { $0.kind == .failoverFailed }.map(\.reason)
     return Metrics.cluster.rows(of: span, in: .summary)
       + Set(reasons).sorted().flatMap { reason in

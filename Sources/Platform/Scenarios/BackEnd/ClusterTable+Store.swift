@@ -16,6 +16,7 @@ extension ClusterTable {
     settings.cluster.rules = rules == .fixed ? .fixed : .version7_0
     settings.cluster.requiresFullCoverage = requiresFullCoverage
     settings.cluster.allowsReadsWhenDown = allowsReadsWhenDown
+    settings.cluster.allowsReplicaMigration = allowsReplicaMigration
     settings.cluster.replicaValidityFactor = replicaValidityFactor
     settings.cluster.persistence = persistence
     settings.cluster.timing.latency = latency

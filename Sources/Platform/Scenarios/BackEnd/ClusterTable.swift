@@ -42,6 +42,8 @@ public import TextFormats
   var requiresFullCoverage = true
   /// `cluster-allow-reads-when-down`.
   var allowsReadsWhenDown = false
+  /// `cluster-allow-replica-migration`.
+  var allowsReplicaMigration = true
   /// `cluster-replica-validity-factor`.
   package var replicaValidityFactor = ClusterSettings().replicaValidityFactor
   /// Whether quiet stretches are skipped over.
@@ -99,6 +101,11 @@ public import TextFormats
         "cluster-require-full-coverage: one unserved slot takes the cluster down."
       )
       .flag("reads_when_down", \.allowsReadsWhenDown, "cluster-allow-reads-when-down.")
+      .flag(
+        "replica_migration", \.allowsReplicaMigration,
+        "cluster-allow-replica-migration: a spare replica moves to a master without any, and a drained master becomes a "
+          + "replica, which stops redis-cli in a scale-in."
+      )
       .integer(
         "replica_validity_factor", \.replicaValidityFactor, 0...1_000_000,
         "cluster-replica-validity-factor: a replica that has lost its master for more node timeouts does not stand "

@@ -245,6 +245,7 @@ package struct CacheSettings: SettingsGroup, Equatable {
     equipment.loadFactor = loadFactor
     equipment.spread = spread.scope
     equipment.memoryBytes = memoryBytes
+    equipment.memoryCutoff = policyDescription?.memoryCutoff ?? .max
     equipment.promotionHits = promotionHits
     equipment.replicaShare = replicaShare
     equipment.timeToLive = timeToLive > .zero ? timeToLive.nanoseconds : nil

@@ -22,12 +22,14 @@ package struct ClusterSummary {
     guard isAlone else {
       let slots = reshard.map { "the reshard \($0)" } ?? positive("{} slots migrated", metrics.movedSlots)
       let unavailable = openOutage ?? positive("unavailable slots for {}", metrics.unavailable)
-      return [("Cluster", list(slots, failovers, unavailable, redirections, lost)), ("Outage", outageCause)]
+      return [
+        ("Cluster", list(slots, failovers, unavailable, redirections, lost)), ("Stops", stops), ("Outage", outageCause),
+      ]
     }
     let commands = figures.mean(metrics.commands).map(DisplayNumber.count) ?? ""
     let gossip = phrase("gossip of {} per node", metrics.gossipPerNode)
     return [
-      ("Reshard", reshard),
+      ("Reshard", reshard), ("Stops", stops),
       (
         "Clients", list(availability, phrase("{} of \(commands) commands failed", metrics.failedCommands), redirections)
       ),
@@ -65,9 +67,25 @@ package struct ClusterSummary {
     let slots = phrase("{} slots migrated", metrics.movedSlots)
     guard unfinished > 0 else { return list(phrase("took {}", metrics.reshardTime), slots) }
     guard let others = phrase("took {} in the others", metrics.reshardTime) else {
-      return "did not finish" + (slots.map { " (\($0) by the end of the run)" } ?? "")
+      return "did not finish" + (progress ?? slots.map { " (\($0) by the end of the run)" } ?? "")
     }
-    return "did not finish in some replications, and \(others)"
+    return "did not finish in some replications\(progress ?? ""), and \(others)"
+  }
+
+  private var progress: String? {
+    guard let done = phrase("{}", metrics.reshardedSlots), let all = phrase("{}", metrics.plannedSlots) else {
+      return nil
+    }
+    // A later reshard waits for this one.
+    let bound = figures.mean(metrics.unfinishedReshards) ?? 0 > 1 || stops != nil ? "at least" : "about"
+    return phrase(
+      " (\(done) of \(all) slots migrated; it would end \(bound) {} after the run)", metrics.reshardTimeLeft)
+  }
+
+  private var stops: String? {
+    positive(
+      "redis-cli stopped {} time{s} and was restarted, because a drained master becomes a replica and refuses SETSLOT; "
+        + "cluster-allow-replica-migration no avoids that (cluster.replica_migration=false)", metrics.drainStops)
   }
 
   /// The results of earlier releases have only rates.

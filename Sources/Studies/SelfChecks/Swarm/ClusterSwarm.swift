@@ -39,6 +39,7 @@ struct ClusterSwarm {
     fields.append("\"client_timeout\": \"\(pick(["100ms", "1s", "5s"]))\"")
     fields.append("\"client_retries\": \(pick(["0", "3", "10"]))")
     fields.append("\"replica_validity_factor\": \(pick(["0", "1", "10"]))")
+    fields.append("\"replica_migration\": \(pick(["true", "false"]))")
     return "{ \(fields.joined(separator: ", ")) }"
   }
 

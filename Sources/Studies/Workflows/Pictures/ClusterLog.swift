@@ -88,6 +88,10 @@ package struct ClusterLog {
     return events.indices.compactMap { index in
       let event = events[index]
       guard let ending = endings[event.kind], let kind = Fault.Kind(rawValue: event.kind) else { return nil }
+      // A node that is removed is no fault.
+      if events[index...].contains(where: { $0.kind == "left" && $0.node == event.node && $0.time == event.time }) {
+        return nil
+      }
       let back = events[index...].first { $0.kind == ending && (kind == .partitioned || $0.node == event.node) }
       let listed = kind == .partitioned ? event.detail.split(separator: " ").compactMap { Int($0) } : []
       return Fault(kind: kind, nodes: listed.isEmpty ? [event.node] : listed, start: event.time, end: back?.time)

@@ -92,7 +92,7 @@ struct TodaySearch {
     if searches[kind]?.isStuck == true { throw targets.refusal(kind, nearest: last.run) }
     throw targets.refusal(
       kind,
-      "no setting was found that meets this figure with the others; the nearest run has \(kind.text(best.run[kind], in: targets.currency))",
+      "no setting was found that meets this figure\(targets.solved.count > 1 ? " with the others" : ""); the nearest run has \(kind.text(best.run[kind], in: targets.currency))",
       suggestion: "check the events and failures, or measure more days if the service is small")
   }
 

@@ -90,10 +90,17 @@ struct TodayTargets {
   /// - Parameter nearest: the run in which its setting went as far as it can.
   func refusal(_ kind: Kind, nearest: TodayRun) -> InputError {
     let reached = kind.text(nearest[kind], in: currency)
+    let isTooHigh = nearest[kind] > values[kind] ?? 0
+    // Without viewers on demand, the hours follow from the scenario's own audiences.
+    if kind == ofBitRate, ofSessions == nil {
+      let factor = DisplayNumber.significant((values[kind] ?? 0) / nearest[kind], digits: 2)
+      return refusal(
+        kind,
+        "\(text(kind)) cannot be reached: the live audiences give \(isTooHigh ? "at least" : "at most") \(reached)",
+        suggestion: "multiply the viewers in live[].audience by \(factor) or \(isTooHigh ? "less" : "more")")
+    }
     if kind == ofBitRate {
-      let (ladder, needed) = (
-        LadderUse(file), (values[.traffic] ?? 0) * 8 / 3_600 / (values[.hours] ?? nearest[.hours])
-      )
+      let (ladder, needed) = (LadderUse(file), (values[.traffic] ?? 0) * 8 / 3_600 / (values[.hours] ?? .nan))
       let most = nearest[.traffic] * 8 / 3_600 / nearest[.hours]
       func mbps(_ rate: Double) -> String {
         DisplayNumber.significant(rate / 1e6, digits: abs(needed / most - 1) < 0.1 ? 3 : 2)
@@ -108,7 +115,6 @@ struct TodayTargets {
         kind, "\(text(kind)) in these hours need \(mbps(needed)) Mbit/s, and \(limit)",
         suggestion: "check catalog.rungs, and that traffic and hours cover the same 30 days")
     }
-    let isTooHigh = nearest[kind] > values[kind] ?? 0
     let (cause, keys) =
       switch (kind, isTooHigh) {
       case (.byteHitRatio, true):

@@ -19,6 +19,7 @@ package struct ClusterRecord: Sendable {
   package var history: StoreHistory?
   package var nodes = 0
   package var openOutage: OpenOutage?
+  package var reshardProgress: ReshardProgress?
   /// Invariants that broke, in order.
   package var violations: [String] = []
 

@@ -187,7 +187,7 @@ struct PositionClusterState: PartitionState, ~Copyable {
     course.writeLatencies = store.writeLatency
     course.events = store.events
     (course.notes, course.history) = (store.notes, store.history)
-    course.openOutage = store.openOutage
+    (course.openOutage, course.reshardProgress) = (store.openOutage, store.reshardProgress())
     course.nodes = store.cluster.nodeCount
     course.violations = record.violations
     return .cluster(course)

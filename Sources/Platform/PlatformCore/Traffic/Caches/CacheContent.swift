@@ -171,6 +171,8 @@ final class CacheContent: @unchecked Sendable {
     if providerContent?.hits(standIn, at: now) == true { return .held }
     if keyVariant(of: standIn, at: now) != nil, isUp { return .firstMiss }
     var answer = servers.peek(key, standIn: standIn, findsCause: findsCause, now: now.nanoseconds)
+    // A probe has one byte, whatever the size of the segments that it stands for.
+    if answer.isInMemory, standIn.isWhole { answer.isInMemory = servers.fitsMemory(key, bytes: bytes(of: key)) }
     if answer.isStale, revalidatesInBackground(standIn, at: now) { answer.isStale = false }
     if looksUpOwnKeys { correct(&answer, for: key) }
     return answer

@@ -131,6 +131,7 @@ package struct FileRanking {
   ) throws(PolicyFailure) -> CacheServers {
     var equipment = settings.equipment
     equipment.memoryBytes /= Int64(sample.rate)
+    equipment.audio = sample.audio
     var load = CacheLoad(
       sampleRate: sample.rate, objectBytes: catalog.meanSegmentBytes, objectCount: catalog.segmentCount)
     (load.titles, load.pluginFailure) = (catalog, pluginFailure)
