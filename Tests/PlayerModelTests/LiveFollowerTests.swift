@@ -21,10 +21,11 @@ struct LiveFollowerTests {
 
     init(
       _ abr: AbrName, _ stream: LiveStream, target: SimDuration? = nil, from entry: LiveFollower.Entry = .edge,
-      kbps: Double = 6000, outage: Range<Double> = 0..<0
+      kbps: Double = 6000, outage: Range<Double> = 0..<0, format: CMCD.Format? = nil, isTargetStated: Bool? = nil
     ) {
       title = LiveTitle(stream, ladder: LiveFollowerTests.ladder.view(segmentDuration: stream.segmentDuration))
-      settings = PlayerSettings.standard(for: abr).following(stream, target: target)
+      settings = PlayerSettings.standard(for: abr).following(
+        stream, format: format, target: target, isTargetStated: isTargetStated)
       (self.kbps, self.outage) = (kbps, outage)
       now = .seconds(0.5)
       player = SegmentPlayer(at: .zero, settings: settings, title: title.view)
@@ -179,6 +180,40 @@ struct LiveFollowerTests {
     late.watch(until: .seconds(115))
     #expect(late.player.buffer.stallCount(at: late.now) == stalls)
     #expect(late.latency < 40, "whoever is further back than the gap is long passes it without a stop: \(late.latency)")
+  }
+
+  @Test(
+    "Media3 makes up 0.03 s in a second, and Shaka 0.1 s",
+    arguments: [(AbrName.media3, CMCD.Format.dash, 0.03, 0.03), (.media3, .hls, 0.03, 0.03), (.shaka, .dash, 0.1, 0.5)])
+  func slowCatchUp(abr: AbrName, format: CMCD.Format, gain: Double, tolerance: Double) {
+    let stream = Self.stream(chunks: false)
+    var viewer = Viewer(abr, stream, target: .seconds(12), outage: 100..<120, format: format, isTargetStated: true)
+    viewer.watch(until: .seconds(90))
+    let before = viewer.latency
+    // At 0.5 s, the newest segment of the playlist is 0.8 s old.
+    #expect(abs(before - (format == .hls ? 12.8 : 12)) <= tolerance, "\(before)")
+    viewer.watch(until: .seconds(140))
+    let (late, time) = (viewer.latency, viewer.now)
+    viewer.watch(until: .seconds(160))
+    #expect(abs(late - viewer.latency - gain * (viewer.now - time).seconds) < 0.001, "\(late), \(viewer.latency)")
+    viewer.watch(until: .seconds(800))
+    #expect(abs(viewer.latency - before) <= tolerance && viewer.live.jumps == 0, "\(viewer.latency)")
+  }
+
+  @Test(
+    "Media3 fails once its playlist has not changed for 3.5 target durations and its buffer is empty",
+    // The last segment before the gap is ready at 27.7 s, and played 0.8 s more than the target later.
+    arguments: [(8.0, 70.0, 41.7), (30, 70, 58.5), (8, 35, nil), (30, 50, nil)] as [(Double, Double, Double?)])
+  func stuckPlaylist(target: Double, returns: Double, failure: Double?) {
+    var stream = Self.stream(chunks: false)
+    stream.fail(from: .seconds(30), to: .seconds(returns))
+    for format in [CMCD.Format.hls, .dash] {
+      var viewer = Viewer(.media3, stream, target: .seconds(target), kbps: 1e6, format: format)
+      viewer.watch(until: .seconds(33))
+      let time = viewer.live.failureTime(
+        of: viewer.player, at: viewer.now, settings: viewer.settings, title: viewer.title)
+      #expect(time.map { ($0.seconds * 10).rounded() / 10 } == (format == .hls ? failure : nil))
+    }
   }
 
   @Test("who is more than twelve seconds behind the target jumps to it")

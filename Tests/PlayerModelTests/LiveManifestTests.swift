@@ -28,7 +28,7 @@ struct LiveManifestTests {
   {
     var options = LiveOptions()
     change(&options)
-    let stream = try options.stream(of: title)
+    let stream = try options.stream(of: title, for: abr)
     return (stream, options.player(.standard(for: abr), on: stream, of: title).liveSettings)
   }
 
@@ -81,5 +81,65 @@ struct LiveManifestTests {
     #expect(try mpd(#"suggestedPresentationDelay="soon""#).liveHints.faults.count == 1)
     #expect(try playlist("HOLD-BACK=-4").liveHints.faults.count == 1)
     #expect(try mpd(#"suggestedPresentationDelay="PT0S""#).liveHints.faults.isEmpty)
+  }
+
+  /// Thirty segments of 2 s.
+  private func shortSegments(_ tags: String, targetDuration: Int = 2) throws -> PlayTitle {
+    let segments = (0..<30).map { "#EXT-X-BITRATE:3000\n#EXTINF:2,\n\($0).ts\n" }.joined()
+    let text = "#EXTM3U\n#EXT-X-TARGETDURATION:\(targetDuration)\n\(tags)\n\(segments)"
+    return try PlayTitle(text: Array(text.utf8), path: "live.m3u8")
+  }
+
+  private func delay(_ title: PlayTitle, _ abr: AbrName) throws -> Double { try follow(title, abr).live.target.seconds }
+
+  @Test("without a stated delay, each DASH player has its own")
+  func dashDefaults() throws {
+    var title = try mpd(#"minBufferTime="PT10S""#)
+    // Four segments; a constant; 1.5 times minBufferTime behind the newest whole segment.
+    #expect(try [AbrName.dashJs, .media3, .shaka].map { try delay(title, $0) } == [16, 30, 19])
+    #expect(try delay(mpd(#"minBufferTime="PT40S""#), .media3) == 40)
+    title.liveHints.windowSeconds = 24
+    #expect(try delay(title, .media3) == 24 - 5)
+    let stream = LiveStream(begins: .seconds(-60), segmentDuration: .seconds(2))
+    #expect(PlayerSettings.standard(for: .media3).following(stream).liveSettings.target == .seconds(30))
+  }
+
+  @Test("hls.js and Media3 stay three target durations behind, and the others three segments")
+  func targetDurations() throws {
+    let title = try shortSegments("", targetDuration: 6)
+    #expect(try [AbrName.hlsJs, .media3, .shaka].map { try delay(title, $0) } == [18, 18, 6])
+    #expect(try follow(title, .hlsJs) { $0.segmentSeconds = 4 }.live.target == .seconds(12))
+  }
+
+  @Test(
+    "EXT-X-START precedes the hold-back, within the playlist's 60 s",
+    arguments: [("-20", 20.0), ("15.5,PRECISE=YES", 44.5), ("-90", 60), ("0", 60)])
+  func start(offset: String, seconds: Double) throws {
+    var title = try shortSegments("#EXT-X-SERVER-CONTROL:HOLD-BACK=8\n#EXT-X-START:TIME-OFFSET=\(offset)")
+    #expect(try [AbrName.hlsJs, .media3, .bola].map { try delay(title, $0) } == [seconds, seconds, 8])
+    title.liveHints.masterStartSeconds = -10
+    #expect(try [AbrName.hlsJs, .media3].map { try delay(title, $0) } == [10, seconds])
+    #expect(try shortSegments("#EXT-X-START:TIME-OFFSET=soon").liveHints.faults.count == 1)
+  }
+
+  @Test("Media3 and Shaka change their speed only where the manifest states a target")
+  func catchUp() throws {
+    let suggested = #"suggestedPresentationDelay="PT12S""#
+    let described = try mpd(suggested, inside: #"<ServiceDescription><Latency target="8000"/></ServiceDescription>"#)
+    let titles = try [mpd(suggested), described, shortSegments(""), playlist("HOLD-BACK=20")]
+    #expect(try titles.map { try follow($0, .media3).live.catchUp } == [.none, .proportional, .none, .proportional])
+    #expect(try titles.map { try follow($0, .shaka).live.catchUp } == [.none, .band, .none, .none])
+    // Shaka joins at the suggested delay and a segment, and counts the target from there.
+    let shaka = try follow(described, .shaka).live
+    #expect(shaka.target == .seconds(16) && shaka.catchUpOffset == .seconds(8))
+  }
+
+  @Test(
+    "their rates follow the distance to the target",
+    arguments: [(0.01, 1.0, 1.0), (0.2, 1.02, 1), (-0.1, 0.99, 1), (0.6, 1.03, 1.1), (-5, 0.97, 0.95)])
+  func rates(behind: Double, media3: Double, shaka: Double) {
+    let situation = CatchUp.Situation(behind: behind, target: 8, level: 4, segment: 2)
+    #expect(abs(CatchUp.proportional.rate(situation, current: 1) - media3) < 1e-9)
+    #expect(CatchUp.band.rate(situation, current: 1) == shaka)
   }
 }

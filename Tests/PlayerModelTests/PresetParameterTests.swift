@@ -33,8 +33,8 @@ struct PresetParameterTests {
 
   @Test(
     "the first estimate chooses the first rung",
-    // By default they use 1000, 500, 0.95 * 1600 and 0.7 * 1000 kbit/s; of 4000, they use 4000, 4000, 3800 and 2800.
-    arguments: [("dash.js", 1.0, 4.0), ("hls.js", 0, 4), ("shaka", 2, 4), ("media3", 1, 3)])
+    // By default they use 1000, 500, 0.95 * 1600 and 0.7 * 2400 kbit/s; of 4000, they use 4000, 4000, 3800 and 2800.
+    arguments: [("dash.js", 1.0, 4.0), ("hls.js", 0, 4), ("shaka", 2, 4), ("media3", 2, 3)])
   func firstEstimate(preset: String, usual: Double, tuned: Double) throws {
     let players = [preset, "\(preset):first_estimate=4Mbit/s", "\(preset):first_estimate=100Mbit/s"]
     #expect(try players.map { try column("quality", of: play($0))[0] } == [usual, tuned, 6])
@@ -46,6 +46,17 @@ struct PresetParameterTests {
     title.firstVariantKbps = 3500
     #expect(try column("quality", of: play("hls.js", title: title))[0] == 4)
     #expect(try column("quality", of: play("hls.js:first_estimate=500kbit/s", title: title))[0] == 0)
+  }
+
+  @Test("hls.js begins with a stated rung whatever its estimate, and then adapts")
+  func firstRendition() throws {
+    var title = Self.title
+    title.firstVariantKbps = 3500
+    for (abr, first) in [("first_rendition=0", 0.0), ("first_rendition=5,first_estimate=300kbit/s", 5)] {
+      let qualities = try column("quality", of: play("hls.js:\(abr)", title: title))
+      #expect(qualities.first == first && qualities.last == 6)
+    }
+    #expect(try column("quality", of: play("hls.js:first_rendition=6,max_rate=2Mbit/s")).max() == 3)
   }
 
   @Test("the safety factor limits the rung to a share of the throughput", arguments: presets)
@@ -110,6 +121,7 @@ struct PresetParameterTests {
     #expect(try player("shaka:startup_buffer=8s").resumeThreshold == .seconds(8))
     #expect(try player("media3:startup_buffer=8s").resumeThreshold == .seconds(2))
     let stream = LiveStream(begins: .seconds(-60), segmentDuration: .seconds(2), chunkDuration: .seconds(2))
+    #expect(try player("media3").following(stream, target: .seconds(3)).resumeThreshold == .seconds(1.5))
     #expect(try player("media3:startup_buffer=8s").following(stream, target: .seconds(6)).startThreshold == .seconds(3))
   }
 
@@ -130,7 +142,7 @@ struct PresetParameterTests {
     arguments: [
       "dash.js:first_estimate=1Mbit/s,safety_factor=0.9", "hls.js:safety_factor=0.95",
       "shaka:safety_factor=0.95,buffer=10s",
-      "media3:first_estimate=1Mbit/s,safety_factor=0.7,buffer=50s,refill_below=50s,startup_buffer=1s",
+      "media3:first_estimate=2.4Mbit/s,safety_factor=0.7,buffer=50s,refill_below=50s,startup_buffer=1s",
     ])
   func defaults(abr: String) throws {
     #expect(try play(abr, at: "4Mbit/s").segments == play(String(abr.prefix { $0 != ":" }), at: "4Mbit/s").segments)
@@ -145,7 +157,8 @@ struct PresetParameterTests {
       ("shaka:", "NAME=VALUE"),
       ("shaka:buffer=20s,buffer=30s", "twice"), ("shaka:buffer=20", "buffer:"), ("shaka:safety_factor=0", "not from"),
       ("media3:refill_below=1min", "exceeds the buffer"), ("shaka:startup_buffer=11s", "exceeds the buffer"),
-      ("media3:refill_below=5s,startup_buffer=6s", "exceeds refill_below"),
+      ("media3:refill_below=5s,startup_buffer=6s", "exceeds refill_below"), ("shaka:first_rendition=1", "lacks"),
+      ("hls.js:first_rendition=7", "0 to 6"), ("hls.js:first_rendition=-1", "number of a rung"),
     ])
   func refused(abr: String, words: String) { #expect(refusal(abr).contains(words), "\(refusal(abr))") }
 
@@ -156,11 +169,30 @@ struct PresetParameterTests {
       ("shaka:safety_factor=0.6", "abr.bandwidthDowngradeTarget=0.6 abr.bandwidthUpgradeTarget=0.6"),
       ("hls.js:first_estimate=2Mbit/s,safety_factor=0.8", "abrEwmaDefaultEstimate=2000000 abrBandWidthFactor=0.8"),
       ("hls.js:buffer=20s", "maxBufferLength=20 maxMaxBufferLength=20"),
+      ("hls.js:first_rendition=2", "startLevel=2"),
+      (
+        "hls.js:max_rate=1Mbit/s",
+        "and on MANIFEST_PARSED the property hls.autoLevelCapping=the index of the last level up to 1000000 bit/s"
+      ),
+      ("media3:buffer=90s", "minBufferMs=90000 maxBufferMs=90000"),
       ("dash.js:max_rate=3Mbit/s", "streaming.abr.maxBitrate.video=3000"),
       ("media3:buffer=30s", "minBufferMs=30000 maxBufferMs=30000"), ("media3:refill_below=15s", "minBufferMs=15000"),
     ])
   func realSettings(abr: String, settings: String) throws {
     let player = try AbrSpecification(parsing: abr)
-    #expect(player.parameters.realSettings(of: player.name).joined(separator: " ") == settings)
+    #expect(RealSettings(player.parameters).list(for: player.name).joined(separator: " ") == settings)
+  }
+
+  @Test("the real settings include the keys of a scenario that a player has a setting for")
+  func realKeys() {
+    var real = RealSettings(PlayerParameters())
+    (real.resumeBuffer, real.requestTimeout, real.requestRetries) = (.seconds(12), .seconds(4), 2)
+    #expect(
+      real.list(for: .media3) == [
+        "bufferForPlaybackAfterRebufferMs=12000", "connectTimeoutMs=4000", "readTimeoutMs=4000",
+        "minimumLoadableRetryCount=2",
+      ])
+    #expect(real.list(for: .shaka).last == "streaming.retryParameters.maxAttempts=3")
+    #expect([AbrName.dashJs, .hlsJs, .shaka, .media3].filter(real.coversResumeBuffer) == [.media3])
   }
 }

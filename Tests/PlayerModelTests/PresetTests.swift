@@ -17,7 +17,7 @@ struct PresetTests {
   @Test(
     "Media3 trusts its estimate after 2 s of transfer or 512 KiB, whichever comes first",
     arguments: [
-      (bytes: 50_000, milliseconds: 999, kbps: 1000.0), (50_000, 1000, 400), (262_143, 128, 1000),
+      (bytes: 50_000, milliseconds: 999, kbps: 2400.0), (50_000, 1000, 400), (262_143, 128, 2400),
       (262_144, 128, 16_384),
     ] as [(bytes: Int64, milliseconds: Int64, kbps: Double)])
   func media3Estimate(bytes: Int64, milliseconds: Int64, kbps: Double) {
@@ -25,7 +25,7 @@ struct PresetTests {
     var now = SimTime.zero
     var player = SegmentPlayer(at: now, settings: settings, title: Self.title)
     for segment in 0..<2 {
-      #expect(player.decisionContext(at: now, settings: settings, title: Self.title).throughputKbps == 1000)
+      #expect(player.decisionContext(at: now, settings: settings, title: Self.title).throughputKbps == 2400)
       // The wait for the first byte is not transfer time.
       let transfer = SegmentTransfer(
         segment: segment, quality: 0, requestedAt: now, firstByteAt: now + .seconds(1), receivedBytes: bytes)

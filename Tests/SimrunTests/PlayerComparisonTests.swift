@@ -27,6 +27,39 @@ struct PlayerComparisonTests {
     #expect(files["ranking.csv"]?.contains("player.mos") == true && files["report.html"]?.contains(settings) == true)
   }
 
+  @Test("the settings name the varied key, or say that the real player lacks it")
+  func variedKeys() throws {
+    let scratch = try Scratch()
+    let mix = #"'player.mix=[{"player": "media3", "share": 1}, {"player": "hls.js", "share": 1}]'"#
+    _ = try scratch.shell(
+      "simrun compare \(Self.small) --set \(mix) --set viewers.access='[{\"share\": 1, \"rate\": \"400kbit/s\"}]' "
+        + "--vary player.resume_buffer=3s,12s --rank-by stalls_per_hour")
+    let steps = try #require(try scratch.files("o")["deploy.csv"])
+    #expect(steps.contains("media3: bufferForPlaybackAfterRebufferMs=12000"), "\(steps)")
+    #expect(steps.contains("hls.js@1.6: it has no setting for player.resume_buffer"), "\(steps)")
+  }
+
+  @Test("a stored design whose real player never starts runs with a warning, and does not win")
+  func neverStarts() throws {
+    let scratch = try Scratch()
+    for (name, level) in [("short", 0), ("long", 18)] {
+      _ = try scratch.write(
+        """
+        {"name": "\(name)", "start": "20:00", "duration": "10min", "warmup": "2min",
+         "catalog": {"manifest": "none", "titles": 20, "rungs": ["400kbit/s", "3Mbit/s"],
+                     "lengths": [{"share": 1, "mean": "3min"}]},
+         "viewers": {"memberships": 2000, "access": [{"share": 1, "rate": "1Mbit/s", "line": "mobile"}]},
+         "player": {"abr": "dash.js:startup_buffer=\(level)s"}, "cdn": {"edge": {"sites": 1, "disk": "5GB"}}}
+        """, to: "\(name).json")
+    }
+    let output = try scratch.shell(
+      "simrun compare short.json long.json --rank-by rebuffer_ratio --replications 2 -j 1 --no-html -o o 2>&1"
+    ).output
+    #expect(output.contains("would not start") && output.contains("a player that never starts"), "\(output)")
+    #expect(output.contains("initialBufferLevel=0") || !output.contains("initialBufferLevel"), "\(output)")
+    #expect(try scratch.files("o")["run.json"]?.contains("never_starts") == true)
+  }
+
   @Test("a failover event that does nothing has a warning and a row with the reason")
   func idleFailover() throws {
     let scratch = try Scratch()

@@ -1,3 +1,5 @@
+import Reporting
+import Scenarios
 import Testing
 import TextFormats
 
@@ -26,5 +28,29 @@ struct PlayerWarningTests {
     #expect(try warnings("player.abr=shaka:max_rate=1Gbit/s").joined().contains("has no effect"))
     #expect(try warnings("player.abr=shaka:max_rate=2Mbit/s").isEmpty)
     #expect(try warnings("player.abr=shaka:buffer=20s", "player.buffer=30s").joined().hasPrefix("player.buffer"))
+  }
+
+  @Test("a stated buffer beyond the limit in bytes is reported with what remains")
+  func shortBuffer() throws {
+    let ladder = [#"catalog.rungs=["1Mbps", "2Mbps", "3Mbps", "4Mbps", "8Mbps"]"#, "catalog.complexity_cv=0"]
+    func found(_ settings: String...) throws -> [RunWarning] {
+      ScenarioFile.warningsOfShortcuts(in: [try ScenarioFile.smoke(ladder + settings)])
+    }
+    // 157 MB last about 155 s, with the audio.
+    for long in try [found("player.abr=hls.js:buffer=300s"), found("player.abr=shaka", "player.buffer=300s")] {
+      #expect(long.map(\.code) == ["short-buffer"] && long[0].text.contains(/only 15\d s of its 300 s/), "\(long)")
+    }
+    #expect(try found("player.abr=hls.js:buffer=300s,max_rate=2Mbit/s").isEmpty && found("player.buffer=300s").isEmpty)
+  }
+
+  @Test("a start-up buffer that dash.js never reaches is refused in an option, and a warning in a file")
+  func neverStarts() throws {
+    for options in [["player.abr=dash.js:startup_buffer=18s"], ["player.abr=dash.js", "player.startup_buffer=17s"]] {
+      let error = #expect(throws: InputError.self) { try ScenarioFile.smoke(options) }
+      #expect(error?.diagnostics.first?.message.contains("at most 16 s") == true)
+    }
+    #expect(try warnings("player.abr=dash.js:startup_buffer=16s").isEmpty)
+    let stored = try ScenarioFile.smoke([]).changed { $0.player.abr = "dash.js:startup_buffer=18s" }
+    #expect(ScenarioFile.warningsOfShortcuts(in: [stored]).map(\.code) == ["never-starts"])
   }
 }

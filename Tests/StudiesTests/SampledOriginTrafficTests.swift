@@ -1,5 +1,6 @@
 import Platform
 import SimEngine
+import TestTiers
 import Testing
 
 @testable import Runs
@@ -40,5 +41,24 @@ struct SampledOriginTrafficTests {
         / originGbps(settings + mode)
     }
     #expect(try abs(remainingShare(Self.sampled + ["cdn.sample_rate=7"]) - remainingShare(["fidelity=exact"])) < 0.06)
+  }
+
+  @Test(
+    "players that load in bursts have the edge traffic of exact mode behind a full backhaul", .long,
+    arguments: [90, 30])
+  func slowTierBursts(buffer: Int) throws {
+    let settings = [
+      "duration=20min", "warmup=5min", "viewers.premiere=null", "viewers.memberships=30000", "viewers.earlier=2h",
+      #"viewers.access=[{"share": 1, "rate": "50Mbit/s"}]"#, "player.abr=media3:buffer=\(buffer)s,refill_below=15s",
+      "network.backhaul_link=600Mbit/s", "cdn.edge.disk=200GB",
+    ]
+    func edgeGbps(_ mode: [String]) throws -> Double {
+      try (1...3).reduce(0) { sum, seed in
+        let run = try ScenarioFile.smoke(Self.platform + settings + mode).run(RunIdentity(seed: UInt64(seed)), jobs: 1)
+        return try sum
+          + #require(Replication(run).summary.first { $0.metric == "edge_gbps" && $0.entity == "all" }).value
+      }
+    }
+    #expect(try abs(edgeGbps(["fidelity=fast", "viewers.sample_rate=6"]) / edgeGbps(["fidelity=exact"]) - 1) < 0.04)
   }
 }

@@ -25,7 +25,9 @@ struct LadderBuilder {
   /// The tags of the audio tracks that are played, in any language.
   private(set) var playedLanguages: [LanguageTag] = []
   var firstMissing: String? { reader.firstMissing }
-  var liveHints: LiveHints { loader.liveHints ?? presentation.liveHints }
+  var liveHints: LiveHints {
+    (loader.liveHints ?? presentation.liveHints).below(master: presentation.master?.liveHints)
+  }
 
   init(_ presentation: Presentation, manifest path: String, audio: AudioPreference, languages: [String]) {
     preference = audio

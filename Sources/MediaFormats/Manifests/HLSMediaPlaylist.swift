@@ -152,7 +152,8 @@ struct HLSMediaPlaylist: Sendable {
         throw InputError(InputPlace(source: source, line: 1, column: 1), "EXT-X-TARGETDURATION is missing")
       }
       var playlist = playlist
-      playlist.liveHints.isLive = playlist.isLive
+      playlist.liveHints.finish(
+        isLive: playlist.isLive, targetDuration: playlist.targetDuration, seconds: start.seconds)
       return playlist
     }
 

@@ -4,10 +4,21 @@ package import TextFormats
 package struct LiveHints: Sendable {
   /// Whether the manifest is that of a stream that is still growing.
   package var isLive = false
-  /// The distance to the live edge in seconds: `Latency@target`, `suggestedPresentationDelay` or `HOLD-BACK`.
-  package var delaySeconds: Double?
+  /// The target latency in seconds: `Latency@target` or `HOLD-BACK`.
+  package var targetSeconds: Double?
   /// `PART-HOLD-BACK`, which replaces it for a player that loads parts.
-  package var partDelaySeconds: Double?
+  package var partTargetSeconds: Double?
+  /// `suggestedPresentationDelay` in seconds.
+  package var suggestedDelaySeconds: Double?
+  /// `minBufferTime` in seconds.
+  package var minBufferSeconds: Double?
+  /// `EXT-X-TARGETDURATION`.
+  package var targetDurationSeconds: Double?
+  /// `timeShiftBufferDepth`, or the duration of a playlist, in seconds and up to the longest delay.
+  package var windowSeconds: Double?
+  /// The `TIME-OFFSET` of `EXT-X-START` in the media and in the master playlist; a negative one counts from the end.
+  package var startSeconds: Double?
+  package var masterStartSeconds: Double?
   /// Whether the segment in production is available: `availabilityTimeComplete="false"` or `EXT-X-PART`.
   package var hasChunks = false
   /// `PART-TARGET` in seconds.
@@ -19,19 +30,28 @@ package struct LiveHints: Sendable {
 
   package init() {}
 
-  private static let delays = 0.1...3_600.0
+  package static let delays = 0.1...3_600.0
+
+  /// The delay that most players take; a service description precedes the suggested delay, as in dash.js and Media3.
+  package func statedDelaySeconds(isLowLatency: Bool) -> Double? {
+    (isLowLatency ? partTargetSeconds : nil) ?? targetSeconds ?? suggestedDelaySeconds
+  }
 
   /// Reads an MPD.
   init(mpd root: XMLNode) {
     isLive = root["type"] == "dynamic"
     if let text = root["suggestedPresentationDelay"] {
-      delaySeconds = delay(DASHDuration.parse(text)?.seconds, "suggestedPresentationDelay", text, at: root.place)
+      suggestedDelaySeconds = delay(
+        DASHDuration.parse(text)?.seconds, "suggestedPresentationDelay", text, at: root.place)
     }
-    // A service description takes precedence, as in dash.js and Media3.
+    if isLive, let text = root["minBufferTime"] {
+      minBufferSeconds = delay(DASHDuration.parse(text)?.seconds, "minBufferTime", text, at: root.place)
+    }
+    windowSeconds = root["timeShiftBufferDepth"].flatMap { DASHDuration.parse($0)?.seconds }.flatMap(Self.window)
     let latencies = ([root] + root.all("Period")).flatMap { $0.all("ServiceDescription") }.flatMap { $0.all("Latency") }
     if let latency = latencies.first(where: { $0["target"] != nil }), let text = latency["target"] {
       let seconds = RationalTime(decimal: text.trimmed).map { $0.seconds / 1000 }
-      delaySeconds = delay(seconds, "Latency@target", text, at: latency.place) ?? delaySeconds
+      targetSeconds = delay(seconds, "Latency@target", text, at: latency.place)
     }
     var nodes = [root]
     while let node = nodes.popLast() {
@@ -45,20 +65,45 @@ package struct LiveHints: Sendable {
     }
   }
 
-  /// Reads a tag of a media playlist, and ignores all but those of low-latency HLS.
+  /// Reads a tag of a media playlist, and ignores all but `EXT-X-START` and those of low-latency HLS.
   mutating func read(tag name: String, _ value: Substring, _ line: HLSLine) {
     if name == "EXT-X-PART" { hasChunks = true }
-    guard name == "EXT-X-SERVER-CONTROL" || name == "EXT-X-PART-INF" else { return }
+    guard ["EXT-X-SERVER-CONTROL", "EXT-X-PART-INF", "EXT-X-START"].contains(name) else { return }
     let attributes: HLSAttributes
     do throws(InputError) { attributes = try HLSAttributes(value, line) } catch { return faults += error.diagnostics }
     if let text = attributes["HOLD-BACK"] {
-      delaySeconds = delay(RationalTime(decimal: text.trimmed)?.seconds, "HOLD-BACK", text, at: line.place)
+      targetSeconds = delay(RationalTime(decimal: text.trimmed)?.seconds, "HOLD-BACK", text, at: line.place)
     }
     if let text = attributes["PART-HOLD-BACK"] {
-      partDelaySeconds = delay(RationalTime(decimal: text.trimmed)?.seconds, "PART-HOLD-BACK", text, at: line.place)
+      partTargetSeconds = delay(RationalTime(decimal: text.trimmed)?.seconds, "PART-HOLD-BACK", text, at: line.place)
     }
     if let text = attributes["PART-TARGET"] { partSeconds = RationalTime(decimal: text.trimmed)?.seconds }
+    guard name == "EXT-X-START" else { return }
+    let text = (attributes["TIME-OFFSET"] ?? "").trimmed
+    let isFromEnd = text.hasPrefix("-")
+    startSeconds = RationalTime(decimal: String(text.dropFirst(isFromEnd ? 1 : 0))).map {
+      isFromEnd ? -$0.seconds : $0.seconds
+    }
+    if startSeconds == nil {
+      faults.append(
+        InputDiagnostic(place: line.place, message: "TIME-OFFSET = \"\(text.prefix(40))\" is not a number of seconds"))
+    }
   }
+
+  /// Takes what is known once a media playlist has been read.
+  mutating func finish(isLive: Bool, targetDuration: Int, seconds: Double) {
+    (self.isLive, targetDurationSeconds, windowSeconds) = (isLive, Double(targetDuration), Self.window(seconds))
+  }
+
+  /// The hints of a media playlist, with what its master playlist adds.
+  func below(master: LiveHints?) -> LiveHints {
+    var hints = self
+    hints.masterStartSeconds = master?.startSeconds
+    hints.faults += master?.faults ?? []
+    return hints
+  }
+
+  private static func window(_ seconds: Double) -> Double? { seconds > 0 ? min(seconds, delays.upperBound) : nil }
 
   /// A delay that is usable; 0 stands for none, and any other value is recorded as a fault.
   private mutating func delay(_ seconds: Double?, _ name: String, _ text: String, at place: InputPlace) -> Double? {

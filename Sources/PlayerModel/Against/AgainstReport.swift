@@ -49,7 +49,7 @@ package struct AgainstReport: Sendable {
     let replay: DecisionReplay
     if let told = log.stream, let live = options.live?.filled(from: told, of: log) {
       options.live = live
-      let stream = try live.stream(of: title)
+      let stream = try live.stream(of: title, for: options.abr.name)
       let settings = live.player(options.playerSettings(for: title), on: stream, of: title)
       replay = LiveSizes(title, stream).withViews(stream, audioKbps: options.audioKbps) { title, _ in
         DecisionReplay(log, settings: settings, title: title.view, chunksPerSegment: stream.chunksPerSegment)

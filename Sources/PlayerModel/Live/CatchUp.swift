@@ -12,6 +12,10 @@ enum CatchUp: Sendable, Equatable {
   case curveWithBuffer(range: Double)
   /// hls.js: in steps of 0.05, only faster, up to `fastest`, and not at all if far behind (`latency-controller`).
   case steps(fastest: Double)
+  /// Media3: in proportion to the distance to the target, within narrow limits (`DefaultLivePlaybackSpeedControl`).
+  case proportional
+  /// Shaka Player: one rate when too far behind, and another when too far ahead (`onTimeUpdate_`).
+  case band
 
   /// What a player knows when it chooses its speed; times in seconds.
   struct Situation: Sendable {
@@ -56,6 +60,12 @@ enum CatchUp: Sendable, Equatable {
       }
       let rate = (40 / (1 + DeterministicMath.exp(-0.75 * situation.behind))).rounded() / 20
       return min(fastest, max(1, rate))
+    case .proportional:
+      guard abs(situation.behind) >= Media3.toleranceSeconds else { return 1 }
+      return min(Media3.rates.upperBound, max(Media3.rates.lowerBound, 1 + Media3.ratePerSecond * situation.behind))
+    case .band:
+      guard abs(situation.behind) > Shaka.toleranceSeconds else { return 1 }
+      return situation.behind > 0 ? Shaka.rates.upperBound : Shaka.rates.lowerBound
     }
   }
 

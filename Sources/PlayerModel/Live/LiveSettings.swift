@@ -45,6 +45,10 @@ package struct LiveSettings: Sendable, Equatable {
   var asksInVain = false
   /// How playback changes its speed to get back to the target.
   var catchUp = CatchUp.none
+  /// How much further behind than `target` the latency lies that catch-up steers to.
+  var catchUpOffset = SimDuration.zero
+  /// How long a playlist may stay unchanged before that is an error; `nil` for any time.
+  var stuckAfter: SimDuration?
   /// A playhead that is further than that behind its target jumps to it; `nil` for never.
   var jumpsBeyond: SimDuration?
 

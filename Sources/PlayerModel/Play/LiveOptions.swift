@@ -39,7 +39,7 @@ package struct LiveOptions: Sendable, Equatable {
   /// A player that reads or fetches whole segments needs three of them between itself and the live edge (RFC 8216bis asks for
   /// as much); a `--target` below that is one of low latency. The delay of a manifest never selects chunks.
   /// - Throws: `InputError` naming the option that cannot be followed.
-  func stream(of title: PlayTitle) throws(InputError) -> LiveStream {
+  func stream(of title: PlayTitle, for abr: AbrName) throws(InputError) -> LiveStream {
     func check(_ holds: Bool, _ option: String, _ message: String) throws(InputError) {
       if !holds { throw InputError(InputPlace(source: option), message) }
     }
@@ -63,13 +63,15 @@ package struct LiveOptions: Sendable, Equatable {
     try check(
       duration.seconds > 0 && duration.seconds <= 86_400, "--duration",
       "the duration must be positive and at most a day")
-    let delay = delaySeconds(hints, isLowLatency: chunk < segment)
-    let reach = (delay ?? 0) + Self.spareSegments * segment
+    let own = ownDelay(of: abr, in: title, segment: segment, chunk: chunk)
+    let delay = targetSeconds ?? own.seconds
+    let reach = (targetSeconds ?? (own.seconds ?? 0) + own.beyondSeconds) + Self.spareSegments * segment
     // The stream of a manifest is old enough for the manifest's own delay.
     let isTooYoung = targetSeconds == nil && delay != nil && reach > Self.standardOnAir
     let onAir = onAirSeconds ?? Self.standardOnAir + (isTooYoung ? (reach / segment).rounded(.up) * segment : 0)
     try check(onAir >= 0 && onAir < 1e9, "--on-air", "\(onAir) s is not a valid stream age")
-    if let delay, delay > onAir {
+    // A player that has only its default delay begins with the stream.
+    if let delay = targetSeconds ?? hints.statedDelaySeconds(isLowLatency: chunk < segment), delay > onAir {
       throw InputError(
         InputPlace(source: targetSeconds == nil ? title.source : "--target"),
         "a latency of \(delay) s is impossible on a stream that is \(onAir) s old",
@@ -90,22 +92,44 @@ package struct LiveOptions: Sendable, Equatable {
     return chunks.min { abs($0 - wanted) < abs($1 - wanted) } ?? segment
   }
 
-  /// The distance to the live edge: `--target`, or else the manifest's; `nil` leaves it to the player.
-  private func delaySeconds(_ hints: LiveHints, isLowLatency: Bool) -> Double? {
-    targetSeconds ?? (isLowLatency ? hints.partDelaySeconds : nil) ?? hints.delaySeconds
+  /// The protocol of a live manifest; `nil` for any other title, and for a player that lacks the protocol.
+  private func format(of title: PlayTitle, for abr: AbrName) -> CMCD.Format? {
+    title.liveFormat.flatMap { abr.plays($0) ? $0 : nil }
+  }
+
+  /// Where a player wants to be without `--target`.
+  private func ownDelay(of abr: AbrName, in title: PlayTitle, segment: Double, chunk: Double) -> LiveDelay {
+    var hints = title.liveHints
+    // The target duration is that of the manifest's own segments.
+    if segmentSeconds != nil, segment != title.segmentMs / 1000 { hints.targetDurationSeconds = nil }
+    return LiveDelay(of: abr, hints, format: format(of: title, for: abr), segment: segment, chunk: chunk)
   }
 
   /// A player that follows the stream of a title, with the protocol and the delay of its manifest.
   func player(_ settings: PlayerSettings, on stream: LiveStream, of title: PlayTitle) -> PlayerSettings {
-    settings.following(
-      stream, format: title.liveFormat.flatMap { settings.abr.plays($0) ? $0 : nil },
-      target: delaySeconds(title.liveHints, isLowLatency: stream.isLowLatency).map { .seconds($0) })
+    let own = ownDelay(
+      of: settings.abr, in: title, segment: stream.segmentDuration.seconds, chunk: stream.chunkDuration.seconds)
+    let hints = title.liveHints
+    var player = settings.following(
+      stream, format: format(of: title, for: settings.abr), target: (targetSeconds ?? own.seconds).map { .seconds($0) },
+      isTargetStated: hints.targetSeconds ?? hints.partTargetSeconds != nil
+        || targetSeconds != nil && stream.isLowLatency)
+    if targetSeconds == nil { player.live?.catchUpOffset = .seconds(own.beyondSeconds) }
+    return player
   }
 
   /// Warns of what the session cannot take from the manifest.
   func warnOfManifest(of title: PlayTitle, player: AbrName) {
     for fault in title.liveHints.faults where targetSeconds == nil {
       InputWarnings.post(fault.place, "\(fault.message), so it is ignored", suggestion: "--target sets the delay")
+    }
+    let hints = title.liveHints
+    if targetSeconds == nil, hints.startSeconds ?? hints.masterStartSeconds != nil,
+      format(of: title, for: player) == nil || LiveDelay.startDelay(of: player, hints) == nil
+    {
+      InputWarnings.post(
+        InputPlace(source: title.source), "this EXT-X-START does not set the delay of \(player.rawValue)",
+        suggestion: "--target sets the delay")
     }
     guard let format = title.liveFormat, !player.plays(format) else { return }
     let (stated, own) = format == .hls ? ("HLS", "DASH") : ("DASH", "HLS")

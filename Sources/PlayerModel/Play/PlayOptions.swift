@@ -65,6 +65,9 @@ package struct AbrSpecification: Sendable, Equatable {
 
   /// What is wrong with the rule for a ladder of so many qualities, if anything is.
   package func objection(toQualities count: Int) -> String? {
+    if let first = parameters.firstRendition, first >= count {
+      return "first_rendition asks for rung \(first), but the ladder has 0 to \(count - 1)"
+    }
     if name != .fixed || fixedQuality < count { return nil }
     return "'fixed' asks for quality \(fixedQuality), but the ladder has 0 to \(count - 1)"
   }

@@ -62,6 +62,7 @@ package struct PlayReport: Sendable {
       formatSegments = { log.map(\.fields) }
       quality = nil
     case .platform:
+      try options.checkBuffer(in: title)
       let session = try PlayedSession(playing: title, over: network.trace, options)
       columns = PlayedSession.columns + (session.live == nil ? [] : LivePlaces.columns)
       row = session.fields + (session.live?.fields ?? [])

@@ -34,7 +34,8 @@ extension PlayedSession {
   /// - Throws: `InputError` naming the option that a live stream cannot follow.
   init(playing title: PlayTitle, over trace: NetworkTrace, _ options: PlayOptions) throws(InputError) {
     if let live = options.live {
-      self.init(stream: try live.stream(of: title), live: live, title: title, trace: trace, options)
+      self.init(
+        stream: try live.stream(of: title, for: options.abr.name), live: live, title: title, trace: trace, options)
     } else {
       self.init(title: title, trace: trace, options: options)
     }

@@ -113,10 +113,7 @@ extension PlayOptions {
   func playerSettings(for title: PlayTitle) -> PlayerSettings {
     var settings = PlayerSettings.standard(for: abr.name)
     apply(to: &settings.options)
-    if let seconds = bufferSeconds {
-      settings.bufferCapacity = .seconds(seconds)
-      settings.bufferGrowth = .none
-    }
+    if let seconds = bufferSeconds { settings.state(buffer: .seconds(seconds)) }
     switch estimator {
     case .ewma(let halfLives): settings.estimator = .dualEwma(fastSeconds: halfLives[0], slowSeconds: halfLives[1])
     case .sliding(let windows): settings.estimator = .recent(.mean, window: windows[0])
@@ -133,6 +130,25 @@ extension PlayOptions {
     let count = title.withView(audioKbps: audioKbps) { settings.allowedQualities(of: $0.ladder) }
     if count == title.bitratesKbps.count { InputWarnings.post(InputPlace(source: "--abr"), settings.idleMaxRate) }
     return title.keeping(Array(0..<count))
+  }
+
+  /// Refuses a start-up buffer that the real player never reaches, and warns of a buffer that its limit in bytes cuts short.
+  func checkBuffer(in title: PlayTitle) throws(InputError) {
+    let place = InputPlace(source: abr.parameters.buffer == nil && bufferSeconds != nil ? "--buffer" : "--abr")
+    let settings = playerSettings(for: title)
+    let reason: String?
+    if let live {
+      let stream = try live.stream(of: title, for: abr.name)
+      reason = LiveSizes(title, stream).withViews(stream, audioKbps: audioKbps) { liveTitle, _ in
+        live.player(settings, on: stream, of: title).reasonNeverToStart(in: liveTitle.view)
+      }
+    } else {
+      reason = title.withView(segments: movieSeconds.map(title.segmentCount(reaching:)), audioKbps: audioKbps) {
+        if let warning = settings.warningOfShortenedBuffer(in: $0) { InputWarnings.post(place, warning) }
+        return settings.reasonNeverToStart(in: $0)
+      }
+    }
+    if let reason { throw InputError(place, reason, suggestion: PlayerSettings.cureOfNeverStarting) }
   }
 }
 

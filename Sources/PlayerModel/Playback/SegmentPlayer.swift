@@ -59,6 +59,10 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   /// Whether the buffer has been full since the last segment, for a player that then waits for its refill level.
   private var isDraining = false
   private let firstQuality: Int8
+  /// The player's limit in bytes, if a buffer of this title can reach it.
+  private let byteLimit: ByteLimit?
+  /// The target that dash.js has left at the highest quality after it met that limit, in tenths of a second.
+  private var loweredTarget = UInt16.max
   /// Total time from first to last byte of all transfers, in milliseconds.
   private var transferMs: Float = 0
   /// The last time to first byte, without the time that the server took, in milliseconds.
@@ -74,7 +78,9 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
     at time: SimTime, offset: SimDuration = .zero, settings: PlayerSettings, title: TitleView, remembered: Int? = nil
   ) {
     firstQuality = Int8(remembered.map { min($0, title.ladder.top) } ?? -1)
-    let capacity = settings.usableCapacity(segmentDuration: title.segmentDuration)
+    byteLimit = settings.byteLimit.flatMap {
+      $0.mayApply(to: settings.bufferTarget(quality: title.ladder.top, title: title), of: title.ladder) ? $0 : nil
+    }
     let highestMark = settings.highestThreshold(segmentDuration: title.segmentDuration)
     let first = title.segment(at: offset)
     let border = title.start(ofSegment: first)
@@ -83,8 +89,7 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
       resumeThreshold: min(settings.resumeThreshold, highestMark))
     statistics = PlaybackStatistics(offset: border)
     estimate = EstimatorState(settings.makeEstimator())
-    rule = RuleState(
-      SessionRule(settings.abr, bufferMs: capacity.milliseconds, ladder: title.ladder, options: settings.options))
+    rule = RuleState(settings.makeRule(for: title))
     nextSegment = Int32(first)
     if first > 0 { rule.sought(segment: first) }
   }
@@ -139,11 +144,12 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   /// When the buffer has room for the next segment; `nil` if it has by now.
   @inline(always)
   private mutating func waitForRoom(at now: SimTime, settings: PlayerSettings, title: TitleView) -> SimTime? {
-    let capacity = settings.bufferTarget(quality: Int(quality), title: title)
+    var capacity = settings.bufferTarget(quality: Int(quality), title: title)
+    if let byteLimit { capacity = cut(capacity, to: byteLimit, isDashJs: settings.abr == .dashJs, at: now, title) }
     var excess = buffer.level(at: now) + title.duration(ofSegment: segment) - capacity
     if let refillLevel = settings.parameters.refillBelow, excess > .zero || isDraining {
       isDraining = true
-      excess = buffer.level(at: now) - refillLevel
+      excess = max(excess, buffer.level(at: now) - refillLevel)
     }
     guard excess > .zero else { return nil }
     if settings.fullBufferInterval > .zero {
@@ -152,6 +158,32 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
     // A paused buffer does not drain: the rule is not told that the network idled, and the same answer follows later.
     if buffer.phase(at: now) == .playing { rule.waited(milliseconds: excess.milliseconds) }
     return now + excess
+  }
+
+  /// What a limit in bytes leaves of the buffer's target for the next segment: at least two segments.
+  ///
+  /// A player that waits to play is not limited, because its buffer would never drain.
+  @inline(never)
+  private mutating func cut(
+    _ target: SimDuration, to limit: ByteLimit, isDashJs: Bool, at now: SimTime, _ title: TitleView
+  ) -> SimDuration {
+    let phase = buffer.phase(at: now)
+    guard phase == .playing || phase == .paused else { return target }
+    let isTop = Int(quality) == title.ladder.top
+    var capacity = isTop && loweredTarget < .max ? min(target, .milliseconds(100) * Int64(loweredTarget)) : target
+    let next = title.duration(ofSegment: segment)
+    let room = limit.bytes - (limit == .browser ? title.bytes(segment: segment, quality: Int(quality)) : 0)
+    let buffered = buffer.playhead(at: now)..<buffer.downloaded
+    if let level = statistics.newestMedia(ofBytes: room, in: buffered, of: title),
+      level < min(buffer.level(at: now), capacity - next)
+    {
+      capacity = level + next
+      if isDashJs {
+        loweredTarget = min(loweredTarget, UInt16(clamping: Int(capacity.seconds * DashJs.shareAfterQuotaError * 10)))
+        if isTop { capacity = min(capacity, .milliseconds(100) * Int64(loweredTarget)) }
+      }
+    }
+    return max(title.segmentDuration * 2, capacity)
   }
 
   @inline(always)

@@ -14,6 +14,9 @@ enum DashJs {
   static let bufferTargetAtTopOfLongTitle = SimDuration.seconds(60)
   /// From here on a title is long (`longFormContentDurationThreshold`).
   static let longTitle = SimDuration.seconds(600)
+  /// After a QuotaExceededError, the target at the highest quality is this share of what the buffer held
+  /// (streaming/controllers/BufferController.js, `_handleQuotaExceededError`).
+  static let shareAfterQuotaError = 0.8 * 0.8 * 0.9
   /// How often a full buffer is looked at (`scheduling.defaultTimeout`).
   static let fullBufferInterval = SimDuration.milliseconds(500)
 
@@ -42,10 +45,6 @@ enum DashJs {
   static let initialKbps = 1000.0
   /// Below this the buffer counts as empty (`buffer.stallThreshold`).
   static let emptyBufferMs = 300.0
-  /// BOLA begins at this level, and ends below half of it (`AbrController._updateDynamicAbrStrategy`).
-  ///
-  /// On a live stream the target latency replaces it if that is lower.
-  static let bolaLevelMs = 18_000.0
   /// Share of the placeholder buffer that BOLA keeps with every segment (`BolaRule`, `PLACEHOLDER_BUFFER_DECAY`).
   static let placeholderDecay = 0.99
   /// Share of what the estimate brings in the time left that a segment may use (`InsufficientBufferRule`, `throughputSafetyFactor`).

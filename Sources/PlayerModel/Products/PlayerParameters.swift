@@ -5,6 +5,7 @@ package import TextFormats
 package struct PlayerParameters: Sendable, Equatable {
   package enum Name: String, CaseIterable, Sendable {
     case firstEstimate = "first_estimate"
+    case firstRendition = "first_rendition"
     case safetyFactor = "safety_factor"
     case buffer
     case refillBelow = "refill_below"
@@ -14,6 +15,8 @@ package struct PlayerParameters: Sendable, Equatable {
 
   /// The throughput that is assumed until one has been measured.
   package var firstEstimateKbps: Double?
+  /// The rendition of the first segment, counted from the lowest as 0.
+  package var firstRendition: Int?
   /// The share of the estimate that a rendition may use.
   package var safetyFactor: Double?
   package var buffer: SimDuration?
@@ -27,6 +30,9 @@ package struct PlayerParameters: Sendable, Equatable {
 
   package var isEmpty: Bool { self == PlayerParameters() }
 
+  /// Whether they decide the first rendition, which then replaces that of a table of sessions or of a master playlist.
+  package var decideFirstRendition: Bool { firstEstimateKbps != nil || firstRendition != nil }
+
   /// The stated parameters with their values as text, in the order of `Name`.
   package var stated: [(name: Name, value: String)] {
     func rate(_ kbps: Double) -> String { Quantity.text(baseUnits: Int64((kbps * 1000).rounded()), .bitRate) }
@@ -34,6 +40,7 @@ package struct PlayerParameters: Sendable, Equatable {
       let value: String? =
         switch name {
         case .firstEstimate: firstEstimateKbps.map(rate)
+        case .firstRendition: firstRendition.map(String.init)
         case .safetyFactor: safetyFactor.map(NumberText.shortest)
         case .buffer: buffer.map(Self.text)
         case .refillBelow: refillBelow.map(Self.text)
@@ -107,6 +114,11 @@ extension PlayerParameters {
     }
     switch name {
     case .firstEstimate: firstEstimateKbps = Double(try amount(.bitRate, in: Self.rates)) / 1000
+    case .firstRendition:
+      guard let rendition = Int(text), (0..<PlaybackStatistics.largestLadder).contains(rendition) else {
+        throw QuantityError("'\(text)' is not the number of a rung, counted from the lowest as 0", suggestion: "2")
+      }
+      firstRendition = rendition
     case .maxRate: maxRateKbps = Double(try amount(.bitRate, in: Self.rates)) / 1000
     case .buffer: buffer = .nanoseconds(try amount(.duration, in: Self.second...3_600 * Self.second))
     case .refillBelow: refillBelow = .nanoseconds(try amount(.duration, in: Self.second...3_600 * Self.second))
@@ -128,15 +140,10 @@ extension PlayerSettings {
   package mutating func apply(_ stated: PlayerParameters) {
     parameters = stated
     options.presetSafetyFactor = stated.safetyFactor
+    options.firstRendition = stated.firstRendition
     if let kbps = stated.firstEstimateKbps { initialThroughputKbps = kbps }
-    if let buffer = stated.buffer {
-      bufferCapacity = buffer
-      bufferGrowth = .none
-    }
-    guard let level = stated.startupBuffer else { return }
-    startThreshold = level
-    // Shaka Player has one `rebufferingGoal` for both.
-    if abr == .shaka { resumeThreshold = level }
+    if let buffer = stated.buffer { state(buffer: buffer) }
+    if let level = stated.startupBuffer { state(startupBuffer: level) }
   }
 
   /// The name of the player, with its parameters.

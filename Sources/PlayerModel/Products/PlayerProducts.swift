@@ -14,6 +14,7 @@ extension PlayerSettings {
       settings.bufferCapacity = DashJs.bufferTarget
       settings.bufferGrowth = .atTop(
         DashJs.bufferTargetAtTop, ofLongTitle: DashJs.bufferTargetAtTopOfLongTitle, long: DashJs.longTitle)
+      settings.byteLimit = .browser
       settings.fullBufferInterval = DashJs.fullBufferInterval
       settings.estimator = .dashJs
       settings.initialThroughputKbps = DashJs.initialKbps
@@ -27,6 +28,7 @@ extension PlayerSettings {
       settings.bufferCapacity = HlsJs.leastBufferTarget
       settings.takesAnyRoom = true
       settings.bufferGrowth = .bytes(HlsJs.bufferBytes, most: HlsJs.mostBufferTarget)
+      settings.byteLimit = .browser
       settings.estimator = .hlsJs
       settings.initialThroughputKbps = HlsJs.initialKbps
       settings.watchedLevel = HlsJs.leastBufferTarget
@@ -37,6 +39,7 @@ extension PlayerSettings {
     case .shaka:
       settings.bufferCapacity = Shaka.bufferTarget
       settings.takesAnyRoom = true
+      settings.byteLimit = .browser
       settings.fullBufferInterval = Shaka.fullBufferInterval
       settings.estimator = .wholeRequests(
         fastSeconds: Shaka.halfLives.fastSeconds, slowSeconds: Shaka.halfLives.slowSeconds)
@@ -48,6 +51,8 @@ extension PlayerSettings {
     case .media3:
       settings.bufferCapacity = .seconds(50)
       settings.takesAnyRoom = true
+      settings.byteLimit = .media3
+      settings.initialThroughputKbps = Media3.initialKbps
       settings.openingRequests = 1
       settings.startThreshold = .seconds(1)
       settings.resumeThreshold = .seconds(2)

@@ -1,27 +1,37 @@
-// The parameters of presets under the names that the real players have for them.
+// The settings of presets under the names that the real players have for them.
 
-internal import SimEngine
+package import SimEngine
 internal import TextFormats
 
 extension AbrName {
   /// The parameters that the real player has a setting for; none for a plain algorithm.
   package var parameterNames: [PlayerParameters.Name] {
     switch self {
-    case .media3: PlayerParameters.Name.allCases
+    case .media3: [.firstEstimate, .safetyFactor, .buffer, .refillBelow, .startupBuffer, .maxRate]
     case .dashJs, .shaka: [.firstEstimate, .safetyFactor, .buffer, .startupBuffer, .maxRate]
-    case .hlsJs: [.firstEstimate, .safetyFactor, .buffer, .maxRate]
+    case .hlsJs: [.firstEstimate, .firstRendition, .safetyFactor, .buffer, .maxRate]
     // Stagefright has only compiled-in constants.
     default: []
     }
   }
 }
 
-extension PlayerParameters {
+/// What a user has stated about a preset: its parameters, and the keys of a scenario that are none.
+package struct RealSettings {
+  private typealias Table = [(name: String, value: String?)]
+
+  private let stated: PlayerParameters
+  package var resumeBuffer: SimDuration?
+  package var requestTimeout: SimDuration?
+  package var requestRetries: Int?
+
+  package init(_ parameters: PlayerParameters) { stated = parameters }
+
   /// The settings that make a real player behave so, as `name=value` in its own units.
   ///
   /// They include those without which a setting would not take effect. What the player has no setting for is left out.
-  package func realSettings(of player: AbrName) -> [String] {
-    let settings: [(name: String, value: String?)] =
+  package func list(for player: AbrName) -> [String] {
+    let settings: Table =
       switch player {
       case .dashJs: ofDashJs
       case .hlsJs: ofHlsJs
@@ -32,59 +42,84 @@ extension PlayerParameters {
     return settings.compactMap { name, value in value.map { "\(name)=\($0)" } }
   }
 
+  /// Whether a real player can be given the level at which it resumes; Shaka has one level for starting and resuming.
+  package func coversResumeBuffer(of player: AbrName) -> Bool {
+    resumeBuffer == nil || player == .media3 || player == .shaka && resumeBuffer == stated.startupBuffer
+  }
+
   private func number(_ value: Double?) -> String? { value.map(NumberText.shortest) }
   private func bits(_ kbps: Double?) -> String? { kbps.map { "\(Int64(($0 * 1000).rounded()))" } }
   private func milliseconds(_ time: SimDuration?) -> String? { time.map { "\(Int64($0.milliseconds.rounded()))" } }
 
   /// The safety factor, if it is below the player's own share for switching up, which must then follow it.
-  private func safetyFactor(below share: Double) -> String? { number(safetyFactor.flatMap { $0 < share ? $0 : nil }) }
+  private func safetyFactor(below share: Double) -> String? {
+    number(stated.safetyFactor.flatMap { $0 < share ? $0 : nil })
+  }
 
-  private var ofDashJs: [(name: String, value: String?)] {
+  /// dash.js 5.1.1: core/Settings.js.
+  private var ofDashJs: Table {
     [
-      ("streaming.abr.initialBitrate.video", number(firstEstimateKbps)),
-      ("streaming.abr.throughput.bandwidthSafetyFactor", number(safetyFactor)),
-      ("streaming.buffer.bufferTimeDefault", number(buffer?.seconds)),
-      ("streaming.buffer.bufferTimeAtTopQuality", number(buffer?.seconds)),
-      ("streaming.buffer.bufferTimeAtTopQualityLongForm", number(buffer?.seconds)),
-      ("streaming.buffer.initialBufferLevel", number(startupBuffer?.seconds)),
-      ("streaming.abr.maxBitrate.video", number(maxRateKbps)),
+      ("streaming.abr.initialBitrate.video", number(stated.firstEstimateKbps)),
+      ("streaming.abr.throughput.bandwidthSafetyFactor", number(stated.safetyFactor)),
+      ("streaming.buffer.bufferTimeDefault", number(stated.buffer?.seconds)),
+      ("streaming.buffer.bufferTimeAtTopQuality", number(stated.buffer?.seconds)),
+      ("streaming.buffer.bufferTimeAtTopQualityLongForm", number(stated.buffer?.seconds)),
+      ("streaming.buffer.initialBufferLevel", number(stated.startupBuffer?.seconds)),
+      ("streaming.abr.maxBitrate.video", number(stated.maxRateKbps)),
+      ("streaming.fragmentRequestTimeout", milliseconds(requestTimeout)),
+      ("streaming.retryAttempts.MediaSegment", requestRetries.map(String.init)),
     ]
   }
 
-  private var ofHlsJs: [(name: String, value: String?)] {
+  /// hls.js 1.6.15: config.ts, and hls.ts for the property `autoLevelCapping`, which `loadSource` resets.
+  private var ofHlsJs: Table {
     [
-      ("abrEwmaDefaultEstimate", bits(firstEstimateKbps)),
-      ("abrBandWidthFactor", number(safetyFactor)),
+      ("abrEwmaDefaultEstimate", bits(stated.firstEstimateKbps)),
+      ("startLevel", stated.firstRendition.map(String.init)),
+      ("abrBandWidthFactor", number(stated.safetyFactor)),
       ("abrBandWidthUpFactor", safetyFactor(below: HlsJs.raiseShare)),
-      ("maxBufferLength", number(buffer?.seconds)),
-      ("maxMaxBufferLength", number(buffer?.seconds)),
-      ("autoLevelCapping", bits(maxRateKbps).map { "the index of the last level up to \($0) bit/s" }),
+      ("maxBufferLength", number(stated.buffer?.seconds)),
+      ("maxMaxBufferLength", number(stated.buffer?.seconds)),
+      ("fragLoadPolicy.default.maxTimeToFirstByteMs", milliseconds(requestTimeout)),
+      ("fragLoadPolicy.default.timeoutRetry.maxNumRetry", requestRetries.map(String.init)),
+      ("fragLoadPolicy.default.errorRetry.maxNumRetry", requestRetries.map(String.init)),
+      (
+        "and on MANIFEST_PARSED the property hls.autoLevelCapping",
+        bits(stated.maxRateKbps).map { "the index of the last level up to \($0) bit/s" }
+      ),
     ]
   }
 
-  private var ofShaka: [(name: String, value: String?)] {
+  /// Shaka 5.2.4: util/player_configuration.js and net/backoff.js.
+  private var ofShaka: Table {
     [
-      ("abr.defaultBandwidthEstimate", bits(firstEstimateKbps)),
-      ("abr.useNetworkInformation", firstEstimateKbps.map { _ in "false" }),
-      ("abr.bandwidthDowngradeTarget", number(safetyFactor)),
+      ("abr.defaultBandwidthEstimate", bits(stated.firstEstimateKbps)),
+      ("abr.useNetworkInformation", stated.firstEstimateKbps.map { _ in "false" }),
+      ("abr.bandwidthDowngradeTarget", number(stated.safetyFactor)),
       ("abr.bandwidthUpgradeTarget", safetyFactor(below: Shaka.upgradeShare)),
-      ("streaming.bufferingGoal", number(buffer?.seconds)),
-      ("streaming.rebufferingGoal", number(startupBuffer?.seconds)),
-      ("abr.restrictions.maxBandwidth", bits(maxRateKbps)),
+      ("streaming.bufferingGoal", number(stated.buffer?.seconds)),
+      ("streaming.rebufferingGoal", number(stated.startupBuffer?.seconds)),
+      ("abr.restrictions.maxBandwidth", bits(stated.maxRateKbps)),
+      ("streaming.retryParameters.connectionTimeout", milliseconds(requestTimeout)),
+      ("streaming.retryParameters.stallTimeout", milliseconds(requestTimeout)),
+      ("streaming.retryParameters.maxAttempts", requestRetries.map { "\($0 + 1)" }),
     ]
   }
 
-  private var ofMedia3: [(name: String, value: String?)] {
-    // The byte limit of `DefaultLoadControl` is made for the default buffer.
-    let outgrowsByteLimit = buffer ?? .zero > PlayerSettings.standard(for: .media3).bufferCapacity
-    return [
-      ("initialBitrateEstimate", bits(firstEstimateKbps)),
-      ("bandwidthFraction", number(safetyFactor)),
-      ("minBufferMs", milliseconds(refillBelow ?? buffer)),
-      ("maxBufferMs", milliseconds(buffer)),
-      ("prioritizeTimeOverSizeThresholds", outgrowsByteLimit ? "true" : nil),
-      ("bufferForPlaybackMs", milliseconds(startupBuffer)),
-      ("maxVideoBitrate", bits(maxRateKbps)),
+  /// Media3 1.11: DefaultBandwidthMeter, AdaptiveTrackSelection, DefaultLoadControl, TrackSelectionParameters,
+  /// DefaultHttpDataSource and DefaultLoadErrorHandlingPolicy.
+  private var ofMedia3: Table {
+    [
+      ("initialBitrateEstimate", bits(stated.firstEstimateKbps)),
+      ("bandwidthFraction", number(stated.safetyFactor)),
+      ("minBufferMs", milliseconds(stated.refillBelow ?? stated.buffer)),
+      ("maxBufferMs", milliseconds(stated.buffer)),
+      ("bufferForPlaybackMs", milliseconds(stated.startupBuffer)),
+      ("bufferForPlaybackAfterRebufferMs", milliseconds(resumeBuffer)),
+      ("maxVideoBitrate", bits(stated.maxRateKbps)),
+      ("connectTimeoutMs", milliseconds(requestTimeout)),
+      ("readTimeoutMs", milliseconds(requestTimeout)),
+      ("minimumLoadableRetryCount", requestRetries.map(String.init)),
     ]
   }
 }

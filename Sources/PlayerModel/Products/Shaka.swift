@@ -22,4 +22,12 @@ enum Shaka {
   static let upgradeShare = 0.85
   /// Shortest time between two choices, in milliseconds (`abr.switchInterval`).
   static let switchIntervalMs: Float = 8000
+
+  // MARK: Live
+
+  /// The delay of an MPD that suggests none, over its `minBufferTime` (dash/dash_parser.js).
+  static let delayPerMinBufferTime = 1.5
+  /// The playback rates beyond a distance to the target, in seconds (`streaming.liveSync`; player.js, `onTimeUpdate_`).
+  static let rates = 0.95...1.1
+  static let toleranceSeconds = 0.5
 }

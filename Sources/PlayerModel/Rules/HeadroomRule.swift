@@ -48,7 +48,7 @@ package struct HeadroomRule: AdaptationRule {
       // AdaptiveTrackSelection.minDurationForQualityIncreaseUs: no buffer can reach beyond the live edge.
       Numbers(
         keepShare: share, raiseShare: share, raiseBufferMs: min(10_000, 0.75 * (Double(liveEdgeMs) - segmentMs)),
-        fallBufferMs: 25_000)
+        fallBufferMs: Media3.fallBufferMs)
     case .stagefright:
       Numbers(
         keepShare: 1, raiseShare: share, raiseHeadroom: 1.2, raiseBufferMs: min(15_000, 1.75 * segmentMs),

@@ -4,7 +4,7 @@
 ///
 /// A quality passes if a share of the estimate carries its bitrate, a smaller share for qualities above the last one,
 /// and if its segment, after its playlist where that is not there yet, arrives while the buffer lasts. Where none passes,
-/// a stall of one segment, 4 s at most, is accepted. The numbers are those of `HlsJs`. State: 15 bytes.
+/// a stall of one segment, 4 s at most, is accepted. The numbers are those of `HlsJs`. State: 17 bytes.
 ///
 /// The bitrate is the declared average if two segments are buffered and no stall is accepted, and otherwise the peak.
 ///
@@ -20,21 +20,27 @@ package struct HlsJsRule: AdaptationRule {
   /// Segments loaded, up to 2.
   private var loaded: UInt8 = 0
   private let delivery: LiveDelivery?
+  /// The quality of the first segment, whatever the estimate (1.6.15, stream-controller.ts, `startLoad`).
+  private let startLevel: Int8?
 
   /// A rule before the first request.
   ///
   /// - Parameter live: how a live stream comes; `nil` for a title on demand.
   init(live: LiveDelivery? = nil) { self.init(live: live, keepShare: nil) }
 
-  init(live: LiveDelivery?, keepShare: Double?) {
+  init(live: LiveDelivery?, keepShare: Double?, startLevel: Int? = nil) {
     delivery = live
+    self.startLevel = startLevel.map { Int8(clamping: $0) }
     self.keepShare = keepShare ?? HlsJs.keepShare
   }
 
   /// The next quality by the rule above.
   func choose(_ context: DecisionContext) -> Decision {
     let ladder = context.ladder
-    guard last >= 0 else { return Decision(quality: ladder.highestQuality(atMostKbps: context.throughputKbps)) }
+    guard last >= 0 else {
+      let stated = startLevel.map { min(Int($0), ladder.top) }
+      return Decision(quality: stated ?? ladder.highestQuality(atMostKbps: context.throughputKbps))
+    }
     let smoothRates = context.levelMs >= HlsJs.segmentsForAverage * ladder.segmentMs ? ladder.averages : ladder
     let stallMs = min(ladder.segmentMs, HlsJs.mostStarvationMs)
     let smooth = context.levelMs > 0 ? highest(of: smoothRates, context, withinMs: context.levelMs) : nil

@@ -63,7 +63,7 @@ public struct PlayerSettings: SettingsGroup, Equatable {
       .value(
         "resume_buffer", \.resumeBuffer,
         .optional(.quantity(.duration, 0...600_000_000_000), initial: 4_000_000_000),
-        "Buffer level needed to resume after rebuffering; if omitted, as startup_buffer."
+        "Buffer level needed to resume after rebuffering; if omitted, the preset's value, or 4 s for a plain algorithm."
       )
       .value(
         "setup_round_trips", \.setupRoundTrips, .optional(.number(0...100), initial: 4),
@@ -184,11 +184,8 @@ extension PlayerSettings {
     model.options.fixedQuality = specification.fixedQuality
     model.options.learned = specification.learned
     model.throughputOver = throughputOver
-    if let buffer {
-      model.bufferCapacity = SimDuration(nanoseconds: buffer)
-      model.bufferGrowth = .none
-    }
-    if let startupBuffer { model.startThreshold = SimDuration(nanoseconds: startupBuffer) }
+    if let buffer { model.state(buffer: SimDuration(nanoseconds: buffer)) }
+    if let startupBuffer { model.state(startupBuffer: SimDuration(nanoseconds: startupBuffer)) }
     model.apply(specification.parameters)
     if let resumeBuffer { model.resumeThreshold = SimDuration(nanoseconds: resumeBuffer) }
     if let setupRoundTrips { model.setupRoundTrips = setupRoundTrips }

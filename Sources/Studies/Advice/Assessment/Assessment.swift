@@ -33,9 +33,11 @@ struct Assessment {
     let dependents = PrefillCheck.dependents(among: prefill)
     // Where every design has an oracle, it is not what is being chosen.
     let choosesOracle = !runs.indices.allSatisfy(results.isOracle)
+    let choosesStart = !results.configurations.allSatisfy(\.neverStarts)
     return runs.indices.map { design in
       let doubts: [(Objection.Kind, String?)] = [
         (.oracle, choosesOracle && results.isOracle(design) ? "oracle" : nil),
+        (.viewers, choosesStart && results.configurations[design].neverStarts ? "a player that never starts" : nil),
         (.work, Objection.unfinishedReshard(in: runs[design])),
         (.prefill, dependents.contains(design) ? "lives on its prefill" : nil),
       ]

@@ -86,7 +86,7 @@ package struct Deployment {
     guard decision.candidates.variedPaths.contains(where: { $0.hasPrefix("player") }), decision.runs.count > 1,
       let winner = Recommendation(decision: decision).winner, let file = files[decision.name(winner)]
     else { return }
-    steps += PlayerSetup.facts(of: file.scenario.player).map { Step(decision: decision, candidate: winner, fact: $0) }
+    steps += PlayerSetup.facts(of: file).map { Step(decision: decision, candidate: winner, fact: $0) }
   }
 
   package static func facts(storedIn folder: ResultFolder) throws -> [Fact] {

@@ -9,23 +9,34 @@ enum PlayerSetup {
   static let label = "Settings"
 
   /// A line for each preset that differs from its defaults, or one that says that none does.
-  static func facts(of settings: Scenarios.PlayerSettings) -> [Fact] {
+  static func facts(of file: ScenarioFile) -> [Fact] {
+    let settings = file.scenario.player
     let presets = settings.used(settings.models).filter { !$0.abr.parameterNames.isEmpty }
-    let lines = presets.compactMap { player -> String? in
-      var stated = player.parameters
-      stated.buffer = stated.buffer ?? settings.buffer.map { SimDuration(nanoseconds: $0) }
-      stated.startupBuffer = stated.startupBuffer ?? settings.startupBuffer.map { SimDuration(nanoseconds: $0) }
-      var real = stated.realSettings(of: player.abr)
-      if stated.startupBuffer != nil, !player.abr.parameterNames.contains(.startupBuffer) {
-        real.append("but it has no setting for player.startup_buffer")
-      }
-      return real.isEmpty ? nil : "\(player.abr.rawValue): \(real.joined(separator: ", "))"
-    }
+    guard !presets.isEmpty else { return [] }
+    // Settings with which a player never starts are not for pasting.
+    if let reason = file.reasonNeverToStart { return [Fact(label, "none, because \(reason)")] }
+    let lines = presets.compactMap { line(of: $0, in: settings) }
     guard lines.isEmpty else { return lines.withoutRepeats.map { Fact(label, $0) } }
-    let others: [Any?] = [
-      settings.resumeBuffer, settings.watchedLevel, settings.requestTimeout, settings.requestRetries,
-    ]
-    guard !presets.isEmpty, others.allSatisfy({ $0 == nil }), settings.throughputOver == .transfer else { return [] }
     return [Fact(label, "the defaults of \(presets.map(\.abr.rawValue).withoutRepeats.joined(separator: ", "))")]
+  }
+
+  private static func line(of player: PlayerModel.PlayerSettings, in settings: Scenarios.PlayerSettings) -> String? {
+    func time(_ nanoseconds: Int64?) -> SimDuration? { nanoseconds.map { SimDuration(nanoseconds: $0) } }
+    var stated = player.parameters
+    stated.buffer = stated.buffer ?? time(settings.buffer)
+    stated.startupBuffer = stated.startupBuffer ?? time(settings.startupBuffer)
+    var real = RealSettings(stated)
+    (real.resumeBuffer, real.requestTimeout) = (time(settings.resumeBuffer), time(settings.requestTimeout))
+    real.requestRetries = settings.requestRetries
+    let lacking = [
+      ("startup_buffer", stated.startupBuffer != nil && !player.abr.parameterNames.contains(.startupBuffer)),
+      ("resume_buffer", !real.coversResumeBuffer(of: player.abr)), ("watched_level", settings.watchedLevel != nil),
+      ("throughput_over", settings.throughputOver != .transfer),
+    ].filter(\.1).map { "player.\($0.0)" }
+    var parts = real.list(for: player.abr)
+    if !lacking.isEmpty {
+      parts.append("\(parts.isEmpty ? "" : "but ")it has no setting for \(lacking.joined(separator: " or "))")
+    }
+    return parts.isEmpty ? nil : "\(player.abr.rawValue): \(parts.joined(separator: ", "))"
   }
 }

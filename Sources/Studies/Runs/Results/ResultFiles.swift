@@ -30,6 +30,8 @@ package enum ResultFiles {
     package var itemNames: [String: [String]] = [:]
     /// Whether `--set` has changed the service, so that the figures under `today` no longer apply.
     package var isChanged = false
+    /// Whether a real player would never reach its start-up buffer.
+    package var neverStarts = false
     /// The clock of its scenario; `nil` if it was read back from a folder.
     package var calendar: EventCalendar?
   }

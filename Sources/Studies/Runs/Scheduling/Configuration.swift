@@ -41,12 +41,12 @@ extension ResultFiles.Configuration {
       replications: replications, settings: settings, equipment: Equipment.list(file.scenario),
       defaults: file.assumedDefaults, itemNames: Self.itemNames(in: file.document.root.value),
       isChanged: file.overrides.contains { Self.changesService($0.origin) },
-      calendar: file.scenario.calendar)
+      neverStarts: file.reasonNeverToStart != nil, calendar: file.scenario.calendar)
   }
 
   package var json: JSONValue {
     func object(_ pairs: [(String, String)]) -> JSONValue { .object(pairs.map { .init($0, .text($1)) }) }
-    return [
+    var entry: JSONValue = [
       "name": .text(name), "settings": object(settings.map { ($0.path, $0.value) }),
       "equipment": object(equipment.map { ($0.label, $0.text) }),
       "defaults": .array(
@@ -54,6 +54,8 @@ extension ResultFiles.Configuration {
           ["key": .text($0.key), "text": .text($0.words), "topics": .array($0.topics.map { .text($0.rawValue) })]
         }),
     ]
+    if neverStarts { entry["never_starts"] = .flag(true) }
+    return entry
   }
 
   /// What a run.json says about a configuration, without its replications.
@@ -73,6 +75,7 @@ extension ResultFiles.Configuration {
       name: name, replications: [], settings: entry.map { pairs($0["settings"]) } ?? Self.legacySettings(name),
       equipment: pairs(entry?["equipment"]).map { Fact($0.path, $0.value) }, defaults: defaults,
       itemNames: Self.itemNames(in: manifest?["scenario"]))
+    neverStarts = entry?["never_starts"] == .flag(true)
     let arguments = items(manifest?["argv"]).map(\.plainText)
     isChanged = zip(arguments, arguments.dropFirst() + [""]).contains { Self.changesService("\($0) \($1)") }
   }

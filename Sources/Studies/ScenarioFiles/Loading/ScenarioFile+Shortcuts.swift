@@ -22,6 +22,7 @@ extension ScenarioFile {
     let ofTable = Feature.warnings(in: .cacheRun).withoutRepeats.compactMap { checks[$0] }
     let others: [(ScenarioFile) -> RunWarning?] = [
       \.warningOfSlowLiveOrigin, \.warningOfEndlessEvent, \.warningOfIgnoredPlaylistKeys, \.warningOfIdleMaxRate,
+      \.warningOfShortenedBuffer, \.warningOfNeverStarting,
     ]
     return (ofTable + others).compactMap {
       configurations.lazy.compactMap($0).first

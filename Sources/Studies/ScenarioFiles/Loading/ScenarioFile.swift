@@ -112,6 +112,7 @@ package struct ScenarioFile: Sendable {
       }
     }
     var file = loaded.value
+    try file.refuseOptionsThatNeverStart()
     file.openedFiles = loaded.files
     if base == nil { FitWarning.repeatStored(in: file.document, tables: loaded.files) }
     file.textChecksum = base?.textChecksum ?? RunInput.checksum(ofScenario: text)

@@ -13,6 +13,7 @@ struct PlayerDraws {
   private static func values(of name: PlayerParameters.Name) -> [String] {
     switch name {
     case .firstEstimate: ["300kbit/s", "5Mbit/s"]
+    case .firstRendition: ["0", "1"]
     case .safetyFactor: ["0.6", "0.9"]
     case .buffer: ["20s", "45s"]
     case .refillBelow: ["12s", "18s"]

@@ -213,6 +213,12 @@ package struct SwarmStudy: Sendable {
     if stream.below(4) == 0 { set("viewers.earlier", pick(["1s", "3min"])) }
     if stream.below(4) == 0 { set("cdn.history", pick(["1s", "25min"])) }
     if stream.below(3) == 0 { setHouseholds(set, pick) }
+    // With so short a buffer, dash.js may never reach a start-up buffer, and that is refused.
+    if overrides.contains(where: { $0.value == "dash.js@5.1" }),
+      overrides.contains(where: { $0.path == "player.buffer" && $0.value == "8s" })
+    {
+      set("player.startup_buffer", "0s")
+    }
     set("catalog.scenes", pick(["false", "true"]))
     set("catalog.audio.rate", pick(["null", "null", "32kbit/s", "640kbit/s"]))
     set("catalog.audio.segment", pick(["null", "1s", "16s"]))

@@ -14,7 +14,8 @@ struct PlayerParameterTests {
     "duration=6min", "viewers.premiere=null", #"viewers.access=[{"share": 1, "rate": "20Mbit/s"}]"#,
     "catalog.complexity_cv=0", "network.edge_link=10Gbit/s", "network.origin_link=10Gbit/s", "cdn.history=0s",
   ]
-  private static let capped = "media3:max_rate=2Mbit/s"
+  /// It begins below its cap, and so switches.
+  private static let capped = "media3:first_estimate=1Mbit/s,max_rate=2Mbit/s"
 
   private func run(_ overrides: String...) throws -> PlatformResults { try TestPlatform.run(Self.platform + overrides) }
 
@@ -116,5 +117,34 @@ struct PlayerParameterTests {
   func lacksProtocol(player: String, format: String) {
     let error = #expect(throws: InputError.self) { try TestPlatform.scenario(channel(format), "player.abr=\(player)") }
     #expect(error?.diagnostics.map(\.place.path) == ["live[0].protocol"])
+  }
+
+  @Test("Media3 fails in a long encoder failure on HLS, in every mode", arguments: [1, 4])
+  func stuckPlaylist(sampleRate: Int) throws {
+    func errors(_ format: String, down: String) throws -> Double {
+      try run(
+        "viewers.memberships=0", channel(format), "live.0.audience.viewers=200", "player.abr=media3",
+        "fidelity=\(sampleRate > 1 ? "fast" : "exact")", "viewers.sample_rate=\(sampleRate)",
+        #"failures=[{"at": "20:05", "what": "encoder", "duration": "\#(down)"}]"#,
+        #"viewers.patience={"stall_mean": "1h", "lost_per_second": 0}"#
+      )
+      .value("fatal_errors")
+    }
+    // The limit is 3.5 segments of 4 s.
+    #expect(try errors("hls", down: "40s") >= 150 / Double(sampleRate))
+    #expect(try errors("hls", down: "3s") == 0 && errors("dash", down: "40s") == 0)
+  }
+
+  @Test("a stated first rendition is the first request of played and of sampled viewers")
+  func firstRendition() throws {
+    // The sessions are so short that they request hardly more than their first segment.
+    let short = [#"catalog.lengths=[{"share": 1, "mean": "4s"}]"#, "viewers.resume_share=0"]
+    for mode in [["fidelity=exact"], ["fidelity=fast", "viewers.sample_rate=5"], ["fidelity=caches"]] {
+      let bytes = try [0, 2].map {
+        try TestPlatform.run(Self.platform + short + mode + ["player.abr=hls.js:first_rendition=\($0)"])
+          .value("edge_bytes")
+      }
+      #expect(bytes[1] > 1.2 * bytes[0], "\(mode): \(bytes)")
+    }
   }
 }

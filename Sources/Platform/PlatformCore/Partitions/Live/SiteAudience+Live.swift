@@ -127,10 +127,11 @@ extension SiteAudience {
       let action = liveViewer.follower.nextRequest(
         of: &viewer.player, at: time, settings: settings.pointee, title: title)
       switch action {
-      case .nothing
-      where liveViewer.follower.failsBehindWindow(viewer.player, at: time, settings: settings.pointee, title: title):
-        return fail(viewer, at: time)
-      case .nothing: return viewer.download.rest()
+      case .nothing:
+        let failure = liveViewer.follower.failureTime(
+          of: viewer.player, at: time, settings: settings.pointee, title: title)
+        if let failure { return fail(viewer, at: failure) }
+        return viewer.download.rest()
       case .wait(let until): time = max(until, time + .nanoseconds(1))
       case .request(let segment, let quality, var sendAt):
         countLive(of: viewer, to: time, live, settings: settings, title: title)

@@ -16,7 +16,9 @@ extension SiteAudience {
     guard visit.plan.watch > visit.ago else { return nil }
     let settings = profile.players[visit.plan.player]
     let segment = profile.catalog.segmentDuration(ofTitle: visit.plan.title)
-    let skipped = max(0, (visit.ago - settings.bufferCapacity - .seconds(60)).nanoseconds / segment.nanoseconds)
+    let history =
+      settings.bufferCapacity + .seconds(60) + settings.extraHistory(draw: visit.plan.visit.key(.visit).bits)
+    let skipped = max(0, (visit.ago - history).nanoseconds / segment.nanoseconds)
     var plan = visit.plan
     plan.firstSegment += Int(skipped)
     plan.watch = plan.watch - segment * skipped

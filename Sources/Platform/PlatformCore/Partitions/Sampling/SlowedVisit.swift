@@ -90,12 +90,15 @@ struct SlowedVisit {
   init(_ taken: VisitSessions.Taken, from run: VisitRun, at now: SimTime, _ rules: Rules) {
     let profile = rules.profile
     var plan = taken.plan
+    let key = plan.visit.key(.slowedVisit).child(UInt64(now.nanoseconds))
     // Earlier segments than these have left no trace in the player.
-    let remembered = Int(1.5 * (profile.bufferTarget(ofPlayer: plan.player, in: run) / run.playback.step)) + 4
+    let remembered =
+      Int(1.5 * (profile.bufferTarget(ofPlayer: plan.player, in: run) / run.playback.step)) + 4
+      + Int(profile.players[plan.player].extraHistory(draw: key.bits) / run.playback.step)
     let hasSoughtBack = run.next.segment < plan.firstSegment
     plan.firstSegment = max(hasSoughtBack ? 0 : plan.firstSegment, run.next.segment - remembered)
     plan.roundTrip = rules.roundTrip
-    stream = RandomStream(plan.visit.key(.slowedVisit).child(UInt64(now.nanoseconds)))
+    stream = RandomStream(key)
     let viewer = Viewer(plan, named: taken.name, at: .zero, profile: profile)
     (session, place, lastSample) = (taken.session, taken.place, taken.lastSample)
     (choice, player, patience, roundTrip) = (viewer.choice, viewer.player, viewer.patience, viewer.roundTrip)
@@ -129,9 +132,11 @@ struct SlowedVisit {
     return playhead..<max(playhead, patience.departsAt)
   }
 
-  func hasRecovered(at time: SimTime) -> Bool {
+  /// A player that loads in bursts meets no hindrance while it pauses, so its pause does not count.
+  func hasRecovered(at time: SimTime, _ rules: Rules) -> Bool {
     let now = time - shift
-    return now - hinderedAt >= Self.recovery && next < .distantFuture && excluded?.isActive(at: now) != true
+    let pause = rules.profile.settings(of: choice).pointee.refillSwing
+    return now - hinderedAt >= Self.recovery + pause && next < .distantFuture && excluded?.isActive(at: now) != true
       && player.buffer.phase(at: max(now, lastArrival)) == .playing
   }
 

@@ -139,7 +139,7 @@ final class SlowedVisits: @unchecked Sendable {
     guard let session = visit.session else { return visit.isFetching }
     let end = window.upperBound
     guard let ending = visit.ending else {
-      guard visit.hasRecovered(at: end) else { return true }
+      guard visit.hasRecovered(at: end, rules) else { return true }
       site.sessions.handBack(
         session, unwatched: visit.unwatched(at: end), lastSample: visit.lastSample, variants: visit.variants)
       return false

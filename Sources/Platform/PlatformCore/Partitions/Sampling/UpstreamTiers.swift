@@ -24,6 +24,8 @@ final class UpstreamTiers {
   private var firstBackhaul: Int { middle.count + 1 }
   /// Whether full links get a fetch rate; otherwise they are an obstacle.
   let fitsRates: Bool
+  /// Whether some players switch down and up together on a full link, faster than the rate of a usual window follows.
+  private let playersOscillate: Bool
   /// Whether a link was full, mostly of traffic that a fetch rate does not slow down.
   private(set) var isOverrun = false
   private var originFails = false
@@ -45,9 +47,9 @@ final class UpstreamTiers {
   private static let largestUnfittedShare = 0.5
   /// For so long after a tier has failed or returned, the last windows say little about the load.
   private static let unsettled = SimDuration.seconds(60)
-  /// The time in which the hit ratio of an empty cache rises fast, and the length of the windows then.
+  /// The time in which the hit ratio of an empty cache rises fast.
   private static let warming = SimDuration.seconds(300)
-  private static let coldWindow = SimDuration.seconds(5)
+  private static let shortWindow = SimDuration.seconds(5)
   /// For so long an empty cache lists its fetches, even if no link is near its capacity.
   private static let listing = SimDuration.seconds(1_200)
 
@@ -79,6 +81,7 @@ final class UpstreamTiers {
     }
     fitsRates =
       scenario.slowsVisitsOnFullLinks && sample.playedShare(of: scenario) <= Self.largestUnfittedShare + 1e-9
+    playersOscillate = scenario.player.used(scenario.player.models).contains(where: \.oftenLoadsAtLowBuffer)
     let ends = scenario.detours.map(\.upperBound) + scenario.faults(of: OriginLinkFailure.self).map(\.end)
     failuresEnd = ends.max() ?? .zero
     demands = sites.map { _ in (0, 0) }
@@ -95,14 +98,14 @@ final class UpstreamTiers {
   /// Whether every request of the visits at a place has to be seen in this window.
   func needsAllRuns(at place: Int) -> Bool { watches(place) || routes[place].caches[0].fetchedSegments != nil }
 
-  /// A short window if a cache that was empty a short time ago is behind a full link, so that its lookups are soon outdated.
+  /// A short window behind a full link, if players oscillate, or a cache was empty so recently that its lookups are soon outdated.
   func longestWindow(at now: SimTime) -> SimDuration? {
     let hasColdCache = routes.contains { route in
       let cache = route.caches[0]
       return route.hops.contains { links[$0.link].fullRate != nil } && cache.servers.residentBytes < cache.diskBytes / 2
         && (now.sinceStart < Self.warming || cache.faults.nextOutage(after: now - Self.warming) <= now)
     }
-    return hasColdCache ? Self.coldWindow : nil
+    return hasColdCache || playersOscillate && hasFullLink ? Self.shortWindow : nil
   }
 
   /// Decides where the visits of a window are looked up, before they are drawn.

@@ -112,7 +112,7 @@ final class PlayerProfile: Sendable {
 
   /// The quality with which a player begins because of the order of the master playlist; `nil` if that has no effect.
   func firstQuality(of choice: Viewer.Choice) -> Int? {
-    guard players[choice.playerIndex].abr == .hlsJs,
+    guard players[choice.playerIndex].abr == .hlsJs, !players[choice.playerIndex].parameters.decideFirstRendition,
       let first = catalog.encode(ofTitle: Int(choice.title)).firstVariant, first > 0
     else { return nil }
     let ladder = title(of: choice).ladder

@@ -19,8 +19,8 @@ final class ListedTerms: Sendable {
   private let deviceKey = StreamKey(seed: 0, replication: 0, entity: "viewers", purpose: "listed-device")
   /// The media that a player requests beyond what is watched.
   let aheadS: Double
-  /// By player: whether it states a first estimate, which then replaces the listed first rung.
-  private let statesFirstEstimate: [Bool]
+  /// By player: whether its parameters replace the listed first rung.
+  private let decidesFirstRung: [Bool]
 
   init(scenario: Scenario, catalog: Catalog) {
     let access = scenario.viewers.accessClasses
@@ -30,7 +30,7 @@ final class ListedTerms: Sendable {
     accessMbps = access.map { Double($0.bitsPerSecond) / 1e6 }
     exactAccesses = access.indices.filter { access[$0].hasOneRate }
     aheadS = scenario.player.bufferTarget.seconds
-    statesFirstEstimate = scenario.player.models.map { $0.parameters.firstEstimateKbps != nil }
+    decidesFirstRung = scenario.player.models.map(\.parameters.decideFirstRendition)
     codecVariants = devices.map { device in
       let peers = devices.indices.filter {
         devices[$0].settings.height == device.settings.height && devices[$0].settings.share > 0
@@ -109,7 +109,7 @@ final class ListedTerms: Sendable {
     let codec = devices[plan.device].codec(title: title, catalog: catalog)
     let bytes = catalog.bytes(
       title: title, representation: catalog.representation(rendition: rung, codec: codec), segment: plan.firstSegment)
-    if !statesFirstEstimate[plan.player] { plan.firstQuality = rung }
+    if !decidesFirstRung[plan.player] { plan.firstQuality = rung }
     // The viewer is known to have waited for this segment.
     let encode = catalog.encode(ofTitle: title)
     let audioBytes = encode.table.isMuxed ? 0 : encode.audioBitsPerSecond * segment.seconds / 8
