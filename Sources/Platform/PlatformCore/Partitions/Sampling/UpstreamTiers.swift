@@ -1,5 +1,6 @@
 import CDNModel
 import NetModel
+import PlayerModel
 import Scenarios
 import SimEngine
 
