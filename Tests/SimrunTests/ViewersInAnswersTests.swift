@@ -68,13 +68,13 @@ struct ViewersInAnswersTests {
 
   @Test("an event is a copy of the first channel", .long)
   func slowTierEvent() throws {
-    let channel = #"[{"name":"tv","protocol":"hls","manifest_bytes":777,"audience":{"viewers":20}}]"#
+    let channel = #"[{"name":"tv","protocol":"hls","window":"7min","audience":{"viewers":20}}]"#
     try run("what-if web.json --set live=\(channel) --event 50:at=20:00,on=thursday,for=10min")
     let data = try Data(contentsOf: URL(fileURLWithPath: "\(scratch.path)/out/changed.json"))
     let live = try #require((JSONSerialization.jsonObject(with: data) as? [String: Any])?["live"] as? [[String: Any]])
     #expect(live.map { $0["name"] as? String } == ["tv", "event"])
     #expect(live[1]["protocol"] as? String == "hls")
-    #expect(live[1]["manifest_bytes"] as? Int == 777)
+    #expect(live[1]["window"] as? String == "7min")
   }
 
   @Test(
@@ -89,16 +89,15 @@ struct ViewersInAnswersTests {
 
   @Test("the winner of cache runs is played, unless only the caches differ", .long)
   func slowTierPlayedWinner() throws {
-    func playedRuns() throws -> Set<String> {
-      guard FileManager.default.fileExists(atPath: "\(scratch.path)/out/recommendation_runs.csv") else { return [] }
-      let names = try scratch.rows("out/recommendation_runs.csv").compactMap { $0["configuration"] }
-      return Set(names.filter { $0.contains("played") })
+    func playedRuns() -> Set<String> {
+      let table = try? String(contentsOfFile: "\(scratch.path)/out/recommendation_runs.csv", encoding: .utf8)
+      return Set((table ?? "").matches(of: /"([^"\n]*played[^"\n]*)"/).map { String($0.1) })
     }
     let output = try run("compare web.json --vary catalog.rate_factor=1,0.97 --replications 1").unwrapped
-    #expect(try playedRuns() == ["catalog.rate_factor=0.97, played", "today, played beside catalog.rate_factor=0.97"])
+    #expect(playedRuns() == ["catalog.rate_factor=0.97, played", "today, played beside catalog.rate_factor=0.97"])
     #expect(output.contains("Viewers"), "\(output)")
     try run("compare web.json --vary cdn.edge.disk=40GB,400GB --replications 1 --force")
-    #expect(try playedRuns().isEmpty)
+    #expect(playedRuns().isEmpty)
   }
 
   @Test("live settings of equal cost are ranked by their latency", .long)
