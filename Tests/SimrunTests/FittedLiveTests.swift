@@ -52,7 +52,7 @@ struct FittedLiveTests {
   @Test("a table of a week keeps its weekend, as a channel and when fitted")
   func weekOfViewers() throws {
     let scratch = try Scratch()
-    let rows = (0..<7 * 96).map { "\(Self.monday + $0 * 900),\($0 < 5 * 96 ? 1_500 : 3_250),500\n" }
+    let rows = (0..<7 * 96).map { "\(Self.monday + $0 * 900),\($0 < 5 * 96 ? 1_500 : 3_250),\(499 + $0 % 3)\n" }
     _ = try scratch.write("time,sport,news\n" + rows.joined(), to: "ccv.csv")
     _ = try scratch.write(Self.scenario(#""audience": { "table": "ccv.csv", "column": "sport" }"#), to: "e.json")
     try expectMonth(of: "e.json", hours: 2_000 * 720, peak: 3_250, in: scratch)
