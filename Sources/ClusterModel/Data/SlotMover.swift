@@ -122,7 +122,7 @@ struct SlotMover: Sendable, SlotMoving {
     }
     let seconds = moves[movedSlots...].reduce(0.0) { sum, move in
       let (full, rest) = keys(inSlot: move.slot).quotientAndRemainder(dividingBy: timing.pipeline)
-      // Two commands open the slot, one finds it empty, and every master is told its owner.
+      // Two commands open the slot, one finds it empty, and one for each master sets the new owner.
       return sum + Double(full) * batch(timing.pipeline) + batch(rest) + Double(3 + masters.count)
         * timing.command.seconds
     }
@@ -188,6 +188,6 @@ struct SlotMover: Sendable, SlotMoving {
 }
 
 extension CommandError {
-  /// redis-cli still tells a master about each slot after that has lost its last one.
+  /// redis-cli still sends SETSLOT to a master that has lost its last slot.
   package static let drainedMaster = CommandError("a drained master became a replica and refused SETSLOT")
 }
