@@ -26,6 +26,21 @@ struct PruningTests {
     }
   }
 
+  @Test("selection zeroes what a stable sort does, also among equal and nearly equal magnitudes", arguments: 0...20)
+  func selection(step: Int) throws {
+    var network = try Network.multilayer("ties", widths: [5, 8, 5], seed: 1)
+    let layers = network.quantizableNodes
+    let magnitudes: [Float] = [1, 0, Float(1).nextUp, 3, .leastNonzeroMagnitude, 1, 1.01]
+    var expected = (0..<80).map { magnitudes[$0 % 7] * ($0 % 3 == 0 ? -1 : 1) }
+    for (place, layer) in layers.enumerated() {
+      let name = try #require(network.nodes[layer].weight)
+      network.parameters[name]?.values = Array(expected[40 * place..<40 * (place + 1)])
+    }
+    for index in FilterRanking.ascending(expected.map(\.magnitude)).prefix(4 * step) { expected[index] = 0 }
+    let pruned = MagnitudePruning.pruned(network, rate: Double(step) / 20, scope: .global)
+    #expect(layers.flatMap { pruned.weight(of: $0).values } == expected)
+  }
+
   @Test("filters are ranked as the reference ranks them")
   func filters() throws {
     let network = try ReferenceFiles.model("cnn")

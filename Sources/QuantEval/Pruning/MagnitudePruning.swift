@@ -22,19 +22,45 @@ package enum MagnitudePruning {
   }
 
   private static func zeroSmallest(_ network: inout Network, _ layers: [Int], rate: Double) {
-    var magnitudes: [Float] = []
-    for layer in layers { magnitudes += network.weight(of: layer).values.map(\.magnitude) }
-    let count = Int((rate * Double(magnitudes.count)).rounded(.toNearestOrEven))
-    var isZeroed = [Bool](repeating: false, count: magnitudes.count)
-    for index in FilterRanking.ascending(magnitudes).prefix(count) { isZeroed[index] = true }
-    var start = 0
-    for layer in layers {
+    let weights = layers.map { network.weight(of: $0) }
+    let count = Int((rate * Double(weights.reduce(0) { $0 + $1.count })).rounded(.toNearestOrEven))
+    guard count > 0 else { return }
+    var (cutoff, ties) = select(count, in: weights)
+    for (layer, var weight) in zip(layers, weights) {
       guard let name = network.nodes[layer].weight else { continue }
-      var weight = network.weight(of: layer)
-      for index in weight.values.indices where isZeroed[start + index] { weight.values[index] = 0 }
-      start += weight.count
+      weight.values.withUnsafeMutableBufferPointer { values in
+        for index in values.indices { values[index] = values[index].magnitude < cutoff ? 0 : values[index] }
+        for index in values.indices where values[index].magnitude == cutoff && ties > 0 {
+          values[index] = 0
+          ties -= 1
+        }
+      }
       network.parameters[name] = weight
     }
+  }
+
+  /// Returns the `count`-th smallest magnitude, and how many of the `count` smallest equal it.
+  ///
+  /// Magnitudes are ordered like their bit patterns, so one histogram finds the upper 16 bits, and a second the lower.
+  private static func select(_ count: Int, in weights: [Tensor]) -> (magnitude: Float, ties: Int) {
+    var remaining = count
+    func digit(_ bin: (UInt32) -> UInt32?) -> UInt32 {
+      var histogram = [Int](repeating: 0, count: 1 << 16)
+      for weight in weights {
+        for value in weight.values {
+          if let bin = bin(value.magnitude.bitPattern) { histogram[Int(bin)] += 1 }
+        }
+      }
+      var digit = 0
+      while histogram[digit] < remaining {
+        remaining -= histogram[digit]
+        digit += 1
+      }
+      return UInt32(digit)
+    }
+    let upper = digit { $0 >> 16 }
+    let lower = digit { $0 >> 16 == upper ? $0 & 0xFFFF : nil }
+    return (Float(bitPattern: upper << 16 | lower), remaining)
   }
 
   /// What a search for a threshold found.
