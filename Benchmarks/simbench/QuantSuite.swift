@@ -79,10 +79,10 @@ private func benchmarkDigits(_ rounds: Int) throws {
     return QuantizationPlan(
       network, calibration: found, weightBits: 8, granularity: .perChannel, inputBits: 8, method: .minMax)
   }
-  let integer = IntegerNetwork(network, plan: try plan())
+  let integer = SimulatedNetwork(network, plan: try plan())
   report("digits CNN, 500 images, int8", rounds) { _ = integer.outputs(test.inputs) }
   try report("digits CNN: calibrate on 200, then 500 in int8", rounds) {
-    _ = IntegerNetwork(network, plan: try plan()).outputs(test.inputs)
+    _ = SimulatedNetwork(network, plan: try plan()).outputs(test.inputs)
   }
 }
 
@@ -92,7 +92,7 @@ private func benchmarkResidual(_ rounds: Int) throws {
   let forward = Forward(network)
   report("ResNet-18 shape, one 224x224 image, float", rounds) { _ = forward.run(images) }
   let calibration = try Calibration(network, rows: images, binnings: [], keepsMagnitudes: false)
-  let integer = IntegerNetwork(
+  let integer = SimulatedNetwork(
     network,
     plan: QuantizationPlan(
       network, calibration: calibration, weightBits: 8, granularity: .perChannel, inputBits: 8, method: .minMax))

@@ -53,7 +53,7 @@ struct ComparisonTests {
     let original = try ReferenceFiles.model("cnn")
     let layer = original.quantizableNodes[1]
     let weight = QuantizationPlan.weight(original, layer, bits: 5, .perTensor)
-    var other = SimulatedNetwork(original, plan: [layer: LayerQuantization(weight: weight, input: nil)]).network
+    var other = SimulatedNetwork(original, plan: [layer: LayerQuantization(weight: weight, input: nil)]).forward.network
     func renamed(_ name: String) -> String {
       isRenamed && original.producer(of: name) != nil && name != original.outputName ? "other.\(name)" : name
     }

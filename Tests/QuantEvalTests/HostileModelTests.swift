@@ -59,7 +59,7 @@ struct HostileModelTests {
           let outcome = study.outcome(
             EvaluationConfiguration(
               weightBits: 4, inputBits: 8, granularity: .perChannel, method: method, methodName: name))
-          _ = IntegerNetwork(outcome.network, plan: outcome.plan).outputs(rows)
+          _ = SimulatedNetwork(outcome.network, plan: outcome.plan).outputs(rows)
         }
       } catch let error as InputError {
         errors += 1

@@ -23,26 +23,34 @@ struct IntegerPathTests {
       parameters: table, source: "test")
   }
 
-  /// The layer on all paths.
-  private func onAllPaths(_ layer: IntegerLayer) -> [(path: IntegerPath, layer: IntegerLayer)] {
-    IntegerPath.available.map { path in
-      var copy = layer
-      copy.product.path = path
-      return (path, copy)
+  /// Checks every path against the real values of the expected sums, to the bit.
+  /// - Parameter inner: Neighbouring sums that belong to one output channel.
+  private func expect(
+    _ network: Network, _ weight: [AffineQuantizer], _ input: AffineQuantizer, _ x: Tensor, sums: [Int32], inner: Int
+  ) throws {
+    let (weight, bias) = (QuantizedWeight(network.weight(of: 0), quantizers: weight), network.bias(of: 0))
+    let expected = sums.indices.map { index in
+      let channel = index / inner % bias.count
+      return Float(sums[index]) * (input.scale * weight.quantizer(of: channel).scale) + bias[channel]
+    }
+    for path in IntegerPath.available {
+      let layer = try #require(IntegerLayer(network, node: 0, weight: weight, input: .fixed(input), path: path))
+      let isSame = layer.output(x).values == expected
+      #expect(isSame, "\(path) \(network.nodes[0].operation) \(x.shape)")
     }
   }
 
-  /// Sums of (q - z) w + b, tap by tap.
-  private func oracle(_ layer: IntegerLayer, _ x: Tensor, _ window: Window, _ group: Int) -> [Int32] {
-    let kernel = ConvolutionKernel(window: window, group: group, input: x.shape, outputChannels: layer.shape[0])
-    let levels = x.values.map { Int32(layer.input.level($0)) - layer.input.zeroPoint }
-    let weights = layer.weights.map { Int32($0) }
+  /// Sums of (q - z) w, tap by tap.
+  private func oracle(_ weight: Tensor, _ input: AffineQuantizer, _ x: Tensor, _ kernel: ConvolutionKernel) -> [Int32] {
+    let window = kernel.window
+    let levels = x.values.map { Int32(input.level($0)) - input.zeroPoint }
+    let weights = weight.values.map { Int32($0) }
     var sums: [Int32] = []
     for image in 0..<kernel.input.batch {
       for output in 0..<kernel.output.channels {
         for row in 0..<kernel.output.height {
           for column in 0..<kernel.output.width {
-            var sum = layer.bias[output]
+            var sum: Int32 = 0
             for channel in 0..<kernel.channelsPerGroup {
               let plane =
                 image * kernel.input.channels + output / kernel.outputsPerGroup * kernel.channelsPerGroup + channel
@@ -69,8 +77,10 @@ struct IntegerPathTests {
   @Test("convolutions of any geometry and width give the sums of a plain loop on every path", arguments: 0..<120)
   func convolutions(seed: Int) throws {
     var random = stream(seed, "convolution")
-    let group = [1, 1, 2, 3][random.below(4)]
-    let (inputs, outputs) = (group * (1 + random.below(6)), group * (1 + random.below(11)))
+    let isDepthwise = seed % 7 == 3
+    let group = isDepthwise ? 2 + random.below(35) : [1, 1, 2, 3][random.below(4)]
+    let inputs = isDepthwise ? group : group * (1 + random.below(6))
+    let outputs = group * (1 + random.below(isDepthwise ? 2 : 20 / group))
     var window = Window(kernel: 1)
     window.kernelHeight = 1 + random.below(4)
     window.kernelWidth = 1 + random.below(4)
@@ -92,7 +102,8 @@ struct IntegerPathTests {
       .convolution(window, group: group), weight: weight, input: [inputs, height, width],
       bias: (0..<outputs).map { _ in Float(random.normal()) })
     let quantizers = QuantizedWeight.thresholds(weight, seed.isMultiple(of: 2) ? .perTensor : .perChannel).map {
-      AffineQuantizer.symmetric(threshold: $0, bits: weightBits)
+      // Nine bits are what a byte minus its zero point can need.
+      AffineQuantizer.symmetric(threshold: $0, bits: seed % 11 == 0 ? 9 : weightBits)
     }
     let input: AffineQuantizer =
       switch seed % 4 {
@@ -101,21 +112,13 @@ struct IntegerPathTests {
       case 2: .asymmetric(minimum: 0, maximum: 3, bits: bits, isSigned: false)
       default: .multiplying(by: 30.3, bits: bits)
       }
-    let layer = IntegerLayer(network, node: 0, weight: quantizers, input: input)
-    #expect((layer.product.panels.packed != nil) == (weightBits <= 4))
     let batch = 1 + random.below(5)
     let x = Tensor(
       shape: [batch, inputs, height, width],
       values: (0..<batch * inputs * height * width).map { _ in Float(random.normal()) })
-    let expected = oracle(layer, x, window, group)
-    for (path, layer) in onAllPaths(layer) {
-      let found = layer.accumulators(x)
-      #expect(found.values == expected, "\(path) \(window) group \(group) \(x.shape) -> \(found.shape)")
-      let reals = layer.output(x).values
-      let size = found.values.count / batch / outputs
-      #expect(
-        reals == found.values.indices.map { Float(found.values[$0]) * layer.scales[$0 / size % outputs] }, "\(path)")
-    }
+    let kernel = ConvolutionKernel(window: window, group: group, input: x.shape, outputChannels: outputs)
+    let sums = oracle(QuantizedWeight(weight, quantizers: quantizers).levels, input, x, kernel)
+    try expect(network, quantizers, input, x, sums: sums, inner: kernel.positions)
   }
 
   @Test("dense layers give the sums of a plain loop on every path, at the limits of bytes too", arguments: 0..<24)
@@ -133,7 +136,6 @@ struct IntegerPathTests {
       bias: (0..<outputs).map { Float($0) })
     let narrow = AffineQuantizer(scale: 1, zeroPoint: 0, minimum: Int32(-limit), maximum: Int32(limit))
     let input = AffineQuantizer(scale: 1, zeroPoint: seed.isMultiple(of: 2) ? 0 : -100, minimum: -128, maximum: 127)
-    let layer = IntegerLayer(network, node: 0, weight: [narrow], input: input)
     let x = Tensor(
       shape: [rows, inputs],
       values: (0..<rows * inputs).map { _ in
@@ -142,7 +144,7 @@ struct IntegerPathTests {
     var expected: [Int32] = []
     for row in 0..<rows {
       for output in 0..<outputs {
-        var sum = Int32(output)
+        var sum: Int32 = 0
         for index in 0..<inputs {
           let level = Int32(input.level(x.values[row * inputs + index])) - input.zeroPoint
           sum += Int32(weights[output * inputs + index]) * level
@@ -150,11 +152,35 @@ struct IntegerPathTests {
         expected.append(sum)
       }
     }
-    for (path, layer) in onAllPaths(layer) {
-      #expect(layer.accumulators(x).values == expected, "\(path)")
-      #expect(layer.output(x).values == expected.map { Float($0) }, "\(path)")
-      #expect(layer.weights.map { Float($0) } == weights)
-    }
+    try expect(network, [narrow], input, x, sums: expected, inner: 1)
+  }
+
+  @Test("a layer whose sums could exceed 32 bits is computed in float", arguments: [66_000, 67_000])
+  func deepSums(inputs: Int) throws {
+    let network = try network(
+      .dense(isGemm: true), weight: Tensor(shape: [1, inputs], repeating: 127), input: [inputs], bias: [0])
+    let layer = LayerQuantization(
+      weight: [.symmetric(threshold: 127, bits: 8)],
+      input: .asymmetric(minimum: 0, maximum: 255, bits: 8, isSigned: false))
+    let model = SimulatedNetwork(network, plan: [0: layer])
+    #expect(model.integerLayers.isEmpty == (inputs == 67_000))
+    let sum = model.outputs(Tensor(shape: [1, inputs], repeating: 255)).values[0]
+    #expect(abs(sum / Float(inputs * 127 * 255) - 1) < 1e-3)
+  }
+
+  @Test("rows with ranges of their own give what rounded floats give", arguments: [false, true])
+  func dynamicRanges(isDense: Bool) throws {
+    var random = stream(1, "dynamic")
+    let weight = Tensor(shape: isDense ? [18, 7] : [18, 7, 1], values: (0..<126).map { _ in Float(random.normal()) })
+    let network = try network(
+      isDense ? .dense(isGemm: false) : .convolution(Window(kernel: 1), group: 1), weight: weight, input: [7, 7],
+      bias: (0..<18).map { Float($0) })
+    let x = Tensor(shape: [5, 7, 7], values: (0..<245).map { Float(random.normal()) * Float(1 + $0 / 49) + 1 })
+    let plan = QuantizationPlan(network, weightBits: 8, granularity: .perChannel, dynamicInputBits: 8)
+    let (model, layer) = (SimulatedNetwork(network, plan: plan), try #require(plan[0]))
+    let floats = SimulatedNetwork(network, plan: [0: LayerQuantization(weight: layer.weight, input: nil)])
+    #expect(model.integerLayers.count == 1 && floats.integerLayers.isEmpty)
+    #expect(SignalComparison(floats.outputs(layer.quantized(x)), model.outputs(x)).signalToNoise_dB > 120)
   }
 
   @Test("floats become the same bytes on every path as one by one, ties and infinities too", arguments: [8, 5, 2])
@@ -176,13 +202,9 @@ struct IntegerPathTests {
       let count = values.count
       let identity = Tensor(shape: [1, 1], values: [1])
       let network = try network(.dense(isGemm: true), weight: identity, input: [1], bias: [0])
-      let layer = IntegerLayer(
-        network, node: 0, weight: [AffineQuantizer(scale: 1, zeroPoint: 0, minimum: -127, maximum: 127)],
-        input: quantizer)
-      let expected = values.map { Int32(quantizer.level($0)) - quantizer.zeroPoint }
-      for (path, layer) in onAllPaths(layer) {
-        #expect(layer.accumulators(Tensor(shape: [count, 1], values: values)).values == expected, "\(path)")
-      }
+      try expect(
+        network, [.symmetric(threshold: 127, bits: 8)], quantizer, Tensor(shape: [count, 1], values: values),
+        sums: values.map { Int32(quantizer.level($0)) - quantizer.zeroPoint }, inner: 1)
     }
   }
 }

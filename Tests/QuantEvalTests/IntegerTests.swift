@@ -9,40 +9,44 @@ struct IntegerTests {
   @Test(
     "int8 inputs, weights, biases and accumulators equal the reference bit for bit",
     arguments: ThresholdTests.models)
-  func exactVectors(model: String) throws {
-    let bench = try Bench(model)
+  func exactVectors(modelName: String) throws {
+    let bench = try Bench(modelName)
     let plan = bench.plan(8, .perChannel, 8, .minMax)
-    let integer = IntegerNetwork(bench.network, plan: plan)
-    let rows = bench.test.inputs.rows(0..<2)
-    func expected(_ name: String) throws -> [Double] {
-      try ReferenceFiles.array("\(model)_int8_exact.npz:\(name)").values
-    }
-    var input: [Int: Tensor] = [:]
-    let logits = Forward(bench.network).run(
-      rows,
-      layer: { index, x in
-        input[index] = x
-        return integer.layer(index, x)
-      })
+    let model = SimulatedNetwork(bench.network, plan: plan)
+    var run = PartialRun(Forward(bench.network), rows: bench.test.inputs.rows(0..<2))
+    var outputs: [Int: Tensor] = [:]
     for index in bench.network.quantizableNodes {
       let name = bench.network.nodes[index].name
-      let layer = try #require(integer.layers[index])
-      let x = try #require(input[index])
-      #expect(layer.input.integers(x.values).map { Double($0) } == (try expected("\(name).xq")), "\(name).xq")
-      #expect(layer.weights.map { Double($0) } == (try expected("\(name).wq")), "\(name).wq")
-      #expect(layer.bias.map { Double($0) } == (try expected("\(name).bq")), "\(name).bq")
-      #expect(layer.accumulators(x).values.map { Double($0) } == (try expected("\(name).acc")), "\(name).acc")
+      func expected(_ part: String) throws -> [Double] {
+        try ReferenceFiles.array("\(modelName)_int8_exact.npz:\(name).\(part)").values
+      }
+      run.advance(to: index) { outputs[$0] ?? $1 }
+      let (x, input) = (run.layerInput, try #require(plan[index]?.input))
+      let weight = QuantizedWeight(bench.network.weight(of: index), quantizers: try #require(plan[index]?.weight))
+      let bias = bench.network.bias(of: index)
+      let levels = weight.accumulatorBias(bias, input: input).map { Double($0) }
+      #expect(x.values.map { Double(input.level($0)) } == (try expected("xq")), "\(name).xq")
+      #expect(weight.integers.map { Double($0) } == (try expected("wq")), "\(name).wq")
+      #expect(levels == (try expected("bq")), "\(name).bq")
+      var output = try #require(model.integerLayers[index]).output(x)
+      var isSame = true
+      for (place, accumulator) in try expected("acc").enumerated() {
+        let channel = place / (output.rowCount / bias.count) % bias.count
+        let scale = input.scale * weight.quantizer(of: channel).scale
+        isSame = isSame && output.values[place] == Float(accumulator - levels[channel]) * scale + bias[channel]
+        // The reference continues with its bias in the accumulator.
+        output.values[place] = Float(accumulator) * scale
+      }
+      #expect(isSame, "\(name).acc")
+      outputs[index] = output
     }
-    // Integer biases differ from float ones by at most half a unit of the accumulator.
-    let simulated = SimulatedNetwork(bench.network, plan: plan).outputs(rows)
-    #expect(SignalComparison(simulated, logits).signalToNoise_dB > 30)
   }
 
-  @Test("integer inference is as right as its simulation", arguments: [(8, 492, 1), (4, 483, 4)])
+  @Test("integer inference gets as many rows right as the reference", arguments: [(8, 492, 1), (4, 483, 4)])
   func network(bits: Int, correct: Int, tolerance: Int) throws {
     let bench = try Bench("cnn")
     let plan = bench.plan(bits, .perChannel, bits, .minMax)
-    let found = IntegerNetwork(bench.network, plan: plan).outputs(bench.test.inputs).rowMaxima
+    let found = SimulatedNetwork(bench.network, plan: plan).outputs(bench.test.inputs).rowMaxima
     let right = zip(found, bench.test.labels).count { $0 == $1 }
     #expect(abs(right - correct) <= tolerance, "\(right)")
   }
@@ -102,11 +106,56 @@ struct IntegerTests {
       ]))
   }
 
+  @Test(
+    "no default export can saturate, and signed weights give the same outputs",
+    arguments: ["static", "dynamic", "layers"], Granularity.allCases)
+  func encodings(kind: String, granularity: Granularity) throws {
+    let bench = try Bench("cnn")
+    let plan = bench.plan(8, granularity, 8, .minMax)
+    let deployed: DeployedNetwork? =
+      switch kind {
+      case "static": try DeployedNetwork(bench.network, plan: plan, method: .minMax, rows: bench.calibrationRows)
+      case "dynamic":
+        DeployedNetwork(
+          dynamically: bench.network,
+          plan: QuantizationPlan(bench.network, weightBits: 8, granularity: granularity, dynamicInputBits: 8))
+      default: nil
+      }
+    let files = try [WeightEncoding(), WeightEncoding(isSigned: true)].map { encoding in
+      let bytes =
+        deployed.map { OnnxWriter.bytes($0, encoding: encoding) }
+        ?? OnnxWriter.bytes(bench.network, plan: plan, encoding: encoding)
+      return try OnnxReader.network(bytes: bytes, source: kind)
+    }
+    #expect(files[0].storedFormat.saturatingLayers == 0 && files[1].storedFormat.saturatingLayers > 0)
+    let runs = files.map { Forward($0) }
+    #expect(runs.allSatisfy { $0.integerLayers.count == plan.count })
+    #expect(runs[0].outputs(bench.test.inputs) == runs[1].outputs(bench.test.inputs))
+  }
+
+  @Test("an export is the same with the study's calibration as with its own", arguments: ["minmax", "percentile:99"])
+  func sharedCalibration(name: String) throws {
+    let bench = try Bench("cnn")
+    let method = try #require(ActivationMethod(name: name))
+    let configuration = EvaluationConfiguration(
+      weightBits: 8, inputBits: 8, granularity: .perChannel, method: method, methodName: name)
+    for floatLayers in [[], [bench.network.nodes[bench.network.quantizableNodes[1]].name]] as [Set<String>] {
+      let files = try [false, true].map { isShared in
+        var study = try EvaluationStudy(
+          bench.network, rows: bench.test.rows([0, 1]), calibrationRows: bench.calibrationRows.rows(0..<20),
+          equalizes: false, methods: [method], calibratesExports: isShared)
+        study.floatLayers = floatLayers
+        return OnnxWriter.bytes(try #require(try study.deployed(study.outcome(configuration))).network)
+      }
+      #expect(files[0] == files[1])
+    }
+  }
+
   @Test("levels found for each row are those of the standard's example")
   func dynamicLevels() {
     // https://onnx.ai/onnx/operators/onnx__DynamicQuantizeLinear.html
-    var row: [Float] = [0, 2, -3, -2.5, 1.34, 0.5]
-    let quantizer = row.withUnsafeMutableBufferPointer { DynamicRange(bits: 8, rowSize: 6).quantizer(of: $0) }
+    let row: [Float] = [0, 2, -3, -2.5, 1.34, 0.5]
+    let quantizer = DynamicRange(bits: 8, rowSize: 6).quantizer(of: row, row.indices)
     #expect(quantizer.zeroPoint == 153 && abs(quantizer.scale - 0.0196078438) < 1e-9)
     #expect(row.map { quantizer.level($0) } == [153, 255, 0, 26, 221, 179])
   }

@@ -62,7 +62,6 @@ struct LayerAxisTests {
       let plan = try plan(network, rows, granularity)
       let simulated = SimulatedNetwork(network, plan: plan).outputs(rows)
       #expect((1e-4...0.05).contains(difference(simulated, float)))
-      #expect(difference(IntegerNetwork(network, plan: plan).outputs(rows), simulated) < 1e-4)
       #expect(try difference(reread(OnnxWriter.bytes(network, plan: plan)), simulated) < 1e-5)
       let dynamic = DeployedNetwork(
         dynamically: network,

@@ -38,6 +38,9 @@ struct QuantizedFormatTests {
     let rows = try FormatFixtures.rows(base).inputs
     let expected = try NumpyArray.read("\(FormatFixtures.folder)onnxruntime.npz:\(name)").tensor
     let pair = try ModelPair(original: original, other: other, rows: 8, source: name)
+    if format.activationBits == 8, format.name != "MatMulNBits" {
+      #expect(pair.other.integerLayers.count == other.quantizableNodes.count)
+    }
     let loss = SignalComparison(Forward(original).outputs(rows), expected).signalToNoise_dB
     let found = pair.otherOutputs(pair.original.network.scoredLayouts, of: rows)[0]
     #expect(SignalComparison(expected, found).signalToNoise_dB > loss + 15)
@@ -79,6 +82,14 @@ struct QuantizedFormatTests {
         Step("Sub", ["x", "x"], "zero"), Step("Add", ["zero", "d"], "y"),
       ], floats: [("w", [1, 5], values), ("s", test.blockSize > 0 ? [1, 3] : [5], test.scales)])
     #expect(try model.output(Tensor(shape: [1, 5], values: values)).values == test.expected)
+  }
+
+  @Test("a stored layer whose weights were changed is computed from the new ones")
+  func changedWeights() throws {
+    var network = try FormatFixtures.model("image-qdq")
+    let name = try #require(network.nodes[network.quantizableNodes[0]].weight)
+    network.parameters[name] = network.parameters[name].map { ElementwiseKernel.map($0) { $0 * 0.37 } }
+    #expect(Forward(network).integerLayers.count == network.quantizableNodes.count - 1)
   }
 
   @Test("every float16 is kept, and every tie between two goes to the even one")
@@ -188,9 +199,11 @@ struct QuantizedFormatTests {
 
   /// onnxruntime 1.32 fuses these layers, and with AVX2 it saturates with either type of input.
   @Test(
-    "QDQ convolutions may saturate, unless they are depthwise",
-    arguments: [(2, 1, 65, 1), (3, 1, 127, 1), (2, 1, 64, 0), (2, 2, 127, 0)] as [(Int64, Int64, Float, Int)])
-  func fusedSaturation(inputType: Int64, groups: Int64, weight: Float, layers: Int) throws {
+    "QDQ convolutions may saturate, unless they are depthwise with one filter for each channel",
+    arguments: [(2, 1, 2, 65, 1), (3, 1, 2, 127, 1), (2, 1, 2, 64, 0), (2, 2, 2, 127, 0), (2, 2, 4, 127, 1)]
+      as [(Int64, Int64, Int64, Float, Int)])
+  func fusedSaturation(inputType: Int64, groups: Int64, outputs: Int64, weight: Float, layers: Int) throws {
+    let weights = Array(repeating: weight, count: Int(outputs * 2 / groups))
     let model = OnnxText(
       opset: 21, input: [1, 2, 1, 1],
       steps: [
@@ -199,7 +212,7 @@ struct QuantizedFormatTests {
         Step("DequantizeLinear", ["q", "one"], "d"), Step("DequantizeLinear", ["qw", "one"], "dw"),
         Step("Conv", ["d", "dw"], "y", [("group", .integer(groups))]),
       ],
-      floats: [("one", [], [1]), ("w", [2, 2 / groups, 1, 1], Array(repeating: weight, count: Int(4 / groups)))])
+      floats: [("one", [], [1]), ("w", [outputs, 2 / groups, 1, 1], weights)])
     #expect(try OnnxReader.network(bytes: model.bytes, source: "model").storedFormat.saturatingLayers == layers)
   }
 }

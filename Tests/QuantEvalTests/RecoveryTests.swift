@@ -70,6 +70,39 @@ struct RecoveryTests {
     #expect(result.epochs.filter(\.isKept).map(\.number) == [0])
   }
 
+  @Test("the scored rows have no say in the epoch that is kept")
+  func scoredRowsDecideNothing() throws {
+    let network = try ReferenceFiles.model("mlp")
+    let rows = try ReferenceFiles.digits("calib", for: network)
+    var settings = QuantizationAwareTraining.Settings()
+    (settings.weightBits, settings.inputBits, settings.epochs) = (2, 3, 4)
+    func train(scoring test: DataRows) throws -> [QuantizationAwareTraining.Epoch] {
+      var training = try QuantizationAwareTraining(network, settings: settings)
+      return try training.run(train: rows, calibration: rows.inputs, test: test).epochs
+    }
+    var test = try ReferenceFiles.digits("test", for: network)
+    let honest = try train(scoring: test)
+    // With its own answers as labels, the untrained model is perfect on the scored rows.
+    let plan = QuantizationPlan(
+      network, calibration: try Calibration(network, rows: rows.inputs), weightBits: 2, granularity: .perChannel,
+      inputBits: 3, method: .minMax)
+    test.labels = SimulatedNetwork(network, plan: plan).outputs(test.inputs).rowMaxima
+    let flattering = try train(scoring: test)
+    let kept = try #require(flattering.first { $0.isKept })
+    #expect(flattering.map(\.isKept) == honest.map(\.isKept) && kept.correct < flattering[1].correct)
+  }
+
+  @Test("validation rows are not trained on, and have every class of labels that repeat in a cycle")
+  func validationRows() {
+    let rows = DataRows(
+      inputs: Tensor(shape: [500, 1], values: (0..<500).map { Float($0) }), labels: (0..<500).map { $0 % 5 })
+    let (training, validation) = rows.splittingOffValidation(seed: 1)
+    #expect(
+      validation.count == 100 && (training.inputs.values + validation.inputs.values).sorted() == rows.inputs.values)
+    #expect(Set(training.labels).count == 5 && Set(validation.labels).count == 5)
+    #expect(rows.rows([0, 1]).splittingOffValidation(seed: 1).training.count == 2)
+  }
+
   @Test("labels that a model already predicts do not move it, and labels that it misses are learned")
   func distillation() {
     let outputs = Forward(network).outputs(heldBack.inputs)
@@ -91,7 +124,7 @@ struct RecoveryTests {
   @Test("fine-tuning recovers a pruned model, or else leaves it unchanged")
   func fineTuning() throws {
     let pruned = MagnitudePruning.pruned(network, rate: 0.5, scope: .layer)
-    var tuning = try FineTuning(original: network, train: train, heldBack: heldBack, epochs: 1, seed: 1)
+    var tuning = try FineTuning(original: network, rows: train, epochs: 1, seed: 1)
     let judge = HeldBackRows(unseen, original: network)
     #expect(judge.score(tuning.tuned(pruned).network).correct > judge.score(pruned).correct)
     tuning.rate = 10

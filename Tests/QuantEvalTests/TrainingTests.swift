@@ -171,7 +171,23 @@ struct TrainingTests {
     let calibration = try Calibration(network, rows: rows, binnings: [], keepsMagnitudes: false)
     let plan = QuantizationPlan(
       network, calibration: calibration, weightBits: 8, granularity: .perChannel, inputBits: 8, method: .minMax)
-    let expected = IntegerNetwork(network, plan: plan).outputs(rows)
+    var rounded = network
+    for index in network.quantizableNodes { rounded.setBias(network.bias(of: index).map { _ in 0 }, of: index) }
+    let unbiased = SimulatedNetwork(rounded, plan: plan)
+    // The scoring network adds its bias in the accumulator.
+    let expected = Forward(network).outputs(
+      rows,
+      layer: { index, x in
+        guard let input = plan[index]?.input, let quantizers = plan[index]?.weight else { return x }
+        let bias = QuantizedWeight(network.weight(of: index), quantizers: quantizers)
+          .accumulatorBias(network.bias(of: index), input: input)
+        var y = unbiased.layer(index, x)
+        for place in y.values.indices {
+          let scale = input.scale * quantizers[place % bias.count].scale
+          y.values[place] = ((y.values[place] / scale).rounded() + Float(bias[place % bias.count])) * scale
+        }
+        return y
+      })
     let float = Forward(network).outputs(rows)
     for (precision, wanted, tolerance) in [("w8a8", expected, Float(0)), ("fp32", float, 1e-3)] {
       let scoring = try ScoringNetwork(read, precision: precision, source: "mlp")

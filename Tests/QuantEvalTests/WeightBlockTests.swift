@@ -8,7 +8,8 @@ struct WeightBlockTests {
   func onnxruntime(bits: Int) throws {
     let original = try FormatFixtures.model("text")
     let theirs = try FormatFixtures.model("text-blocks-\(bits)")
-    let ours = SimulatedNetwork(original, plan: QuantizationPlan(original, weightBits: bits, blockSize: 16)).network
+    let ours = SimulatedNetwork(original, plan: QuantizationPlan(original, weightBits: bits, blockSize: 16)).forward
+      .network
     try #require(theirs.quantizableNodes.count == 2)
     #expect(
       ours.quantizableNodes.map { ours.weight(of: $0).values }

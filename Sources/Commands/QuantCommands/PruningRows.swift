@@ -12,7 +12,7 @@ struct PruningRows {
       (scored, train) = (nil, nil)
       return
     }
-    let rows = try QuantData.rows(invocation, for: network)
+    let rows = try QuantData.rows(invocation, for: network, apartFrom: invocation.text("train-rows"))
     if let split = invocation.text("train-rows") {
       (scored, train) = (rows, try QuantData.rows(invocation, for: network, split: split))
     } else if let path = invocation.text("train") {

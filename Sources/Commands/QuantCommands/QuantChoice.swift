@@ -25,19 +25,20 @@ struct QuantChoice {
   private(set) var index = 0
   /// The export of that variant.
   private(set) var file: [UInt8] = []
-  private let packsInt4: Bool
+  let encoding: WeightEncoding
 
   var chosen: Variant { variants[index] }
   var limitWords: String { limit.words(for: original) }
   var isWithinLimit: Bool { limit.allows(chosen.score) }
 
-  init(_ study: EvaluationStudy, _ outcomes: [EvaluationStudy.Outcome], maxDrop: Double, _ invocation: Invocation)
-    throws
-  {
+  init(
+    _ study: EvaluationStudy, _ outcomes: [EvaluationStudy.Outcome], maxDrop: Double, encoding: WeightEncoding,
+    _ invocation: Invocation
+  ) throws {
     limit = LossLimit(maximum: maxDrop)
     original = study.floatScore
     originalBytes = study.original.fileBytes
-    packsInt4 = invocation.flag("int4")
+    self.encoding = encoding
     for outcome in outcomes {
       var deployed: (network: DeployedNetwork, score: ModelScore)?
       var failure: InputError?
@@ -47,8 +48,8 @@ struct QuantChoice {
         failure = error
       }
       let bytes =
-        deployed.map { OnnxWriter.bytes($0.network, packsInt4: packsInt4) }
-        ?? OnnxWriter.bytes(outcome.network, plan: outcome.plan, packsInt4: packsInt4)
+        deployed.map { OnnxWriter.bytes($0.network, encoding: encoding) }
+        ?? OnnxWriter.bytes(outcome.network, plan: outcome.plan, encoding: encoding)
       let variant = Variant(outcome: outcome, deployedScore: deployed?.score, bytes: bytes.count, failure: failure)
       if variants.isEmpty || prefers(variant, to: chosen) {
         index = variants.count
@@ -86,7 +87,7 @@ struct QuantChoice {
     let hasNarrowWeights = variants.map(\.outcome.configuration).contains {
       $0.blockSize == nil && ($0.layerBits.min() ?? $0.weightBits) <= 4
     }
-    if hasNarrowWeights, !packsInt4 {
+    if hasNarrowWeights, !encoding.packsInt4 {
       facts.append(Fact("Try", "--int4; without it, a weight of 4 bits or fewer takes a whole byte"))
     }
     return facts

@@ -128,11 +128,15 @@ enum QuantData {
   }
 
   /// The rows of `--data`, without `--labels` and without a check of a CSV's labels.
-  static func uncheckedRows(_ invocation: Invocation, for network: Network, split: String? = nil) throws -> DataRows {
+  /// - Parameter other: The split of a CSV that has another use, and is left out unless `--rows` selects it.
+  static func uncheckedRows(
+    _ invocation: Invocation, for network: Network, split: String? = nil, apartFrom other: String? = nil
+  ) throws -> DataRows {
     guard let path = invocation.text("data") else {
       throw invocation.error("data", "is required", suggestion: "--data digits.csv --features p0:p63")
     }
-    return try read(path, invocation, network, split: split ?? invocation.text("rows"))
+    let split = split ?? invocation.text("rows")
+    return try read(path, invocation, network, split: split, excluding: split == nil ? other : nil)
   }
 
   /// Refuses the options of CSV files for arrays, and the reverse.
@@ -145,8 +149,10 @@ enum QuantData {
   }
 
   /// The rows of `--data` with their labels.
-  static func rows(_ invocation: Invocation, for network: Network, split: String? = nil) throws -> DataRows {
-    var rows = try uncheckedRows(invocation, for: network, split: split)
+  static func rows(
+    _ invocation: Invocation, for network: Network, split: String? = nil, apartFrom other: String? = nil
+  ) throws -> DataRows {
+    var rows = try uncheckedRows(invocation, for: network, split: split, apartFrom: other)
     if let labels = invocation.text("labels") {
       try rows.setLabels(NumpyArray.read(labels), source: labels)
     }
@@ -197,7 +203,7 @@ enum QuantData {
   }
 
   private static func read(
-    _ path: String, _ invocation: Invocation, _ network: Network, split: String?
+    _ path: String, _ invocation: Invocation, _ network: Network, split: String?, excluding other: String? = nil
   ) throws -> DataRows {
     guard isTable(path, invocation) else {
       if path.hasSuffix(".npz"), network.inputs.count > 1 {
@@ -210,9 +216,10 @@ enum QuantData {
       throw invocation.error(
         "features", "the first and last feature columns are required", suggestion: "--features p0:p63")
     }
-    let columns = DataRows.Columns(
+    var columns = DataRows.Columns(
       features: (String(features[0]), String(features[1])), label: invocation.text("label"),
       scale: try scale(invocation), split: split)
+    columns.excludedSplit = other
     return try DataRows(csv: path, columns, rowShape: network.inputShape)
   }
 

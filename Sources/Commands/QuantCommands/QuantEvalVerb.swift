@@ -60,6 +60,7 @@ enum QuantEvalVerb {
         "layers-only", "Quantize only the weights and inputs of layers in the export; all else stays in float."),
       .value("outputs", "DIR", completion: .folder, "Write the outputs of each configuration as .npy."),
       .flag("int4", "Store exported weights of at most 4 bits as int4, two in a byte (opset 21)."),
+      QuantExport.signedOption,
       .repeated(
         "fail-if", "EXPR", "Exit with status 3 if any output of a configuration meets COLUMN < > <= >= NUMBER."),
       TerminalSummary.formatOption, .flag("quiet", short: "q", "No progress, and no warnings about layers."),
@@ -77,6 +78,7 @@ enum QuantEvalVerb {
     let conditions = try QuantCondition.all(invocation, columns: QuantTables.testedColumns)
     try refuseIgnored(invocation)
     try checkDynamic(asked, invocation)
+    let encoding = try QuantExport.encoding(invocation, packsInt4: invocation.flag("int4"))
     QuantData.endAtOnce()
     if let task = invocation.text("task") {
       return try QuantEffect.run(invocation, task: task, asked)
@@ -95,9 +97,11 @@ enum QuantEvalVerb {
         "eval", network, inferences: grid + page * QuantTime.Cost.quantizedInference,
         perWeight: Double(configurations.count) * QuantTime.Fixed.quantizingOneWeight)
     }
+    let hasStaticExports =
+      !invocation.flag("layers-only") && configurations.contains { $0.inputBits == 8 && $0.method != .dynamic }
     var study = try EvaluationStudy(
       network, rows: rows, calibrationRows: calibrationRows, equalizes: invocation.flag("equalize"),
-      methods: configurations.map(\.method))
+      methods: configurations.map(\.method), calibratesExports: hasStaticExports && !invocation.flag("bias-correction"))
     study.correctsBias = invocation.flag("bias-correction")
     study.floatLayers = try floatLayers(invocation, study.network)
     try checkLayerBits(configurations, study.network, invocation)
@@ -113,7 +117,7 @@ enum QuantEvalVerb {
         to: OutputTables(study.reference) { QuantTables.grid(study, nil, output: $0) }, invocation)
     }
     let outcomes = configurations.map { study.outcome($0) }
-    let choice = try QuantChoice(study, outcomes, maxDrop: maxDrop, invocation)
+    let choice = try QuantChoice(study, outcomes, maxDrop: maxDrop, encoding: encoding, invocation)
     let warnings = study.warnings(configurations, quantizesTables: choice.chosen.deployedScore != nil)
     let export = try QuantExport(study, choice, invocation)
     let grid = QuantTables.grid(study, choice, export: export)

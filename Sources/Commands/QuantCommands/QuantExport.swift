@@ -20,23 +20,42 @@ struct QuantExport {
     return Fact("Exported", path + (time ?? ""))
   }
 
+  static let signedOption = Option.flag(
+    "signed-weights",
+    "Export 8-bit weights as int8, as some runtimes require. onnxruntime's sums then saturate on x86 without VNNI.")
+
+  /// - Throws: A usage error for `--signed-weights` without an export.
+  static func encoding(_ invocation: Invocation, packsInt4: Bool) throws -> WeightEncoding {
+    try QuantData.refuse(
+      invocation, ["signed-weights"], unless: invocation.isGiven("export-qdq"), "without --export-qdq")
+    return WeightEncoding(packsInt4: packsInt4, isSigned: invocation.flag("signed-weights"))
+  }
+
+  /// Reads an export with signed weights back, and counts the layers whose sums can saturate; `nil` if there are none.
+  static func saturationWarning(_ file: [UInt8], of network: Network, path: String) -> String? {
+    var settings = ModelSettings()
+    settings.findsFreeExtents = false
+    for input in network.inputs {
+      settings.shapes[input.name] = input.rowShape
+      if let axis = input.batchAxis { settings.shapes[input.name]?.insert(nil, at: axis) }
+    }
+    do {
+      let format = try OnnxReader.network(bytes: file, source: path, settings: settings).storedFormat
+      return QuantData.saturationWarning(
+        format, path: path, cure: "export without --signed-weights, or with 7-bit weights")
+    } catch {
+      return "\(path) could not be tested for sums that saturate without VNNI: \(error)"
+    }
+  }
+
   /// Writes the file; `nil` if none is asked for.
   init?(_ study: EvaluationStudy, _ choice: QuantChoice, _ invocation: Invocation) throws {
     guard let path = invocation.text("export-qdq") else { return nil }
     if let failure = choice.chosen.failure { throw failure }
     try QuantData.write(study.network, choice.file, to: path)
     self.path = path
-    var settings = ModelSettings()
-    settings.findsFreeExtents = false
-    for input in study.network.inputs {
-      settings.shapes[input.name] = input.rowShape
-      if let axis = input.batchAxis { settings.shapes[input.name]?.insert(nil, at: axis) }
-    }
-    do {
-      let format = try OnnxReader.network(bytes: choice.file, source: path, settings: settings).storedFormat
-      warnings += [QuantData.saturationWarning(format, path: path, cure: "export with --bits 7:8")].compactMap(\.self)
-    } catch {
-      warnings.append("\(path) could not be tested for sums that saturate without VNNI: \(error)")
+    if choice.encoding.isSigned, let warning = Self.saturationWarning(choice.file, of: study.network, path: path) {
+      warnings.append(warning)
     }
     milliseconds = RuntimeClock.milliseconds(path, study.network)
     guard milliseconds != nil else {

@@ -27,7 +27,8 @@ enum QuantPruneVerb {
       --apply writes the network that is scored: filter pruning also removes dependent channels (residual additions, \
       depthwise convolutions, concatenations) and prints the plan on standard error; l0 removes unused neurons. \
       Training needs --train-rows or --train; without them it uses four fifths of the rows, and the others are scored. \
-      Fine-tuning keeps the epoch that does best on the scored rows, or the untrained model if none does better.
+      Fine-tuning sets a fifth of the training rows aside for validation, and keeps the epoch that does best on them, or \
+      the untrained model if none does better.
       """,
     operands: [QuantData.model],
     options: QuantData.options + [
@@ -44,7 +45,7 @@ enum QuantPruneVerb {
         "learning-rate", "R", "Adam learning rate of the weights; by default chosen for the model by a trial step."),
       .value("lambda", "L", standard: "0.5", "l0: penalty for an open gate."),
       .value("epochs", "N", standard: "60", "l0: training epochs."),
-      .value("seed", "S", standard: "1", "Order of the rows in training, and gates."),
+      .value("seed", "S", standard: "1", "Seed of the validation rows, the row order and the gates."),
       .value("train-rows", "VALUE", "Rows of the CSV to train with, by their value in the column 'split'."),
       .value("train", "X", completion: .file, "Rows to train with."),
       .value("train-labels", "Y", completion: .file, "Their labels."),
@@ -207,15 +208,14 @@ enum QuantPruneVerb {
     let seed = UInt64(try invocation.integer("seed", in: 0...Int64.max) ?? 1)
     try QuantData.refuse(invocation, ["learning-rate"], unless: epochs > 0, "with --fine-tune 0")
     guard epochs > 0 else { return { $0 } }
-    guard let train = rows.train, let scored = rows.scored else {
+    guard let train = rows.train else {
       throw invocation.error("data", "fine-tuning needs at least 10 rows, or other rows in --train or --train-rows")
     }
     if train.labels.isEmpty { complain("simrun: no labels: the unpruned model's outputs are the training targets") }
     var tuning = try FineTuning(
-      original: original, train: train, heldBack: scored, epochs: epochs, seed: seed, kind: judge.kind,
+      original: original, rows: train, epochs: epochs, seed: seed, kind: judge.kind,
       limit: judge.summary.limit)
     tuning.rate = try invocation.number("learning-rate", in: 0...10).map { Float($0) }
-    judge.summary.facts.append(Fact("Fine-tuned", "the scored rows also chose the epoch, so confirm on other data"))
     return { pruned in
       let result = tuning.tuned(pruned)
       // A search tunes dozens of networks that it does not keep.
@@ -223,9 +223,9 @@ enum QuantPruneVerb {
       let subject = "fine-tuning (learning rate \(DisplayNumber.significant(Double(result.rate), digits: 2)))"
       if result.epoch == 0 {
         judge.summary.warnings.add(
-          "\(subject) was worse or no better on the held-back rows; the untrained model is kept", about: subject)
+          "\(subject) was worse or no better on the validation rows; the untrained model is kept", about: subject)
       } else {
-        judge.note("simrun: \(subject) kept epoch \(result.epoch) of \(epochs), the best on the held-back rows")
+        judge.note("simrun: \(subject) kept epoch \(result.epoch) of \(epochs), the best on the validation rows")
       }
       return result.network
     }

@@ -12,8 +12,9 @@ enum QuantQatVerb {
       A terminal gets the loss and the size of the model that is kept, and what training gained. A pipe or another \
       --format gets one row per epoch: the float model, the model quantized without training (ptq), and after each \
       epoch of training (qat). Rows are scored on --test-rows of the CSV, or on --test and --test-labels; without them \
-      every fifth row is kept from training and scored. The model that does best on these rows is kept, even if that \
-      is the untrained one; the column kept marks it. Training distils the float model, mixed with the labels; without \
+      every fifth row is kept from training and scored. A fifth of the training rows is set aside for validation. The \
+      model that does best on those is kept, even if that is the untrained one; the column kept marks it. \
+      Training distils the float model, mixed with the labels; without \
       labels it is judged by sqnr_db. Embedding tables stay frozen. Only the selected or first output is trained, but \
       all outputs and their rare answers count in the choice of the model.
       """,
@@ -22,7 +23,7 @@ enum QuantQatVerb {
       .value("bits", "W,A", standard: "8,8", "Bits of weights and inputs, 2 to 8 or 32; one number for both."),
       .value("epochs", "N", standard: "5", "Training epochs."),
       .value("float-epochs", "N", standard: "0", "Float epochs before them."),
-      .value("seed", "S", standard: "1", "Seed of the row order."),
+      .value("seed", "S", standard: "1", "Seed of the validation rows and the row order."),
       .value("ema", "BETA", standard: "0.99", "Momentum of the moving range."),
       .value("rate", "R", "Adam learning rate; by default chosen for the model by a trial step, at most 0.001."),
       .value("batch", "N", standard: "32", "Batch size."),
@@ -38,7 +39,7 @@ enum QuantQatVerb {
         "Checkpoint written after each epoch; training resumes from it if it exists."),
       ForceOption.file,
       .value("export-qdq", "OUT", completion: .file, "Write the best model as ONNX with QuantizeLinear pairs."),
-      QuantData.outputKindOption, TerminalSummary.formatOption,
+      QuantExport.signedOption, QuantData.outputKindOption, TerminalSummary.formatOption,
     ],
     examples: [
       Example(
@@ -47,6 +48,7 @@ enum QuantQatVerb {
     ], action: run)
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
+    let encoding = try QuantExport.encoding(invocation, packsInt4: false)
     let network = try QuantData.network(invocation, isWritten: true)
     if let warning = network.floatLayerWarning { complain("warning: \(warning)") }
     QuantData.endAtOnce()
@@ -77,8 +79,13 @@ enum QuantQatVerb {
     let result = try training.train(
       train, calibration: calibration, test: test, progress: report,
       save: { state in if let checkpoint { try AtomicFile.write(state.checkpoint.text(), to: checkpoint) } })
-    let file = OnnxWriter.bytes(result.network, plan: result.plan)
-    if let export { try QuantData.write(result.network, file, to: export) }
+    let file = OnnxWriter.bytes(result.network, plan: result.plan, encoding: encoding)
+    if let export {
+      try QuantData.write(result.network, file, to: export)
+      if encoding.isSigned, let warning = QuantExport.saturationWarning(file, of: network, path: export) {
+        complain("warning: \(warning)")
+      }
+    }
     guard test.count > 0 else {
       try showEpochs(result.epochs, of: training, invocation)
       return .success
@@ -91,7 +98,7 @@ enum QuantQatVerb {
       rows: [.init(name, score, bytes: file.count)], best: 0)
     if hasVerdict {
       summary.facts = [gain(result.epochs)] + (export.map { [Fact("Exported", $0)] } ?? [])
-      summary.footer = "These rows also chose the epoch, so confirm on other data. --format table prints every epoch."
+      summary.footer = "Validation rows chose the epoch, and these rows did not. --format table prints every epoch."
       TerminalSummary.show(summary.screen)
     } else {
       try showEpochs(result.epochs, of: training, invocation)
@@ -110,14 +117,14 @@ enum QuantQatVerb {
     let rate = "learning rate \(DisplayNumber.significant(Double(training.rate), digits: 2))"
     complain(
       kept.number == 0
-        ? "warning: training (\(rate)) was worse or no better on the held-back rows; the untrained model (ptq 0) is kept"
-        : "simrun: \(rate); kept the best model on the held-back rows, \(describe(kept))")
+        ? "warning: training (\(rate)) was worse or no better on the validation rows; the untrained model (ptq 0) is kept"
+        : "simrun: \(rate); kept the best model on the validation rows, \(describe(kept))")
   }
 
   private static func gain(_ epochs: [QuantizationAwareTraining.Epoch]) -> Fact {
     guard let kept = epochs.first(where: \.isKept), kept.number > 0,
       let untrained = epochs.first(where: { $0.stage == "ptq" })
-    else { return Fact("Training", "no epoch is better than the untrained model, which is kept") }
+    else { return Fact("Training", "no epoch beats the untrained model on the validation rows, so that is kept") }
     return Fact("Training", "epoch \(kept.number) is kept, with \(score(kept)); without training, \(score(untrained))")
   }
 
@@ -166,7 +173,7 @@ enum QuantQatVerb {
   private static func rows(
     _ invocation: Invocation, _ network: Network
   ) throws -> (training: DataRows, test: DataRows) {
-    let all = try QuantData.rows(invocation, for: network)
+    let all = try QuantData.rows(invocation, for: network, apartFrom: invocation.text("test-rows"))
     if let split = invocation.text("test-rows") {
       return (all, try QuantData.rows(invocation, for: network, split: split))
     }

@@ -9,7 +9,10 @@ import Scenarios
 enum QuantTime {
   /// The cost of one row, in float inferences of that row.
   enum Cost {
-    static let quantizedInference = 1.5
+    /// Of a network whose layers multiply integers.
+    static let integerInference = 0.6
+    /// Of one whose layers, or some of them, multiply rounded floats.
+    static let quantizedInference = 1.2
     /// A forward pass, a backward pass and the optimizer's step.
     static let training = 4.0
     static let minMaxCalibration = 2.0
@@ -23,8 +26,8 @@ enum QuantTime {
 
   /// Seconds for work that does not grow with the rows.
   enum Fixed {
-    static let quantizingOneWeight = 0.15e-6
-    static let rankingOneWeight = 1e-6
+    static let quantizingOneWeight = 0.03e-6
+    static let rankingOneWeight = 0.01e-6
     /// The threshold searches of all tools, for the input of one layer.
     static let thresholdsOfOneLayer = 0.3
   }
@@ -62,11 +65,14 @@ enum QuantTime {
       if case .range(let method) = $0.method { method != .minMax } else { false }
     }
     let calibration = Cost.minMaxCalibration + (usesHistograms ? Cost.histogramCalibration : 0)
-    // The export of a configuration with 8-bit inputs is calibrated and scored too.
-    let exports = Double(configurations.count { $0.inputBits == 8 })
-    let corrections = correctsBias ? Double(configurations.count * network.quantizableNodes.count) : 0
-    return Double(rows) * (1 + (Double(configurations.count) + exports) * Cost.quantizedInference)
-      + Double(calibrationRows) * (calibration + exports * Cost.minMaxCalibration + corrections)
+    // The export of a configuration with 8-bit inputs is scored too, and calibrated again if its biases differ.
+    let scoring = configurations.map {
+      (max($0.weightBits, $0.inputBits) <= 8 ? Cost.integerInference : Cost.quantizedInference)
+        * ($0.inputBits == 8 ? 2 : 1)
+    }
+    let correcting = Double(configurations.count) * (Double(network.quantizableNodes.count) + Cost.minMaxCalibration)
+    return Double(rows) * scoring.reduce(1, +) + Double(calibrationRows)
+      * (calibration + (correctsBias ? correcting : 0))
   }
 
   /// Returns the inferences of training that scores the held-out rows before it starts and after every epoch.

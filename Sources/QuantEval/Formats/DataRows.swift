@@ -39,6 +39,8 @@ public struct DataRows: Sendable {
     var scale: Double
     /// Which rows: those with this value in the column `split`; all where `nil`.
     var split: String?
+    /// Rows with this value in the column `split` are left out.
+    package var excludedSplit: String?
 
     /// A reading of columns.
     public init(features: (first: String, last: String), label: String?, scale: Double, split: String?) {
@@ -61,7 +63,7 @@ public struct DataRows: Sendable {
         suggestion: NameSuggestion.phrase(for: name, in: header))
     }
     let (first, last) = (try column(columns.features.first), try column(columns.features.last))
-    let split = columns.split == nil ? nil : try column("split")
+    let split = (columns.split ?? columns.excludedSplit) == nil ? nil : try column("split")
     var label: Int?
     if let name = columns.label { label = try column(name) }
     let width = rowShape.reduce(1, *)
@@ -75,7 +77,11 @@ public struct DataRows: Sendable {
     var labels: [Int] = []
     var count = 0
     while let row = try reader.next() {
-      if let split, row[split].lowercased() != columns.split?.lowercased() { continue }
+      if let value = split.map({ row[$0].lowercased() }) {
+        guard value == (columns.split?.lowercased() ?? value), value != columns.excludedSplit?.lowercased() else {
+          continue
+        }
+      }
       for index in stride(from: first, through: last, by: first <= last ? 1 : -1) {
         let value = try row.double(index)
         let scaled = Float(value * columns.scale)
@@ -88,8 +94,9 @@ public struct DataRows: Sendable {
       count += 1
     }
     guard count > 0 else {
+      let wanted = columns.split.map { "'\($0)'" } ?? columns.excludedSplit.map { "another value than '\($0)'" }
       throw InputError(
-        InputPlace(source: path), columns.split.map { "no row has '\($0)' in the column split" } ?? "it has no rows")
+        InputPlace(source: path), wanted.map { "no row has \($0) in the column split" } ?? "it has no rows")
     }
     self.init(inputs: Tensor(shape: [count] + rowShape, values: values), labels: labels)
   }

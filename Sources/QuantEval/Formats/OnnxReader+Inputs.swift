@@ -10,6 +10,10 @@ struct OnnxEdge {
   var values: [Tensor]?
   /// Its element type in the file; here all are floats.
   var type: OnnxTensor.ElementType
+  /// How it was dequantized.
+  ///
+  /// A constant that is computed from a dequantized one inherits this, so its values need a check.
+  var dequantized: StoredQuantization?
 }
 
 extension OnnxReader {

@@ -85,9 +85,15 @@ extension OnnxReader {
       let taken = operands.map { $0.shapes[min(index, $0.shapes.count - 1)] } + parameters.map(\.1.shape)
       shapes.append(try shape(node, operator: own, for: taken))
     }
-    nodes.append(
-      Node(name: label, operation: Operation(own), inputs: read, output: node.outputs[output], parameters: names))
-    edges[node.outputs[output]] = OnnxEdge(shapes: shapes, type: type)
+    var added = Node(
+      name: label, operation: Operation(own), inputs: read, output: node.outputs[output], parameters: names)
+    if added.operation.isQuantizable, operands[0].values == nil, let input = operands[0].dequantized?.byteQuantizer,
+      let weight = parameters.first.flatMap({ edge($0.0)?.dequantized })
+    {
+      added.storedLevels = StoredLevels(input: .fixed(input), weightScales: weight.scales)
+    }
+    nodes.append(added)
+    edges[node.outputs[output]] = OnnxEdge(shapes: shapes, type: type, dequantized: (own as? Dequantizing)?.stored)
   }
 
   /// The shape that an operator gives.
@@ -113,6 +119,7 @@ extension OnnxReader {
       throw error(node, "whole numbers from 2^24 on are not supported in arithmetic")
     }
     try setConstant(node, results, type: type, output: output)
+    edges[node.outputs[output]]?.dequantized = (own as? Dequantizing)?.stored ?? operands.first?.dequantized
   }
 
   /// - Throws: `InputError` for a shape that no constant of a sane graph has.

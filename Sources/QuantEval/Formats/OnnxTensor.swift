@@ -2,7 +2,7 @@
 
 internal import TextFormats
 
-/// A constant of a model; either floats or integers.
+/// A constant of a model.
 struct OnnxTensor {
   /// Element types of onnx.proto that can be read.
   enum ElementType: Int64 {
@@ -50,10 +50,8 @@ struct OnnxTensor {
   var name = ""
   var shape: [Int] = []
   var type = ElementType.float
-  /// Elements of a floating type.
-  var floats: [Float] = []
-  /// Elements of an integer type.
-  var integers: [Int64] = []
+  /// The elements as floats, whatever they are stored as.
+  private var floats: [Float] = []
   /// The file that holds the elements, if that is not the model.
   var externalFile: String?
 
@@ -112,10 +110,9 @@ struct OnnxTensor {
     } else {
       decode(stored, count)
     }
-    guard (type.isFloating ? floats.count : integers.count) == count else {
+    guard floats.count == count else {
       throw reader.error(
-        "the tensor '\(name)' of shape \(shape) has \(type.isFloating ? floats.count : integers.count) elements",
-        at: offset)
+        "the tensor '\(name)' of shape \(shape) has \(floats.count) elements", at: offset)
     }
   }
 
@@ -128,6 +125,13 @@ struct OnnxTensor {
       return value
     }
     func half(_ index: Int) -> UInt8 { raw[raw.startIndex + index / 2] >> (index.isMultiple(of: 2) ? 0 : 4) & 15 }
+    @inline(__always)
+    func bytes(_ convert: (UInt8) -> Float) -> [Float] {
+      [Float](unsafeUninitializedCapacity: count) { floats, filled in
+        raw.withUnsafeBufferPointer { raw in for index in 0..<count { floats[index] = convert(raw[index]) } }
+        filled = count
+      }
+    }
     switch type {
     case .float:
       floats = raw.withUnsafeBytes { bytes in
@@ -138,13 +142,14 @@ struct OnnxTensor {
     case .double: floats = (0..<count).map { Float(Double(bitPattern: word($0))) }
     case .float16: floats = (0..<count).map { Self.half(UInt16(truncatingIfNeeded: word($0))) }
     case .bfloat16: floats = (0..<count).map { Float(bitPattern: UInt32(truncatingIfNeeded: word($0)) << 16) }
-    case .uint8, .boolean, .uint16: integers = (0..<count).map { Int64(word($0)) }
-    case .int8: integers = (0..<count).map { Int64(Int8(truncatingIfNeeded: word($0))) }
-    case .int16: integers = (0..<count).map { Int64(Int16(truncatingIfNeeded: word($0))) }
-    case .int32: integers = (0..<count).map { Int64(Int32(truncatingIfNeeded: word($0))) }
-    case .int64: integers = (0..<count).map { Int64(bitPattern: word($0)) }
-    case .uint4: integers = (0..<count).map { Int64(half($0)) }
-    case .int4: integers = (0..<count).map { Int64(half($0)) - (half($0) > 7 ? 16 : 0) }
+    case .uint8, .boolean: floats = bytes { Float($0) }
+    case .int8: floats = bytes { Float(Int8(bitPattern: $0)) }
+    case .uint16: floats = (0..<count).map { Float(word($0)) }
+    case .int16: floats = (0..<count).map { Float(Int16(truncatingIfNeeded: word($0))) }
+    case .int32: floats = (0..<count).map { Float(Int32(truncatingIfNeeded: word($0))) }
+    case .int64: floats = (0..<count).map { Float(Int64(bitPattern: word($0))) }
+    case .uint4: floats = (0..<count).map { Float(half($0)) }
+    case .int4: floats = (0..<count).map { Float(half($0)) - (half($0) > 7 ? 16 : 0) }
     }
   }
 
@@ -157,11 +162,11 @@ struct OnnxTensor {
     case .double: floats = stored.doubles.map { Float($0) }
     case .float16: floats = stored.small.map { Self.half(UInt16(truncatingIfNeeded: $0)) }
     case .bfloat16: floats = stored.small.map { Float(bitPattern: UInt32(truncatingIfNeeded: $0) << 16) }
-    case .int64: integers = stored.large
+    case .int64: floats = stored.large.map { Float($0) }
     case .uint4, .int4:
       let pairs = stored.small.flatMap { [$0 & 15, $0 >> 4 & 15] }
-      integers = pairs.prefix(count).map { type == .int4 && $0 > 7 ? $0 - 16 : $0 }
-    default: integers = stored.small
+      floats = pairs.prefix(count).map { [type] in Float(type == .int4 && $0 > 7 ? $0 - 16 : $0) }
+    default: floats = stored.small.map { Float($0) }
     }
   }
 
@@ -175,8 +180,5 @@ struct OnnxTensor {
     return sign * (1024 + fraction) * Float(sign: .plus, exponent: exponent - 25, significand: 1)
   }
 
-  /// The elements as floats, whatever they are stored as.
-  var tensor: Tensor {
-    Tensor(shape: shape, values: type.isFloating ? floats : integers.map { Float($0) })
-  }
+  var tensor: Tensor { Tensor(shape: shape, values: floats) }
 }

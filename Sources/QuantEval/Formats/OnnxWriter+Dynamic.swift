@@ -13,19 +13,14 @@ extension OnnxWriter {
     }
     let isDense = node.operation.own is Dense
     let name = node.weight ?? ""
-    var weight = network.weight(of: index)
-    weight.values = QuantizedWeight(weight, quantizers: quantizers).integers.map { Float($0) }
+    var weight = QuantizedWeight(network.weight(of: index), quantizers: quantizers).levels
     if isDense { weight = Rearrangement.transpose(weight, [1, 0]) }
     // Kernels of convolutions take unsigned weights only.
-    let offset: Float = isDense ? 0 : 128
-    let type: OnnxTensor.ElementType = isDense ? .int8 : .uint8
-    func stored(_ what: String, _ shape: [Int], _ values: [Float]) -> String {
-      add(
-        OnnxConstant(
-          "\(name)/\(what)", shape: shape, type: type,
-          raw: values.map { UInt8(truncatingIfNeeded: Int32($0 + offset)) }))
+    let isUnsigned = !isDense || hasUnsignedWeights(index)
+    func stored(_ what: String, _ levels: Tensor) -> String {
+      add(OnnxConstant("\(name)/\(what)", levels: levels, isUnsigned: isUnsigned))
     }
-    let inputs = [levels, stored("quantized", weight.shape, weight.values), zero, stored("zero_point", [], [0])]
+    let inputs = [levels, stored("quantized", weight), zero, stored("zero_point", Tensor(shape: []))]
     let product =
       isDense ? step("MatMulInteger", "sums", inputs) : step("ConvInteger", "sums", inputs, draft(node, []).attributes)
     let sums = step("Cast", "sums/float", [product], [.integer("to", 1)])

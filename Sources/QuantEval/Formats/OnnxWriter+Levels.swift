@@ -2,8 +2,14 @@
 
 extension OnnxWriter {
   /// The input of a layer behind a pair of its own; tensors that several layers read with the same quantizer get one pair.
-  mutating func quantizedInput(_ tensor: String, _ quantizer: AffineQuantizer) -> String {
-    let key = "\(tensor)|\(quantizer.scale.bitPattern)|\(quantizer.zeroPoint)|\(quantizer.maximum)"
+  mutating func quantizedInput(of layer: Int, _ quantizer: AffineQuantizer) -> String {
+    let tensor = network.nodes[layer].inputs[0]
+    // Runtimes have no kernels for signed inputs with unsigned weights.
+    let shift: Int32 = quantizer.minimum < 0 && hasUnsignedWeights(layer) ? 128 : 0
+    let stored = AffineQuantizer(
+      scale: quantizer.scale, zeroPoint: quantizer.zeroPoint + shift, minimum: quantizer.minimum + shift,
+      maximum: quantizer.maximum + shift)
+    let key = "\(tensor)|\(stored.scale.bitPattern)|\(stored.zeroPoint)|\(stored.maximum)"
     if let known = quantizedInputs[key] { return known }
     let isTaken = quantizedInputs.values.contains("\(tensor)/dequantized")
     let name = isTaken ? "\(tensor)/\(quantizedInputs.count)" : tensor
@@ -20,7 +26,7 @@ extension OnnxWriter {
         OnnxWrittenNode(type: "Clip", name: "\(name)/clip", inputs: [source, minimum, maximum], outputs: [clipped]))
       source = clipped
     }
-    let result = pair(source, quantizer, as: "\(name)/dequantized")
+    let result = pair(source, stored, as: "\(name)/dequantized")
     quantizedInputs[key] = result
     return result
   }
@@ -75,7 +81,7 @@ extension OnnxWriter {
     return result
   }
 
-  /// The weight of a layer: floats, or int8 behind a DequantizeLinear.
+  /// The weight of a layer: floats, or integers behind a DequantizeLinear.
   mutating func weight(_ index: Int, transposed: Bool) -> String {
     let name = network.nodes[index].weight ?? ""
     var tensor = network.weight(of: index)
@@ -84,8 +90,7 @@ extension OnnxWriter {
       spreading?.exchanged(weight) ?? (transposed ? Rearrangement.transpose(weight, [1, 0]) : weight)
     }
     guard let quantizers = weights[index] else { return add(OnnxConstant(name, inFileLayout(tensor))) }
-    tensor.values = QuantizedWeight(tensor, quantizers: quantizers).integers.map { Float($0) }
-    tensor = inFileLayout(tensor)
+    tensor = inFileLayout(QuantizedWeight(tensor, quantizers: quantizers).levels)
     // In a grouped transposed convolution no axis counts the output channels, so the groups are put side by side.
     let (shape, groups) = (tensor.shape, quantizers.count > 1 ? spreading?.group ?? 1 : 1)
     let split = [shape[0] / groups, groups, tensor.rowCount]
@@ -95,19 +100,17 @@ extension OnnxWriter {
         shape: [split[0], quantizers.count] + shape.dropFirst(2),
         values: Rearrangement.transpose(grouped, [1, 0, 2]).values)
     }
-    let values = tensor.values.map { Int8($0) }
     let extents = quantizers.count == 1 ? [] : [quantizers.count]
     let scale = add(OnnxConstant("\(name)/scale", Tensor(shape: extents, values: quantizers.map(\.scale))))
-    let isNarrow = packsInt4 && quantizers.allSatisfy { $0.minimum >= -8 && $0.maximum <= 7 }
-    func stored(_ what: String, _ shape: [Int], _ values: [Int8]) -> OnnxConstant {
+    let isNarrow = encoding.packsInt4 && quantizers.allSatisfy { $0.minimum >= -8 && $0.maximum <= 7 }
+    let isUnsigned = hasUnsignedWeights(index)
+    func stored(_ what: String, _ levels: Tensor) -> OnnxConstant {
       isNarrow
-        ? OnnxConstant("\(name)/\(what)", shape: shape, type: .int4, raw: PackedInt4(values).bytes)
-        : OnnxConstant("\(name)/\(what)", shape: shape, type: .int8, raw: values.map { UInt8(bitPattern: $0) })
+        ? OnnxConstant(
+          "\(name)/\(what)", shape: levels.shape, type: .int4, raw: PackedInt4(levels.values.map { Int8($0) }).bytes)
+        : OnnxConstant("\(name)/\(what)", levels: levels, isUnsigned: isUnsigned)
     }
-    let inputs = [
-      add(stored("quantized", tensor.shape, values)), scale,
-      add(stored("zero_point", extents, [Int8](repeating: 0, count: quantizers.count))),
-    ]
+    let inputs = [add(stored("quantized", tensor)), scale, add(stored("zero_point", Tensor(shape: extents)))]
     nodes.append(
       OnnxWrittenNode(
         type: "DequantizeLinear", name: "\(name)/dequantize", inputs: inputs, outputs: ["\(name)/dequantized"],

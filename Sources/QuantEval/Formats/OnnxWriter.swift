@@ -12,7 +12,7 @@ package struct OnnxWriter {
   let weights: [Int: [AffineQuantizer]]
   /// The network as a runtime has it in integers, if it is that.
   let deployed: DeployedNetwork?
-  let packsInt4: Bool
+  let encoding: WeightEncoding
   let nonnegative: Set<String>
   private let opset: Int64
   /// Shapes of all tensors for two sizes of the batch.
@@ -25,12 +25,10 @@ package struct OnnxWriter {
   private var names: [String: String] = [:]
 
   /// The bytes of a model.
-  /// - Parameter plan: Layers to quantize: weights are stored as int8 with their scales, inputs pass a pair of
-  ///   QuantizeLinear and DequantizeLinear. Widths below 8 bits keep their ranges inside int8 by their integers for
-  ///   weights; inputs whose range is narrower than int8 are clipped to it first.
-  /// - Parameter packsInt4: Weights of at most 4 bits are stored as int4, two in a byte, which opset 21 brought.
+  /// - Parameter plan: Layers to quantize: weights are stored as bytes with their scales, inputs pass a pair of
+  ///   QuantizeLinear and DequantizeLinear. Inputs whose range is narrower than a byte are clipped to it first.
   package static func bytes(
-    _ network: Network, plan: QuantizationPlan = [:], packsInt4: Bool = false
+    _ network: Network, plan: QuantizationPlan = [:], encoding: WeightEncoding = WeightEncoding()
   ) -> [UInt8] {
     var weights = plan.compactMapValues(\.weight)
     // Runtimes turn a float bias into 32-bit integers of the accumulator's scale when they load the file.
@@ -39,25 +37,25 @@ package struct OnnxWriter {
       weights[index] = DeployedNetwork.fitted(
         quantizers, network.weight(of: index), bias: network.bias(of: index), input: input)
     }
-    var writer = OnnxWriter(network, plan: plan, weights: weights, deployed: nil, packsInt4: packsInt4)
+    var writer = OnnxWriter(network, plan: plan, weights: weights, deployed: nil, encoding: encoding)
     return writer.model()
   }
 
   /// The bytes of a model that runtimes run in integers.
-  package static func bytes(_ deployed: DeployedNetwork, packsInt4: Bool = false) -> [UInt8] {
+  package static func bytes(_ deployed: DeployedNetwork, encoding: WeightEncoding = WeightEncoding()) -> [UInt8] {
     var writer = OnnxWriter(
-      deployed.network, plan: deployed.layerInputs, weights: deployed.weights, deployed: deployed, packsInt4: packsInt4)
+      deployed.network, plan: deployed.layerInputs, weights: deployed.weights, deployed: deployed, encoding: encoding)
     return writer.model()
   }
 
   private init(
     _ network: Network, plan: QuantizationPlan, weights: [Int: [AffineQuantizer]], deployed: DeployedNetwork?,
-    packsInt4: Bool
+    encoding: WeightEncoding
   ) {
     (self.network, self.plan, self.weights, self.deployed) = (network, plan, weights, deployed)
-    self.packsInt4 = packsInt4
+    self.encoding = encoding
     nonnegative = Self.nonnegative(network)
-    opset = network.nodes.reduce(packsInt4 ? 21 : 13) {
+    opset = network.nodes.reduce(encoding.packsInt4 ? 21 : 13) {
       max($0, ($1.operation.own as? any OnnxOperator)?.sinceOpset ?? 13)
     }
     shapes = (network.fixedBatch.map { [$0] } ?? [2, 3]).map {
@@ -67,7 +65,7 @@ package struct OnnxWriter {
 
   /// The nodes and constants of a float network alone, without the extents of its inputs and outputs.
   static func steps(_ network: Network) -> (nodes: [UInt8], constants: [OnnxConstant]) {
-    var writer = OnnxWriter(network, plan: [:], weights: [:], deployed: nil, packsInt4: false)
+    var writer = OnnxWriter(network, plan: [:], weights: [:], deployed: nil, encoding: WeightEncoding())
     _ = writer.addInputs()
     for index in network.nodes.indices { writer.add(index) }
     var steps = WireWriter()
@@ -244,7 +242,7 @@ package struct OnnxWriter {
           inputs: ["\(target)/levels"] + self.levels(node.inputs[0], levels), outputs: [target]))
     } else {
       var inputs = node.inputs.map { $0 == network.inputName && !hasPlainInput ? $0 : read($0) }
-      if let own = plan[index]?.input { inputs[0] = quantizedInput(node.inputs[0], own) }
+      if let own = plan[index]?.input { inputs[0] = quantizedInput(of: index, own) }
       if plan[index]?.dynamic != nil, weights[index] != nil { inputs[0] = dynamicallyRounded(node.inputs[0]) }
       if node.weight != nil {
         inputs.append(weight(index, transposed: false))
@@ -291,7 +289,7 @@ package struct OnnxWriter {
 
   private mutating func addDense(_ index: Int, as output: String) {
     let node = network.nodes[index]
-    let input = plan[index]?.input.map { quantizedInput(node.inputs[0], $0) } ?? read(node.inputs[0])
+    let input = plan[index]?.input.map { quantizedInput(of: index, $0) } ?? read(node.inputs[0])
     // Only Gemm takes its bias in integers, and only for rows.
     let isGemm =
       node.operation.as(Dense.self)?.isGemm == true || deployed != nil && shapes[0][node.inputs[0]]?.count == 2

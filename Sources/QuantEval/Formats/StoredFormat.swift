@@ -37,9 +37,12 @@ package struct StoredFormat: Sendable {
     counts.filter { $0.key < 32 }.max { ($0.value, $0.key) < ($1.value, $1.key) }?.key ?? 32
   }
 
-  /// Without VNNI, two products of uint8 inputs and int8 weights are added in 16 bits, which holds weights up to 64.
+  /// Without VNNI, two products of uint8 inputs and int8 weights are added in 16 bits, which holds weights up to this.
+  static let largestSafeWeight: Int32 = 64
+
+  /// onnxruntime fuses QDQ layers into such kernels, and turns their int8 inputs into uint8.
   ///
-  /// onnxruntime fuses QDQ layers into such kernels, and turns their int8 inputs into uint8. ConvInteger does not saturate.
+  /// ConvInteger and depthwise convolutions do not saturate, but those with several filters for each channel do.
   private func maySaturate(_ node: OnnxNode, _ reader: OnnxReader) -> Bool {
     func type(_ name: String?) -> OnnxTensor.ElementType? { name.flatMap { reader.type(of: $0) } }
     let isUnsigned = type(node.input(0)) == .uint8
@@ -54,8 +57,8 @@ package struct StoredFormat: Sendable {
       }
     return weights.contains { name in
       guard let name, type(name) == .int8, let stored = reader.known(name) else { return false }
-      let isDepthwise = node.integer("group", 1) > 1 && stored.shape.dropFirst().first == 1
-      return !isDepthwise && stored.values.contains { $0.magnitude > 64 }
+      return !Convolution.isDepthwise(weight: stored.shape, groups: node.integer("group", 1))
+        && stored.absoluteMaximum > Float(Self.largestSafeWeight)
     }
   }
 

@@ -27,6 +27,8 @@ struct ConvolutionKernel {
 
   /// Columns of one patch matrix held at a time: the matrix stays inside the second-level cache.
   private static let columnFloats = 1 << 17
+  /// The library repacks the weights for every product, so a deep layer takes at least this many positions at a time.
+  private static let leastColumns = 256
 
   var channelsPerGroup: Int { input.channels / group }
   var outputsPerGroup: Int { output.channels / group }
@@ -54,7 +56,7 @@ struct ConvolutionKernel {
       return
     }
     let rowFloats = max(1, depth * output.width)
-    let blockRows = max(1, min(output.height, Self.columnFloats / rowFloats))
+    let blockRows = max(1, min(output.height, max(Self.columnFloats / rowFloats, Self.leastColumns / output.width)))
     let matrix = UnsafeMutablePointer<Float>.allocate(capacity: rowFloats * blockRows)
     defer { matrix.deallocate() }
     for image in 0..<input.batch {

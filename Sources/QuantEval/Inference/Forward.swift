@@ -11,6 +11,8 @@ public struct Forward: Sendable {
   private let lastUse: [String: Int]
   /// Rows computed together: up to 64, fewer where a row is large.
   private let batch: Int
+  /// The layers that a quantized file stores in 8 bits or fewer, by the name of their output.
+  let integerLayers: [String: IntegerLayer]
 
   /// Prepares to run a network.
   public init(_ network: Network) {
@@ -18,10 +20,12 @@ public struct Forward: Sendable {
     // A few images at a time keep what a layer leaves in the caches for the next.
     batch = network.fixedBatch ?? min(64, max(1, (1 << 19) / max(1, network.inputShape.reduce(1, *))))
     var lastUse: [String: Int] = [:]
+    var integerLayers: [String: IntegerLayer] = [:]
     for (index, node) in network.nodes.enumerated() {
       for name in node.inputs { lastUse[name] = index }
+      integerLayers[node.output] = IntegerLayer(stored: network, node: index)
     }
-    self.lastUse = lastUse
+    (self.lastUse, self.integerLayers) = (lastUse, integerLayers)
   }
 
   /// The scored output of rows, in batches.
@@ -140,6 +144,7 @@ public struct Forward: Sendable {
 
   /// What a node computes.
   package func compute(_ node: Node, _ inputs: [Tensor]) -> Tensor {
-    node.operation.own.compute(inputs + node.parameters.compactMap { network.parameters[$0] })
+    integerLayers[node.output]?.output(inputs[0])
+      ?? node.operation.own.compute(inputs + node.parameters.compactMap { network.parameters[$0] })
   }
 }

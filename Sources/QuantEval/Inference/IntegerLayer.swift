@@ -1,142 +1,157 @@
-// One quantized layer in integers: int8 input, int8 or int4 weights, 32-bit accumulators with the bias in them, one
-// float factor a channel at the end. No sum rounds, so every machine gives the same integers.
-
 internal import CIntegerKernels
 
-/// A convolution or dense layer with integer weights.
+/// How the input of a layer becomes integers of at most 8 bits.
+enum InputLevels: Sendable {
+  /// One quantizer for all rows.
+  case fixed(AffineQuantizer)
+  /// Each row has its own range.
+  case dynamic(DynamicRange)
+  /// The values are bytes minus a zero point, which may differ for each image or matrix row.
+  case centered
+}
+
+/// What a quantized file says about a layer, whose weights the network holds as floats.
+struct StoredLevels: Sendable {
+  let input: InputLevels
+  /// One scale, or one for each output channel.
+  let weightScales: [Float]
+}
+
+/// A convolution or dense layer that multiplies integers.
 ///
-/// Jacob et al., CVPR 2018, section 2.2: with symmetric weights the accumulator of output channel c is
-/// sum (q_x - z_x) q_w + round(b / (s_x s_w[c])), and its real value is s_x s_w[c] times that.
+/// Output channel c is s_x s_w[c] sum (q_x - z_x) (q_w - z_w) + bias[c] (Jacob et al., CVPR 2018, section 2.2). The sum is
+/// exact, so every processor gives the same bits.
 struct IntegerLayer: Sendable {
-  /// What it computes.
-  let operation: Operation
-  /// Shape of the weights.
-  let shape: [Int]
-  /// The bias as integers of the accumulator's scale; limited to 32 bits.
-  let bias: [Int32]
-  /// Real value of one unit of the accumulator, one a channel.
-  let scales: [Float]
-  /// The product; tests choose its path.
-  var product: IntegerProduct
+  /// `nil` for a dense layer.
+  private let convolution: Convolution?
+  private let outputs: Int
+  private let input: InputLevels
+  private let weights: WeightPanels
 
-  /// Weights [out, ...] between -127 and 127 (-7 and 7 for 4 bits).
-  var weights: [Int8] { product.panels.weights }
-  /// The quantizer of the input.
-  var input: AffineQuantizer { product.input }
+  /// Positions that are computed together, so that their pixels and one panel stay in the second-level cache.
+  private static let blockPositions = 32 * Int(INTEGER_TILE_POSITIONS)
+  /// The padded image is stored, so a layer with more padding than this stays in float.
+  private static let largestPadding = 256
+  /// The largest distance of a byte from its zero point.
+  private static let largestLevel: Int32 = 255
 
-  /// Quantizes a layer.
-  /// - Precondition: The weight's quantizers are symmetric.
-  init(_ network: Network, node: Int, weight: [AffineQuantizer], input: AffineQuantizer) {
-    precondition(weight.allSatisfy { $0.zeroPoint == 0 }, "integer layers have symmetric weights")
-    let quantized = QuantizedWeight(network.weight(of: node), quantizers: weight)
-    operation = network.nodes[node].operation
-    shape = quantized.tensor.shape
-    let outputs = shape[0]
-    scales = (0..<outputs).map { input.scale * quantized.quantizer(of: $0).scale }
-    let floats = network.bias(of: node)
-    bias = (0..<outputs).map { channel in
-      let scale = Double(input.scale) * Double(quantized.quantizer(of: channel).scale)
-      let level = (Double(floats[channel]) / scale).rounded(.toNearestOrEven)
-      return Int32(min(max(level, Double(Int32.min)), Double(Int32.max)))
+  /// Packs a layer; `nil` for one that has to be computed in float.
+  ///
+  /// Those are transposed convolutions, and layers whose sums could exceed 32 bits.
+  init?(_ network: Network, node: Int, weight: QuantizedWeight, input: InputLevels, path: IntegerPath = .best) {
+    let operation = network.nodes[node].operation
+    convolution = operation.as(Convolution.self)
+    let window = convolution?.window ?? Window(kernel: 1)
+    guard convolution != nil || operation.isDense, network.weight(of: node).count > 0,
+      max(window.padTop, window.padBottom, window.padLeft, window.padRight) <= Self.largestPadding
+    else { return nil }
+    let levels = weight.levels
+    guard Double(levels.rowCount) * Double(levels.absoluteMaximum) * Double(Self.largestLevel) < 0x1p31 else {
+      return nil
     }
-    let groups = operation.convolution?.group ?? 1
-    let panels = WeightPanels(
-      quantized.integers, PanelOrder(shape, groups: groups, isConvolution: !operation.isDense),
-      isNarrow: weight.allSatisfy { $0.minimum >= -8 && $0.maximum <= 7 })
-    product = IntegerProduct(quantized.integers, panels: panels, bias: bias, input: input)
+    outputs = levels.shape[0]
+    self.input = input
+    weights = WeightPanels(
+      levels, groups: convolution?.group ?? 1, scales: (0..<outputs).map { weight.quantizer(of: $0).scale },
+      bias: network.bias(of: node), path: path)
   }
 
-  /// The accumulators for an input.
-  func accumulators(_ x: Tensor) -> (values: [Int32], shape: [Int]) {
-    let x = operation.convolved(x)
-    let shape = outputShape(x)
-    var values = [Int32](repeating: 0, count: shape.reduce(1, *))
-    values.withUnsafeMutableBufferPointer { values in
-      compute(x) { block in
-        let addend = product.addends[block.channel]
-        for line in 0..<block.lines {
-          for index in 0..<block.width {
-            values[place(block, line, index)] = block.sums[line * block.distance + index] &+ addend
-          }
-        }
-      }
-    }
-    return (values, shape)
+  /// Packs a layer of a quantized file; `nil` also if its weights are no longer multiples of their scales.
+  init?(stored network: Network, node: Int) {
+    guard let stored = network.nodes[node].storedLevels else { return nil }
+    let floats = network.weight(of: node)
+    guard [1, floats.shape[0]].contains(stored.weightScales.count) else { return nil }
+    let weight = QuantizedWeight(
+      floats,
+      quantizers: stored.weightScales.map {
+        AffineQuantizer(scale: $0, zeroPoint: 0, minimum: -Self.largestLevel, maximum: Self.largestLevel)
+      })
+    guard weight.tensor == floats else { return nil }
+    self.init(network, node: node, weight: weight, input: stored.input)
   }
 
   /// The real output for an input.
   func output(_ x: Tensor) -> Tensor {
-    let x = operation.convolved(x)
-    let shape = outputShape(x)
+    let (image, shape) = layout(x.shape)
     let count = shape.reduce(1, *)
-    let path = product.path.code
-    let isConvolution = !operation.isDense
+    guard count > 0 else { return Tensor(shape: shape) }
+    let quantizers = quantizers(x, images: image.input.images)
+    let pixels = UnsafeMutableRawPointer.allocate(byteCount: image.byteCount, alignment: 64)
+    defer { pixels.deallocate() }
+    image.fill(pixels, with: x.values, quantizers: quantizers)
     let values = [Float](unsafeUninitializedCapacity: count) { values, filled in
-      compute(x) { block in
-        let (addend, scale) = (product.addends[block.channel], scales[block.channel])
-        guard let target = values.baseAddress else { return }
-        if isConvolution {
-          integer_scale_lines(
-            path, block.sums, block.distance, block.lines, block.width, addend, scale, target + block.first)
-        } else {
-          for index in 0..<block.width { target[place(block, 0, index)] = Float(block.sums[index] &+ addend) * scale }
-        }
-      }
+      if let target = values.baseAddress { multiply(image, pixels, image.starts, quantizers, into: target) }
       filled = count
     }
     return Tensor(shape: shape, values: values)
   }
 
-  /// The element of the output that a sum belongs to.
-  @inline(__always)
-  private func place(_ block: IntegerProduct.Block, _ line: Int, _ index: Int) -> Int {
-    !operation.isDense
-      ? block.first + line * block.width + index : (block.first + index) * self.shape[0] + block.channel
+  private func layout(_ x: [Int]) -> (image: PixelImage, outputShape: [Int]) {
+    if let convolution {
+      let kernel = ConvolutionKernel(
+        window: convolution.window, group: convolution.group, input: x, outputChannels: outputs)
+      let image = PixelImage(
+        window: kernel.window, input: (x[0], x[1], kernel.input.height, kernel.input.width),
+        output: (kernel.output.height, kernel.output.width), hasChannelsLast: false, weights: weights)
+      return (image, kernel.outputShape(rank: x.count))
+    }
+    let rows = x.dropLast().reduce(1, *)
+    // An image has one quantizer.
+    let (images, width) = if case .fixed = input { (1, rows) } else { (rows, 1) }
+    let image = PixelImage(
+      window: Window(kernel: 1), input: (images, x[x.count - 1], 1, width), output: (1, width), hasChannelsLast: true,
+      weights: weights)
+    return (image, x.dropLast() + [outputs])
   }
 
-  private func outputShape(_ x: Tensor) -> [Int] {
-    guard let own = operation.convolution else { return x.shape.dropLast() + [shape[0]] }
-    return ConvolutionKernel(window: own.window, group: own.group, input: x.shape, outputChannels: shape[0])
-      .outputShape(rank: x.shape.count)
-  }
-
-  /// Shows the sums of every element of the output once.
-  private func compute(_ x: Tensor, _ receive: (IntegerProduct.Block) -> Void) {
-    x.values.withUnsafeBufferPointer { values in
-      guard let values = values.baseAddress else { return }
-      if let own = operation.convolution {
-        product.convolve(
-          values,
-          ConvolutionKernel(window: own.window, group: own.group, input: x.shape, outputChannels: shape[0]), receive)
-      } else {
-        product.dense(values, rows: shape[1] == 0 ? 0 : x.count / shape[1], receive)
+  /// The quantizer of each image.
+  private func quantizers(_ x: Tensor, images: Int) -> [AffineQuantizer] {
+    let size = x.count / images
+    switch input {
+    case .fixed(let quantizer): return Array(repeating: quantizer, count: images)
+    case .dynamic(let range):
+      let imagesPerRow = max(1, range.rowSize / max(1, size))
+      return stride(from: 0, to: images, by: imagesPerRow).flatMap { first in
+        let count = min(imagesPerRow, images - first)
+        return repeatElement(range.quantizer(of: x.values, first * size..<(first + count) * size), count: count)
+      }
+    case .centered:
+      return (0..<images).map { image in
+        let lowest = Tensor.extremes(x.values, image * size..<(image + 1) * size).minimum
+        let zero = min(Float(Self.largestLevel), max(0, -lowest))
+        return AffineQuantizer(scale: 1, zeroPoint: Int32(zero), minimum: 0, maximum: Self.largestLevel)
       }
     }
   }
-}
 
-/// A network whose convolutions and dense layers run in integers.
-package struct IntegerNetwork: Sendable {
-  /// The layers by node.
-  let layers: [Int: IntegerLayer]
-  private let forward: Forward
-
-  /// Quantizes the layers of a plan that quantizes weight and input symmetrically in the weight; others stay in float.
-  package init(_ network: Network, plan: QuantizationPlan) {
-    var layers: [Int: IntegerLayer] = [:]
-    for index in network.quantizableNodes {
-      guard let weight = plan[index]?.weight, let input = plan[index]?.input else { continue }
-      layers[index] = IntegerLayer(network, node: index, weight: weight, input: input)
+  private func multiply(
+    _ image: PixelImage, _ pixels: UnsafeRawPointer, _ starts: UnsafePointer<Int>, _ quantizers: [AffineQuantizer],
+    into values: UnsafeMutablePointer<Float>
+  ) {
+    let positions = image.output.height * image.output.width
+    let total = quantizers.count * positions
+    let (offsets, strides) = (image.offsets, image.strides(channels: outputs, positions: positions))
+    let product = weights.isDepthwise ? integer_depthwise_product : integer_panel_product
+    let path = weights.path.code
+    let sums = UnsafeMutablePointer<Int32>.allocate(capacity: Self.blockPositions * WeightPanels.width)
+    defer { sums.deallocate() }
+    for first in stride(from: 0, to: total, by: Self.blockPositions) {
+      let end = min(total, first + Self.blockPositions)
+      for var panel in weights.panels {
+        product(
+          path, pixels + panel.inputOffset, starts + first, end - first, offsets, offsets.count, panel.weights, sums)
+        // A block can span several images.
+        var (position, index) = (first, first / positions)
+        while position < end {
+          let count = min(end, (index + 1) * positions) - position
+          let place = (position - index * positions) * strides.position + panel.outputs.lowerBound * strides.channel
+          integer_scale_sums(
+            path, sums + (position - first) * WeightPanels.width, count, panel.outputs.count, &panel.scales,
+            Int32(quantizers[index].zeroByte), quantizers[index].scale, strides,
+            values + index * positions * outputs + place)
+          (position, index) = (position + count, index + 1)
+        }
+      }
     }
-    self.layers = layers
-    forward = Forward(network)
   }
-
-  /// What a layer computes from its input.
-  func layer(_ index: Int, _ input: Tensor) -> Tensor {
-    layers[index]?.output(input) ?? forward.compute(forward.network.nodes[index], [input])
-  }
-
-  /// The outputs of rows.
-  package func outputs(_ rows: Tensor) -> Tensor { forward.outputs(rows, layer: layer) }
 }

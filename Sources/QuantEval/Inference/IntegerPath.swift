@@ -4,7 +4,7 @@ internal import CIntegerKernels
 
 /// A set of instructions for products of bytes.
 enum IntegerPath: CaseIterable {
-  /// Plain C, for any processor.
+  /// Portable C, for any processor.
   case portable
   /// Pairs of 16-bit products, 256 bits wide.
   case avx2

@@ -84,8 +84,11 @@ package struct ScoringNetwork: Sendable {
         let weight = network.weight(of: index)
         var weights = Weights.float(weight.values)
         if let quantizers = plan[index]?.weight, let input = plan[index]?.input {
-          let layer = IntegerLayer(network, node: index, weight: quantizers, input: input)
-          weights = .integer(layer.weights, input: input, scales: layer.scales, bias: layer.bias)
+          let quantized = QuantizedWeight(weight, quantizers: quantizers)
+          weights = .integer(
+            quantized.integers, input: input,
+            scales: (0..<weight.shape[0]).map { input.scale * quantized.quantizer(of: $0).scale },
+            bias: quantized.accumulatorBias(network.bias(of: index), input: input))
         } else if let quantizers = plan[index]?.weight {
           weights = .float(QuantizedWeight(weight, quantizers: quantizers).tensor.values)
         }

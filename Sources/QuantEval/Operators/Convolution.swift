@@ -13,6 +13,9 @@ struct Convolution: Operator {
   var name: String { "Conv" }
   var quantization: QuantizationRule { .layer }
 
+  /// Whether each channel has exactly one filter, which sees no other channel.
+  static func isDepthwise(weight shape: [Int], groups: Int) -> Bool { groups > 1 && shape.starts(with: [groups, 1]) }
+
   func shape(of inputs: [[Int]]) throws(ShapeMismatch) -> [Int] {
     guard inputs.count >= 2, inputs[0].count == inputs[1].count, inputs[0].count == 3 || inputs[0].count == 4 else {
       throw ShapeMismatch(

@@ -78,5 +78,10 @@ enum IntegerLayerForm: OnnxForm {
     } else {
       try Convolution.read(layer, &reader)
     }
+    if [.uint8, .int8].contains(reader.type(of: node.inputs[0])), let last = reader.nodes.indices.last,
+      reader.nodes[last].output == node.outputs.first, reader.nodes[last].operation.isQuantizable
+    {
+      reader.nodes[last].storedLevels = StoredLevels(input: .centered, weightScales: [1])
+    }
   }
 }

@@ -31,6 +31,14 @@ struct StoredQuantization: Sendable, Hashable {
   /// Largest integer of the type.
   var maximum: Int32
 
+  /// The same as one quantizer; `nil` for several scales, an unusual scale or more than 8 bits.
+  var byteQuantizer: AffineQuantizer? {
+    guard scales.count == 1, (0x1p-100...0x1p100).contains(scales[0]), Int(maximum) - Int(minimum) <= 255,
+      (minimum...maximum).contains(zeroPoints[0])
+    else { return nil }
+    return AffineQuantizer(scale: scales[0], zeroPoint: zeroPoints[0], minimum: minimum, maximum: maximum)
+  }
+
   fileprivate func check(_ x: [Int]) throws(ShapeMismatch) -> [Int] {
     let extent = scales.count == 1 ? 1 : try x[Shapes.axis(axis, of: x.count)]
     guard scales.count == extent else { throw ShapeMismatch("\(scales.count) scales for an axis of \(extent)") }
@@ -39,10 +47,11 @@ struct StoredQuantization: Sendable, Hashable {
 
   /// round(x / scale) + zero point, saturated.
   func quantized(_ x: Tensor) -> Tensor {
-    perElement(x) { value, scale, zero in
+    let (lowest, highest) = (Float(minimum), Float(maximum))
+    return perElement(x) { value, scale, zero in
       // Quantizers give a scale of zero to a channel whose weights are all zero.
       let level = AffineQuantizer.rounded(value == 0 ? 0 : value / scale) + zero
-      return min(max(level, Float(minimum)), Float(maximum))
+      return min(max(level, lowest), highest)
     }
   }
 
@@ -58,9 +67,13 @@ struct StoredQuantization: Sendable, Hashable {
     var result = x
     let axis = axis < 0 ? axis + x.shape.count : axis
     let inner = x.shape.dropFirst(axis + 1).reduce(1, *)
-    for index in 0..<x.count {
-      let channel = index / inner % x.shape[axis]
-      result.values[index] = body(x.values[index], scales[channel], Float(zeroPoints[channel]))
+    result.values.withUnsafeMutableBufferPointer { values in
+      var (start, channel) = (0, 0)
+      while start < values.count {
+        let (scale, zero) = (scales[channel], Float(zeroPoints[channel]))
+        for index in start..<start + inner { values[index] = body(values[index], scale, zero) }
+        (start, channel) = (start + inner, channel + 1 == scales.count ? 0 : channel + 1)
+      }
     }
     return result
   }

@@ -88,6 +88,12 @@ package struct AffineQuantizer: Sendable, Hashable {
     Float((min(0x1p21, max(-0x1p21, value)) + 0x1.8p52) - 0x1.8p52)
   }
 
+  /// The lowest 16 bits of a whole number within 2^21 of zero.
+  ///
+  /// Unlike a conversion it cannot trap, so loops over it are vectorised.
+  @inline(__always)
+  static func lowBits(of level: Float) -> Int16 { Int16(truncatingIfNeeded: (level + 0x1.8p23).bitPattern) }
+
   /// The number that an integer stands for.
   @inline(__always)
   func value(_ level: Float) -> Float {
@@ -98,9 +104,6 @@ package struct AffineQuantizer: Sendable, Hashable {
   /// The number nearest to a number among those that integers stand for.
   @inline(__always)
   func quantized(_ value: Float) -> Float { self.value(level(value)) }
-
-  /// Integers of all elements.
-  func integers(_ values: [Float]) -> [Int8] { values.map { Int8(truncatingIfNeeded: Int32(level($0))) } }
 
   /// Every element quantized and brought back.
   package func quantized(_ tensor: Tensor) -> Tensor {
@@ -136,10 +139,7 @@ public enum Granularity: String, Sendable, CaseIterable {
 struct QuantizedWeight: Sendable {
   /// One quantizer, or one an output channel.
   let quantizers: [AffineQuantizer]
-  /// The weight as integers.
-  let integers: [Int8]
-  /// The weight as the integers have it.
-  let tensor: Tensor
+  private let weight: Tensor
 
   /// Quantizes a weight [out, ...] symmetrically with given thresholds, one or one a channel.
   init(_ weight: Tensor, thresholds: [Double], bits: Int) {
@@ -154,20 +154,44 @@ struct QuantizedWeight: Sendable {
   /// Quantizes a weight with given quantizers, one or one a channel.
   init(_ weight: Tensor, quantizers: [AffineQuantizer]) {
     self.quantizers = quantizers
+    self.weight = weight
+  }
+
+  /// The weight as integers.
+  var integers: [Int8] { map { Int8(truncatingIfNeeded: AffineQuantizer.lowBits(of: $1)) } }
+  /// The integers minus their zero points.
+  var levels: Tensor { Tensor(shape: weight.shape, values: map { $1 - Float($0.zeroPoint) }) }
+  /// The weight as the integers have it.
+  var tensor: Tensor { Tensor(shape: weight.shape, values: map { $0.value($1) }) }
+
+  /// Converts the integer of each weight.
+  @inline(__always)
+  private func map<Element>(_ convert: (AffineQuantizer, _ level: Float) -> Element) -> [Element] {
     let width = weight.rowCount
-    var integers: [Int8] = []
-    integers.reserveCapacity(weight.count)
-    var tensor = weight
-    for channel in 0..<weight.shape[0] {
-      let quantizer = quantizers.count == 1 ? quantizers[0] : quantizers[channel]
-      for index in channel * width..<(channel + 1) * width {
-        let level = quantizer.level(weight.values[index])
-        integers.append(Int8(truncatingIfNeeded: Int32(level)))
-        tensor.values[index] = quantizer.value(level)
+    return [Element](unsafeUninitializedCapacity: weight.count) { result, filled in
+      guard let target = result.baseAddress else { return }
+      weight.values.withUnsafeBufferPointer { values in
+        for channel in 0..<weight.shape[0] {
+          let (quantizer, row) = (quantizer(of: channel), channel * width..<(channel + 1) * width)
+          // The same loop twice, so that neither tests the multiplier for each element.
+          if quantizer.multiplier == 0 {
+            for index in row { (target + index).initialize(to: convert(quantizer, quantizer.level(values[index]))) }
+          } else {
+            for index in row { (target + index).initialize(to: convert(quantizer, quantizer.level(values[index]))) }
+          }
+        }
       }
+      filled = weight.count
     }
-    self.integers = integers
-    self.tensor = tensor
+  }
+
+  /// A bias in units of the layer's accumulator, limited to 32 bits.
+  func accumulatorBias(_ bias: [Float], input: AffineQuantizer) -> [Int32] {
+    bias.indices.map { channel in
+      let scale = Double(input.scale) * Double(quantizer(of: channel).scale)
+      let level = (Double(bias[channel]) / scale).rounded(.toNearestOrEven)
+      return Int32(min(max(level, Double(Int32.min)), Double(Int32.max)))
+    }
   }
 
   /// The quantizer of an output channel.
@@ -181,8 +205,8 @@ struct QuantizedWeight: Sendable {
     case .perTensor: [Double(weight.absoluteMaximum)]
     case .perChannel:
       (0..<weight.shape[0]).map { channel in
-        let row = weight.values[channel * weight.rowCount..<(channel + 1) * weight.rowCount]
-        return Double(row.reduce(Float(0)) { max($0, $1.magnitude) })
+        let (low, high) = Tensor.extremes(weight.values, channel * weight.rowCount..<(channel + 1) * weight.rowCount)
+        return Double(max(low.magnitude, high.magnitude))
       }
     }
   }

@@ -14,7 +14,7 @@ enum BiasCorrection {
     for index in network.quantizableNodes where plan[index] != nil {
       let expected = float.tensor(ofNode: index, rows)
       let simulated = SimulatedNetwork(corrected, plan: plan)
-      let found = Forward(simulated.network).tensor(ofNode: index, rows, layer: simulated.layer)
+      let found = simulated.forward.tensor(ofNode: index, rows, layer: simulated.layer)
       let channels = network.weight(of: index).shape[0]
       let delta = channelMeans(
         expected, channels: channels, isDense: network.nodes[index].operation.isDense, minus: found)

@@ -5,10 +5,10 @@ import TextFormats
 
 /// A network with everything quantized that runtimes have integer kernels for, as its exported file has it.
 ///
-/// Weights are symmetric int8, tensors uint8 with a zero point: what the integer kernels for processors want. A rectifier
+/// Weights are symmetric, and tensors uint8 with a zero point: what the integer kernels for processors want. A rectifier
 /// or a clip behind a layer costs nothing: the range of its output does the cutting.
 package struct DeployedNetwork: Sendable {
-  /// The network, weights and biases at the values that their integers stand for.
+  /// The network, with biases and constants at the values that their integers stand for; its weights are not rounded.
   let network: Network
   /// Quantizers of the layers' weights by node, one or one an output channel.
   let weights: [Int: [AffineQuantizer]]
@@ -18,22 +18,29 @@ package struct DeployedNetwork: Sendable {
   let absorbed: [String: String]
   /// Layers that quantize their own copy of the input: dynamically, or because its other readers keep the floats.
   let layerInputs: QuantizationPlan
-  private let forward: Forward
+  private let model: SimulatedNetwork
 
   /// Quantizes a network.
   /// - Parameters:
   ///   - plan: Gives the quantizers of weights; layers without them stay in float.
   ///   - method: Where the ranges of tensors are cut off.
   ///   - rows: Calibration rows.
+  ///   - known: A calibration of this network on those rows, for this method. It is used if it has all tensors.
   /// - Throws: `InputError` for a tensor that overflows.
-  init(_ network: Network, plan: QuantizationPlan, method: RangeMethod, rows: Tensor) throws {
+  init(_ network: Network, plan: QuantizationPlan, method: RangeMethod, rows: Tensor, known: Calibration? = nil) throws
+  {
     let layers = Set(network.quantizableNodes.filter { plan[$0]?.weight != nil })
     let (wanted, absorbed, branches) = Self.choose(network, layers: layers)
-    let calibration = try Calibration(
-      network, rows: rows, tensors: wanted.union(branches), binnings: method.binnings,
-      keepsMagnitudes: method.keepsMagnitudes)
+    let names = wanted.union(branches)
+    let calibration =
+      if let known, names.allSatisfy({ known[$0] != nil || network.parameters[$0] != nil }) { known } else {
+        try Calibration(
+          network, rows: rows, tensors: names, binnings: method.binnings, keepsMagnitudes: method.keepsMagnitudes)
+      }
     var tensors: [String: AffineQuantizer] = [:]
-    for tensor in calibration.tensors { tensors[tensor.name] = method.byteRange(for: tensor) }
+    for tensor in calibration.tensors where names.contains(tensor.name) {
+      tensors[tensor.name] = method.byteRange(for: tensor)
+    }
     var layerInputs: QuantizationPlan = [:]
     for index in layers.sortedOutOfLine() where branches.contains(network.nodes[index].inputs[0]) {
       layerInputs[index] = LayerQuantization(weight: nil, input: tensors[network.nodes[index].inputs[0]])
@@ -53,15 +60,14 @@ package struct DeployedNetwork: Sendable {
       tensors[node.output] = levels
     }
     var quantized = network
-    var weights: [Int: [AffineQuantizer]] = [:]
+    var layerPlan: QuantizationPlan = [:]
     for index in layers.sortedOutOfLine() {
-      guard let quantizers = plan[index]?.weight, let name = network.nodes[index].weight,
+      guard let quantizers = plan[index]?.weight,
         let input = layerInputs[index]?.input ?? tensors[network.nodes[index].inputs[0]]
       else { continue }
       let fitted = Self.fitted(
         quantizers, network.weight(of: index), bias: network.bias(of: index), input: input)
-      weights[index] = fitted
-      quantized.parameters[name] = QuantizedWeight(network.weight(of: index), quantizers: fitted).tensor
+      layerPlan[index] = LayerQuantization(weight: fitted, input: input)
       guard network.nodes[index].bias != nil else { continue }
       let bias = network.bias(of: index).enumerated().map { channel, value in
         let scale = Double(input.scale) * Double(fitted[fitted.count == 1 ? 0 : channel].scale)
@@ -73,15 +79,20 @@ package struct DeployedNetwork: Sendable {
     for (name, quantizer) in tensors {
       if let tensor = quantized.parameters[name] { quantized.parameters[name] = quantizer.quantized(tensor) }
     }
-    (self.network, self.weights, self.tensors, self.absorbed) = (quantized, weights, tensors, absorbed)
-    self.layerInputs = layerInputs
-    forward = Forward(quantized)
+    (self.network, self.tensors, self.absorbed, self.layerInputs) = (quantized, tensors, absorbed, layerInputs)
+    (weights, model) = (layerPlan.compactMapValues(\.weight), SimulatedNetwork(quantized, plan: layerPlan))
+  }
+
+  /// The tensors that need a range if all layers of a network are quantized.
+  static func calibratedTensors(of network: Network) -> Set<String> {
+    let chosen = choose(network, layers: Set(network.quantizableNodes))
+    return chosen.tensors.union(chosen.branches)
   }
 
   /// Quantizes layers whose inputs get their levels as they come, and tables of embeddings; all else stays in float.
   /// - Parameter plan: Gives the quantizers of weights, and the ranges of inputs.
   init(dynamically network: Network, plan: QuantizationPlan) {
-    var quantized = SimulatedNetwork(network, plan: plan).network
+    var quantized = network
     var tables: [String: AffineQuantizer] = [:]
     for name in Self.tables(of: network) {
       guard let table = network.parameters[name] else { continue }
@@ -91,7 +102,7 @@ package struct DeployedNetwork: Sendable {
       quantized.parameters[name] = levels.quantized(table)
     }
     (self.network, weights, tensors) = (quantized, plan.compactMapValues(\.weight), tables)
-    (absorbed, layerInputs, forward) = ([:], plan, Forward(quantized))
+    (absorbed, layerInputs, model) = ([:], plan, SimulatedNetwork(quantized, plan: plan))
   }
 
   /// Constants that rows are picked from: tables of embeddings are often most of the file.
@@ -147,14 +158,10 @@ package struct DeployedNetwork: Sendable {
   }
 
   /// The outputs of rows.
-  func outputs(_ rows: Tensor) -> Tensor { forward.outputs(rows, layer: layer, round: round) }
+  func outputs(_ rows: Tensor) -> Tensor { model.forward.outputs(rows, layer: model.layer, round: round) }
 
   func outputs(_ layouts: [OutputLayout], of rows: Tensor) -> [Tensor] {
-    forward.outputs(layouts, of: rows, layer: layer, round: round)
-  }
-
-  private func layer(_ index: Int, _ input: Tensor) -> Tensor {
-    forward.compute(network.nodes[index], [layerInputs[index]?.quantized(input) ?? input])
+    model.forward.outputs(layouts, of: rows, layer: model.layer, round: round)
   }
 
   private func round(_ name: String, _ tensor: Tensor) -> Tensor {

@@ -12,9 +12,9 @@ struct DynamicRange: Sendable {
   let rowSize: Int
 
   /// The quantizer of a row's values.
-  func quantizer(of row: UnsafeMutableBufferPointer<Float>) -> AffineQuantizer {
-    var (low, high) = (Float(0), Float(0))
-    for value in row { (low, high) = (min(low, value), max(high, value)) }
+  func quantizer(of values: [Float], _ row: Range<Int>) -> AffineQuantizer {
+    let extremes = Tensor.extremes(values, row)
+    let (low, high) = (min(0, extremes.minimum), max(0, extremes.maximum))
     let highest = Int32(1) << Int32(bits) - 1
     let scale = high > low ? (high - low) / Float(highest) : 1
     let zero = min(Float(highest), max(0, -low / scale)).rounded(.toNearestOrEven)
@@ -26,9 +26,9 @@ struct DynamicRange: Sendable {
     var result = tensor
     result.values.withUnsafeMutableBufferPointer { values in
       for start in stride(from: 0, to: values.count, by: max(1, rowSize)) {
-        let row = UnsafeMutableBufferPointer(rebasing: values[start..<min(values.count, start + rowSize)])
-        let quantizer = quantizer(of: row)
-        for index in row.indices { row[index] = quantizer.quantized(row[index]) }
+        let row = start..<min(values.count, start + rowSize)
+        let quantizer = quantizer(of: tensor.values, row)
+        for index in row { values[index] = quantizer.quantized(values[index]) }
       }
     }
     return result

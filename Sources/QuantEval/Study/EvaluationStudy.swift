@@ -83,6 +83,8 @@ public struct EvaluationStudy: Sendable {
   package let calibrationRows: Tensor
   /// What calibration found.
   let calibration: Calibration
+  /// Whether it also covers the tensors that only exports quantize.
+  private let calibratesExports: Bool
   /// The float model's outputs.
   package internal(set) var reference: ReferenceOutputs
   /// Its selected or first output.
@@ -105,6 +107,16 @@ public struct EvaluationStudy: Sendable {
     _ network: Network, rows: DataRows, calibrationRows: Tensor, equalizes: Bool = false,
     methods: [ActivationMethod] = []
   ) throws {
+    try self.init(
+      network, rows: rows, calibrationRows: calibrationRows, equalizes: equalizes, methods: methods,
+      calibratesExports: false)
+  }
+
+  /// - Parameter calibratesExports: Whether one pass finds the ranges for the exports of all `methods` too.
+  package init(
+    _ network: Network, rows: DataRows, calibrationRows: Tensor, equalizes: Bool, methods: [ActivationMethod],
+    calibratesExports: Bool
+  ) throws {
     guard rows.count > 0 else { throw InputError(InputPlace(source: "data"), "there are no rows") }
     original = network
     var prepared = network.foldingBatchNormalization()
@@ -118,8 +130,13 @@ public struct EvaluationStudy: Sendable {
       for binning in method.binnings where !binnings.contains(binning) { binnings.append(binning) }
     }
     let keeps = methods.contains { if case .range(.percentile) = $0 { true } else { false } }
-    calibration = try Calibration(
-      prepared, rows: calibrationRows, tensors: inputs, binnings: binnings, keepsMagnitudes: keeps)
+    func calibrate(_ tensors: Set<String>) throws -> Calibration {
+      try Calibration(prepared, rows: calibrationRows, tensors: tensors, binnings: binnings, keepsMagnitudes: keeps)
+    }
+    // A tensor that overflows and that no layer reads fails only the export.
+    let shared = calibratesExports ? try? calibrate(inputs.union(DeployedNetwork.calibratedTensors(of: prepared))) : nil
+    calibration = try shared ?? calibrate(inputs)
+    self.calibratesExports = shared != nil
     reference = ReferenceOutputs(network, rows: rows)
     if let index = logits.values.firstIndex(where: { !$0.isFinite }) {
       throw InputError(
@@ -203,7 +220,9 @@ public struct EvaluationStudy: Sendable {
       guard !bits.isEmpty, bits.allSatisfy({ $0 > 128 }) else { return nil }
       var method = RangeMethod.minMax
       if case .range(let own) = outcome.configuration.method { method = own }
-      deployed = try DeployedNetwork(outcome.network, plan: outcome.plan, method: method, rows: calibrationRows)
+      deployed = try DeployedNetwork(
+        outcome.network, plan: outcome.plan, method: method, rows: calibrationRows,
+        known: calibratesExports && !correctsBias ? calibration : nil)
     }
     return (deployed, reference.score(deployed.outputs(reference.layouts, of: rows.inputs)))
   }

@@ -52,7 +52,7 @@ package struct LayerReport: Sendable {
           saturated[index] += quantizer.saturation(valid(input)) * Double(count)
         }
       }
-      _ = Forward(whole.network).run(
+      _ = whole.forward.run(
         batch, layer: whole.layer,
         observe: { index, tensor in
           if let output = outputs[index] { graphwise[index].add(valid(output), valid(tensor)) }

@@ -39,13 +39,16 @@ struct TensorStatistics: Sendable {
     maximum = max(maximum, extremes.maximum)
     moving.update(minimum: Double(extremes.minimum), maximum: Double(extremes.maximum))
     count += batch.count
+    // Local copies stay in registers.
+    var (sum, sumOfSquares, zeroCount, leastMagnitude) = (sum, sumOfSquares, zeroCount, leastMagnitude)
     for value in batch.values {
       let real = Double(value)
       sum += real
       sumOfSquares += real * real
-      if value == 0 { zeroCount += 1 }
+      zeroCount &+= value.bitPattern &<< 1 == 0 ? 1 : 0
       leastMagnitude = min(leastMagnitude, value.magnitude)
     }
+    (self.sum, self.sumOfSquares, self.zeroCount, self.leastMagnitude) = (sum, sumOfSquares, zeroCount, leastMagnitude)
     var index = 0
     while distinct.count <= Self.distinctLimit, index < batch.count {
       distinct.insert(batch.values[index])

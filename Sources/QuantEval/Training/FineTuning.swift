@@ -1,6 +1,8 @@
 package import TextFormats
 
-/// Trains a pruned model without reviving its zeros, and keeps the epoch that does best on held-back rows.
+/// Trains a pruned model without reviving its zeros, and keeps the epoch that does best on validation rows.
+///
+/// These are a part of the given rows, and are not trained on.
 package struct FineTuning {
   /// Adam's learning rate; `nil` chooses it for each model.
   package var rate: Float?
@@ -13,13 +15,14 @@ package struct FineTuning {
   /// Rows without labels are trained towards the outputs of the original.
   /// - Throws: `InputError` for an operator without a derivative.
   package init(
-    original: Network, train: DataRows, heldBack: DataRows, epochs: Int, seed: UInt64, kind: OutputKind? = nil,
+    original: Network, rows: DataRows, epochs: Int, seed: UInt64, kind: OutputKind? = nil,
     limit: LossLimit = .standard
   ) throws(InputError) {
     try GradientTape.check(original)
     self.original = original
-    self.heldBack = HeldBackRows(heldBack, original: original, kind: kind)
-    self.heldBack.limit = limit
+    let (train, validation) = rows.splittingOffValidation(seed: seed)
+    heldBack = HeldBackRows(validation, original: original, kind: kind)
+    heldBack.limit = limit
     inputs = train.inputs
     objective = TrainingObjective(train, teacher: original)
     training.epochs = epochs

@@ -35,7 +35,7 @@ package struct QuantizationAwareTraining: Sendable {
     fileprivate var choosesRate = true
     /// beta of the moving ranges.
     package var rangeDecay = 0.99
-    /// Decides the order of the rows.
+    /// Decides the validation rows, and the order of the others.
     package var seed: UInt64 = 1
 
     /// The standard settings.
@@ -85,13 +85,13 @@ package struct QuantizationAwareTraining: Sendable {
     try GradientTape.check(self.network)
   }
 
-  /// Trains, and keeps the network that does best on the test rows.
+  /// Trains, and keeps the network that does best on validation rows, which are split off the training rows.
   ///
   /// That may be the calibrated, untrained one.
   /// - Parameters:
   ///   - train: Rows with labels. Without them, the outputs of the float model are the targets.
   ///   - calibration: Rows that set the first ranges.
-  ///   - test: Rows that are scored after each pass.
+  ///   - test: Rows that are scored after each pass; they decide nothing.
   ///   - progress: Told of each pass.
   ///   - checkpoint: Given the state after each pass with quantization; see ``restore(_:)``.
   /// - Returns: The best network, its plan, and all passes.
@@ -105,21 +105,23 @@ package struct QuantizationAwareTraining: Sendable {
   /// As ``run(train:calibration:test:progress:checkpoint:)``, but leaves it to `save` to build the large checkpoint.
   @_optimize(none)
   package mutating func train(
-    _ train: DataRows, calibration: Tensor, test: DataRows, progress: (Epoch) -> Void, save: (Self) throws -> Void
+    _ rows: DataRows, calibration: Tensor, test: DataRows, progress: (Epoch) -> Void, save: (Self) throws -> Void
   ) throws -> (network: Network, plan: QuantizationPlan, epochs: [Epoch]) {
     let classes = Forward(network).outputs(test.inputs.rows(0..<min(1, test.count))).classCount
-    try train.checkLabels(classes: classes, source: "training labels")
+    try rows.checkLabels(classes: classes, source: "training labels")
     try test.checkLabels(classes: classes, source: "test labels")
-    guard [0, train.count].contains(train.labels.count), train.count > 0 else {
+    guard [0, rows.count].contains(rows.labels.count), rows.count > 0 else {
       throw InputError(
-        InputPlace(source: "training rows"), "there are \(train.labels.count) labels for \(train.count) rows")
+        InputPlace(source: "training rows"), "there are \(rows.labels.count) labels for \(rows.count) rows")
     }
+    let (train, validation) = rows.splittingOffValidation(seed: settings.seed)
     // Float epochs are meant to move the model away from the original, which then is no teacher.
     let learnsLabels = settings.floatEpochs > 0 && !train.labels.isEmpty
     let objective =
       learnsLabels
       ? TrainingObjective(labelsOf: train, for: original) : TrainingObjective(train, teacher: original, temperature: 3)
-    var heldBack = HeldBackRows(test, original: original, kind: outputKind)
+    let scored = HeldBackRows(test, original: original, kind: outputKind)
+    var heldBack = HeldBackRows(validation, original: original, kind: outputKind)
     if learnsLabels { heldBack.limit = nil }
     var epochs: [Epoch] = []
     func note(_ number: Int, _ stage: String, _ loss: Double, _ score: HeldBackScore) {
@@ -129,17 +131,16 @@ package struct QuantizationAwareTraining: Sendable {
           sqnr_dB: score.sqnr_dB))
       progress(epochs[epochs.count - 1])
     }
-    note(0, "float", .nan, heldBack.score(original))
+    note(0, "float", .nan, scored.score(original))
     var start = self
     start.network = original
     try start.calibrate(calibration)
     var best = (network: original, plan: start.plan, score: heldBack.score(original, plan: start.plan), row: 1)
-    note(0, "ptq", .nan, best.score)
+    note(0, "ptq", .nan, scored.score(original, plan: start.plan))
     func check(_ number: Int, _ stage: String, _ loss: Double) {
       let score = heldBack.score(network, plan: plan)
-      // Without test rows, nothing speaks against the latest model.
-      if score.isBetter(than: best.score) || test.count == 0 { best = (network, plan, score, epochs.count) }
-      note(number, stage, loss, score)
+      if score.isBetter(than: best.score) { best = (network, plan, score, epochs.count) }
+      note(number, stage, loss, scored.score(network, plan: plan))
     }
     if settings.choosesRate {
       let rate = LearningRate.choose(
@@ -151,7 +152,7 @@ package struct QuantizationAwareTraining: Sendable {
     } else if settings.floatEpochs > 0 {
       for epoch in 0..<settings.floatEpochs {
         let loss = pass(train.inputs, objective, isQuantized: false, number: epoch)
-        note(epoch + 1, "float", loss, heldBack.score(network))
+        note(epoch + 1, "float", loss, scored.score(network))
       }
       try calibrate(calibration)
       check(settings.floatEpochs, "ptq", .nan)

@@ -1,5 +1,5 @@
-// Products of bytes with 32-bit sums, and the rounding of floats to bytes: the two loops of integer inference for which
-// processors have instructions that Swift does not reach. Every path gives the same integers.
+// The inner loops of integer inference, for which processors have instructions that Swift does not reach.
+// Every path gives the same bits.
 #ifndef C_INTEGER_KERNELS_H
 #define C_INTEGER_KERNELS_H
 
@@ -7,9 +7,9 @@
 #include <stdint.h>
 
 /// Output channels of one panel of weights.
-#define INTEGER_PANEL_CHANNELS 8
-/// Positions are computed in multiples of this; inputs must be readable and sums writable so far.
-#define INTEGER_POSITION_STEP 16
+#define INTEGER_PANEL_CHANNELS 16
+/// Positions are computed in multiples of this, so their starts must be readable and their sums writable that far.
+#define INTEGER_TILE_POSITIONS 6
 
 /// Instructions that a product can use.
 typedef enum {
@@ -24,16 +24,40 @@ typedef enum {
 /// The fastest path that this processor has; every lower one works as well.
 integer_path integer_best_path(void);
 
-/// sums[c][p] = the sum over quads q and j in 0..<4 of input[offsets[q] + 4 p + j] * panel[q][c][j].
+/// sums[p][c] = the sum over k in 0..<depth of the dot product of two words: the one at image + starts[p] + offsets[k],
+/// and panel[k][c].
 ///
-/// `input` holds positions of four unsigned bytes (four channels of one pixel), `offsets` the distance in bytes of the
-/// first position that each quad of the panel meets. Sums wrap at 32 bits, so they do not depend on any order.
-void integer_panel_product(integer_path path, const uint8_t *input, const ptrdiff_t *offsets, size_t quads,
-                           const int8_t *panel, size_t positions, int32_t *sums, size_t stride);
+/// A word has 32 bits. On the VNNI path it holds four bytes, unsigned in the image and signed in the panel. On the other
+/// paths it holds two 16-bit integers. Sums wrap at 32 bits, so they do not depend on the order.
+void integer_panel_product(integer_path path, const void *image, const ptrdiff_t *starts, size_t positions,
+                           const ptrdiff_t *offsets, size_t depth, const void *panel, int32_t *sums);
 
-/// Adds input[offsets[t] + p] * taps[t] over all taps: one channel of a depthwise convolution.
-void integer_depthwise_line(integer_path path, const uint8_t *input, const ptrdiff_t *offsets, size_t count,
-                            const int8_t *taps, size_t positions, int32_t *sums);
+/// The same for a depthwise convolution: channel c multiplies only the c-th 16-bit integer at that address, by the 16-bit
+/// integer panel[k][c].
+void integer_depthwise_product(integer_path path, const void *image, const ptrdiff_t *starts, size_t positions,
+                               const ptrdiff_t *offsets, size_t depth, const void *panel, int32_t *sums);
+
+/// The distances of neighbouring positions and channels in an array, in elements.
+typedef struct {
+  size_t position;
+  size_t channel;
+} integer_strides;
+
+/// Copies bytes into pixels that are `pixel_bytes` apart, and whose channels are adjacent elements of 1 or 2 bytes.
+void integer_interleave(const uint8_t *bytes, integer_strides strides, size_t positions, size_t channels,
+                        size_t element_bytes, size_t pixel_bytes, void *pixels);
+
+/// What turns the sums of one panel into real values.
+typedef struct {
+  int32_t weight_sums[INTEGER_PANEL_CHANNELS];
+  float scales[INTEGER_PANEL_CHANNELS];
+  float bias[INTEGER_PANEL_CHANNELS];
+} integer_panel_scales;
+
+/// values[p, c] = (sums[p][c] - zero * weight_sums[c]) * (scale * scales[c]) + bias[c], for the first `channels`.
+void integer_scale_sums(integer_path path, const int32_t *sums, size_t positions, size_t channels,
+                        const integer_panel_scales *panel, int32_t zero, float scale, integer_strides strides,
+                        float *values);
 
 /// How floats become bytes: byte = clamp(round(x / scale) + zero, lowest, highest) - lowest.
 ///
@@ -46,17 +70,9 @@ typedef struct {
   float highest;
 } integer_rounding;
 
-/// Rounds up to four lines of floats, `distance` apart, into the bytes of `count` positions; missing lines are zero.
-void integer_round_quads(integer_path path, const integer_rounding *rounding, const float *lines, size_t distance,
-                         size_t channels, size_t count, uint8_t *quads);
-
 /// Rounds a line of floats into bytes.
 void integer_round_line(integer_path path, const integer_rounding *rounding, const float *line, size_t count,
                         uint8_t *bytes);
-
-/// values[l * width + p] = (sums[l * distance + p] + addend) * scale for p below width, over lines.
-void integer_scale_lines(integer_path path, const int32_t *sums, size_t distance, size_t lines, size_t width,
-                         int32_t addend, float scale, float *values);
 
 /// Output channels of one panel in the search for scales. A panel is [depth / 2][channels][2].
 #define SEARCH_PANEL_CHANNELS 16
