@@ -7,11 +7,12 @@ import Glibc
 /// the kernel clears a whole huge page each time it hands one out.
 enum HugePages {
   private static let variable = "GLIBC_TUNABLES"
-  private static let verbs = ["run", "compare", "headroom"]
+  private static let verbs = ["run"] + studies
+  private static let studies = ["compare", "headroom", "fit"]
 
   /// A study reuses the arrays of its earlier runs; a single run maps large arrays separately, which lowers its peak.
   private static func tunable(forVerb verb: String?) -> String {
-    let mappedFrom = verb == "compare" || verb == "headroom" ? 32 << 20 : 256 << 10
+    let mappedFrom = studies.contains(verb ?? "") ? 32 << 20 : 256 << 10
     return "glibc.malloc.hugetlb=1:glibc.malloc.trim_threshold=\(256 << 20):glibc.malloc.mmap_threshold=\(mappedFrom)"
   }
 

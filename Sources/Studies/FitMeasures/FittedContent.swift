@@ -1,6 +1,5 @@
 package import AccessLogs
 import Scenarios
-import TextFormats
 
 /// What the first answers of a log tell of its caches: whether they held a segment when somebody first asked for it.
 package struct FittedContent: Sendable {
@@ -26,7 +25,9 @@ package struct FittedContent: Sendable {
     var rungs = [Int](repeating: -1, count: max(1, log.addresses.renditions.count))
     for (position, rung) in catalog.ladder.enumerated() { rungs[rung.rendition] = position }
     var isKnown = [Set<Int32>](repeating: [], count: log.sites.count)
-    var segments: [(key: [Int32], row: Row)] = []
+    var segments: [Row] = []
+    // Site, title and kind; rung and segment; the place in `segments`.
+    var keys: [(Int, Int, Int)] = []
     for request in log.requests where request.answer != .unknown && request.variant.bits == 0 {
       let entry = log.addresses.entries[Int(request.object)]
       let isAudio = entry.kind == .audio
@@ -37,16 +38,16 @@ package struct FittedContent: Sendable {
       let length = catalog.titles[Int(entry.title)].segmentS * (isAudio ? catalog.audio?.relativeLength ?? 1 : 1)
       let from = Double(entry.segment - catalog.firstSegment) * length
       if rung < 0 { continue }
+      let title = Int(request.site) << 32 + Int(entry.title) << 1 + (isAudio ? 1 : 0)
+      keys.append((title, rung << 32 + Int(entry.segment), segments.count))
       segments.append(
-        (
-          [Int32(request.site), entry.title, isAudio ? 1 : 0, Int32(rung), entry.segment],
-          Row(
-            site: Int(request.site), title: Int(entry.title), rung: rung, fromS: from, toS: from + length,
-            askedS: max(0, Double(request.begin - start) / 1e6), isHeld: request.answer == .hit, isAudio: isAudio)
-        ))
+        Row(
+          site: Int(request.site), title: Int(entry.title), rung: rung, fromS: from, toS: from + length,
+          askedS: max(0, Double(request.begin - start) / 1e6), isHeld: request.answer == .hit, isAudio: isAudio))
     }
-    segments = segments.sortedOutOfLine { $0.key.lexicographicallyPrecedes($1.key) }
-    for (_, row) in segments {
+    keys.sort { $0 < $1 }
+    for (_, _, place) in keys {
+      let row = segments[place]
       if let last = rows.last, last.site == row.site, last.title == row.title, last.rung == row.rung,
         last.isAudio == row.isAudio,
         abs(last.toS - row.fromS) < 0.001, last.isHeld == row.isHeld, abs(last.askedS - row.askedS) < Self.sameTimeS

@@ -27,7 +27,8 @@ package struct FittedDisks: Sendable {
     for (index, request) in log.requests.enumerated() where request.answer != .unknown {
       requests[Int(request.site)].append(index)
     }
-    let ofLRU = zip(known, requests).map { $0 ?? Self.estimate(log, $1) }
+    var numbers = [Int32](repeating: -1, count: log.objects.count)
+    let ofLRU = zip(known, requests).map { $0 ?? Self.estimate(log, $1, numbers: &numbers) }
     policy = FittedPolicy(log, requests: requests, given: known, ofLRU: ofLRU)
     estimated = zip(known, policy.disks).map { $0 == nil ? $1 : nil }
   }
@@ -35,19 +36,27 @@ package struct FittedDisks: Sendable {
   /// The disk of a site, `nil` where nothing tells it.
   package func known(ofSite site: Int) -> Int64? { given[site] ?? estimated[site] }
 
-  private static func estimate(_ log: ViewingLog.Content, _ requests: [Int]) -> Int64? {
-    var numbers: [UInt64: Int32] = [:]
-    for index in requests where numbers[log.requests[index].cacheKey] == nil {
-      numbers[log.requests[index].cacheKey] = Int32(numbers.count)
+  /// - Parameter numbers: Scratch space that all sites share: -1 for each object, before and after the call.
+  private static func estimate(_ log: ViewingLog.Content, _ requests: [Int], numbers: inout [Int32]) -> Int64? {
+    // Only requests with tokens or CMCD need a dictionary to number their cache keys.
+    var variants: [UInt64: Int32] = [:]
+    var count: Int32 = 0
+    func number(_ known: inout Int32) -> Int32 {
+      if known < 0 { (known, count) = (count, count + 1) }
+      return known
     }
-    var distances = StackDistances(objects: numbers.count, ignoringSizes: false)
+    let ids = requests.map { index in
+      let request = log.requests[index]
+      return request.variant.bits == 0
+        ? number(&numbers[Int(request.object)]) : number(&variants[request.cacheKey, default: -1])
+    }
+    var distances = StackDistances(objects: Int(count), ignoringSizes: false)
     var again: [(bytes: Int64, isHit: Bool)] = []
-    for index in requests {
+    for (index, id) in zip(requests, ids) {
       let request = log.requests[index]
       let object = Int(request.object)
-      guard let bytes = distances.note(numbers[request.cacheKey] ?? 0, bytes: log.objects.bytes[object]) else {
-        continue
-      }
+      numbers[object] = -1
+      guard let bytes = distances.note(id, bytes: log.objects.bytes[object]) else { continue }
       // Playlists are asked for again because they are old, not because they are gone.
       let kind = log.addresses.entries[object].kind
       if kind == .video || kind == .audio { again.append((bytes, request.answer == .hit)) }

@@ -82,7 +82,7 @@ struct AddressLearning {
     guard let before = positions.updateValue((track, number), forKey: client), before.track != track,
       (0...2).contains(number - before.number), number > 3
     else { return }
-    let (old, new) = (Self.split(before.track).parts, Self.split(track).parts)
+    let (old, new) = (Self.slices(before.track).parts, Self.slices(track).parts)
     if old.count == new.count && old.count > 2 && old.dropLast(2) == new.dropLast(2)
       && old[old.count - 2] != new[new.count - 2]
     {
@@ -115,13 +115,18 @@ struct AddressLearning {
 
   /// The directories, the file name and the query parameters of a track, and what stands between them.
   static func split(_ track: [UInt8]) -> (parts: Track, separators: [UInt8]) {
+    let (parts, directories) = slices(track)
+    let separators = parts.indices.dropFirst().map {
+      UInt8(ascii: $0 < directories ? "/" : $0 == directories ? "?" : "&")
+    }
+    return (parts.map(Array.init), separators)
+  }
+
+  /// The same parts without copies, and how many of them belong to the path.
+  private static func slices(_ track: [UInt8]) -> (parts: [ArraySlice<UInt8>], directories: Int) {
     let path = track[...].withoutQuery
     let directories = path.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
-    let query = track.dropFirst(path.count + 1).split(separator: UInt8(ascii: "&"))
-    return (
-      (directories + query).map(Array.init),
-      directories.dropFirst().map { _ in UInt8(ascii: "/") } + query.indices.map { UInt8(ascii: $0 == 0 ? "?" : "&") }
-    )
+    return (directories + track.dropFirst(path.count + 1).split(separator: UInt8(ascii: "&")), directories.count)
   }
 
   private mutating func add(_ track: [UInt8], _ object: Int32, number: Int64, bytes: Int64) {
@@ -136,24 +141,30 @@ struct AddressLearning {
 
   /// The address with the one number marked in which it differs from another; nil if they differ in anything else.
   private func track(_ name: ArraySlice<UInt8>, _ other: ArraySlice<UInt8>) -> [UInt8]? {
-    let name = Array(name)
-    let other = Array(other)
+    name.withUnsafeBufferPointer { name in other.withUnsafeBufferPointer { track(name, $0) } }
+  }
+
+  private func track(_ name: UnsafeBufferPointer<UInt8>, _ other: UnsafeBufferPointer<UInt8>) -> [UInt8]? {
     var start = 0
     while start < name.count && start < other.count && name[start] == other[start] { start += 1 }
     let differs = start
     while start > 0 && Self.isDigit(name[start - 1]) { start -= 1 }
-    if !playlists.isEmpty, start + 1 < name.count, Self.isDigit(name[start + 1]), playlists.contains(name[...start]) {
+    if !playlists.isEmpty, start + 1 < name.count, Self.isDigit(name[start + 1]),
+      playlists.contains(ArraySlice(name[...start]))
+    {
       guard differs > start else { return nil }
       start += 1
     }
-    func end(_ bytes: [UInt8]) -> Int {
+    func end(_ bytes: UnsafeBufferPointer<UInt8>) -> Int {
       var end = start
       while end < bytes.count && Self.isDigit(bytes[end]) { end += 1 }
       return end
     }
     let (stop, otherStop) = (end(name), end(other))
     if stop == start || otherStop == start || !name[stop...].elementsEqual(other[otherStop...]) { return nil }
-    return Array(name[..<start]) + [Self.mark] + Array(name[stop...])
+    var track = Array(name)
+    track.replaceSubrange(start..<stop, with: CollectionOfOne(Self.mark))
+    return track
   }
 
   static func isDigit(_ byte: UInt8) -> Bool { byte &- 0x30 <= 9 }

@@ -23,11 +23,21 @@ extension ViewingLog.Content {
     }
     var paths = tracks.values.sortedOutOfLine { $0[0] < $1[0] }.map { track in
       let sample = track.prefix(200)
-      let found = sample.map { path(of: $0, named: named.names.name($0)) }
-      let counts = Dictionary(found.map { ($0.prefix, 1) }, uniquingKeysWith: +)
-      var usual = found.max { counts[$0.prefix, default: 0] < counts[$1.prefix, default: 0] } ?? found[0]
-      if 2 * counts[usual.prefix, default: 0] <= Set(sample.map { entries[$0].segment }).count { usual.prefix = nil }
-      return usual
+      // Each different prefix, with the first segment that has it.
+      var found: [(parts: AddressParts, object: Int, count: Int)] = []
+      for object in sample {
+        let parts = parts(of: object, named: named.names.name(object))
+        if let index = found.firstIndex(where: { $0.parts.prefix == parts.prefix }) {
+          found[index].count += 1
+        } else {
+          found.append((parts, object, 1))
+        }
+      }
+      let usual = found.max { $0.count < $1.count } ?? found[0]
+      let isShared = 2 * usual.count > Set(sample.map { entries[$0].segment }).count
+      return RenditionPath(
+        entry: entries[usual.object], name: usual.parts.rendition.map(NameTable.text),
+        prefix: isShared ? usual.parts.prefix.map { "/" + NameTable.text(of: $0) } : nil)
     }
     let sorted = paths.indices.compactMap { index in paths[index].prefix.map { ($0, index) } }.sortedOutOfLine(by: <)
     for (first, second) in zip(sorted, sorted.dropFirst()) where second.0.hasPrefix(first.0) {
@@ -37,16 +47,22 @@ extension ViewingLog.Content {
     return paths
   }
 
+  /// The name of a segment's rendition, and what precedes its number, without the leading slash.
+  private typealias AddressParts = (rendition: ArraySlice<UInt8>?, prefix: ArraySlice<UInt8>?)
+
   /// - Parameter address: the object's name, with its host if the patterns have that.
-  private func path(of object: Int, named address: ArraySlice<UInt8>) -> RenditionPath {
-    let match = addresses.patterns.lazy.compactMap { $0.match(address) }.first
-    let name = match?.rendition.map { NameTable.text(of: address.prefix($0.upperBound).suffix($0.count)) }
+  private func parts(of object: Int, named address: ArraySlice<UInt8>) -> AddressParts {
+    var match: AddressPattern.Match?
+    for pattern in addresses.patterns where match == nil { match = pattern.match(address) }
+    let name = match?.rendition.map { address.prefix($0.upperBound).suffix($0.count) }
     let pathEnd = address.withoutQuery.count
     let end = match?.segmentStart ?? pathEnd
-    let isSpecific = end <= pathEnd && [match?.title, match?.rendition].allSatisfy { $0?.upperBound ?? 0 <= end }
+    let isSpecific = end <= pathEnd && max(match?.title?.upperBound ?? 0, match?.rendition?.upperBound ?? 0) <= end
     let prefix = address.prefix(end).dropFirst(address.count - objects.names.name(object).count).drop { $0 == 0x2F }
-    let text = "/" + NameTable.text(of: prefix)
-    let exists = isSpecific && !prefix.isEmpty && !text.contains("/" + CacheKeys.maskPrefix)
-    return RenditionPath(entry: addresses.entries[object], name: name, prefix: exists ? text : nil)
+    let mask = CacheKeys.maskPrefix.utf8
+    let isMasked = prefix.indices.contains {
+      ($0 == prefix.startIndex || prefix[$0 - 1] == 0x2F) && prefix[$0...].starts(with: mask)
+    }
+    return (name, isSpecific && !prefix.isEmpty && !isMasked ? prefix : nil)
   }
 }

@@ -41,7 +41,7 @@ struct SessionHistory {
     while number < Self.rounds * sessions, requests.count < limit, let session = draw.earlier(&stream) {
       let track = terms.catalog.audioTrack(ofTitle: Int(session.title), language: stream.next())
       Self.forEachSegment(of: session, recording.actions(session.actions), audioTrack: track, terms) { key in
-        let place = places[key] ?? Int32(keys.count)
+        let place = Self.place(of: key, in: keys, after: requests) ?? places[key] ?? Int32(keys.count)
         if place == keys.count {
           places.set(place, for: key)
           keys.append(key)
@@ -67,6 +67,20 @@ struct SessionHistory {
     self.starts = starts
     self.touches = touches
     footprint = footprints()
+  }
+
+  /// Looks for a segment right behind those of the last two requests, which spares most cache misses in `places`.
+  ///
+  /// The session that first asked for a title added its video and audio segments in turn.
+  @inline(__always)
+  private static func place(
+    of key: SegmentKey, in keys: [SegmentKey], after requests: [(place: Int32, session: Int32)]
+  ) -> Int32? {
+    for index in max(0, requests.count - 2)..<requests.count {
+      let next = Int(requests[index].place) + 1
+      for place in next..<min(keys.count, next + 2) where keys[place] == key { return Int32(place) }
+    }
+    return nil
   }
 
   /// A request adds to the footprint of as many sessions as pass until the next one for its segment.
@@ -129,14 +143,14 @@ struct SessionHistory {
     settings: CacheSettings, knowing content: [ListedContent], arrivalsBefore: (Double) -> Int,
     lengthS: Double, isSampled: (SegmentKey) -> Bool, _ stream: inout RandomStream
   ) -> [LoggedRequest] {
-    var findings: [SegmentKey: Finding] = [:]
+    var findings = SegmentTable<Finding>()
     var window: (diskBytes: Int64, sessions: Double) = (-1, 0)
     for row in content {
       if window.diskBytes != row.diskBytes { window = (row.diskBytes, sessions(thatFill: row.diskBytes)) }
       // What a cache still had after some sessions had been asked for less long ago than its memory reaches.
       let limit = max(0, window.sessions - Double(arrivalsBefore(row.askedS)))
       let finding = Finding(limit: row.isHeld ? max(1, limit) : limit, isHeld: row.isHeld)
-      forEachSegment(of: row) { findings[$0] = finding }
+      forEachSegment(of: row) { findings.set(finding, for: $0) }
     }
     let reach = reach(findings, isFull: window.sessions < Double(count))
     var uses: [Use] = []
@@ -144,7 +158,7 @@ struct SessionHistory {
       forEachSegment(of: row) { key in
         guard var finding = findings[key], finding.isHeld else { return }
         finding.limit = min(finding.limit, max(1, reach))
-        findings[key] = finding
+        findings.set(finding, for: key)
         if places[key] == nil { uses.append(Use(age: finding.limit * stream.uniform(), key: key)) }
       }
     }
@@ -171,7 +185,7 @@ struct SessionHistory {
   ///
   /// Such a cache was new, or emptied not long ago, and it is so with any disk.
   /// - Parameter isFull: whether the sessions would have filled its disk; if not, only the findings tell how long it ran.
-  private func reach(_ findings: [SegmentKey: Finding], isFull: Bool) -> Double {
+  private func reach(_ findings: SegmentTable<Finding>, isFull: Bool) -> Double {
     var gaps = [Double](repeating: 0, count: count + 1)
     var (expected, held) = (0.0, 0.0)
     for (place, key) in keys.enumerated() {
