@@ -227,7 +227,7 @@ private func libcachesimNanoseconds(
 }
 
 /// The lines that a stream holds, without their ends.
-private func lines(of stream: UnsafeMutablePointer<FILE>) -> [String] {
+func lines(of stream: UnsafeMutablePointer<FILE>) -> [String] {
   var lines: [String] = []
   var buffer = [CChar](repeating: 0, count: 4096)
   while fgets(&buffer, Int32(buffer.count), stream) != nil {

@@ -24,7 +24,7 @@ func runLogBenchmarks(arguments: [String]) throws {
   }
   let written = "/tmp/simbench-access-\(getpid()).log.gz"
   defer { if path == nil { unlink(written) } }
-  if path == nil { try writeLog(written, lines: lines) }
+  if path == nil { try writeAccessLog(command: "gzip -6 > '\(written)'", lines: lines) }
   let log = path ?? written
   var reading: [Double] = []
   var replay: [Double] = []
@@ -71,23 +71,4 @@ private func childCPUNanoseconds(_ command: String) throws -> Double {
   let before = total()
   guard system(command) == 0 else { throw BenchmarkFailure("cannot run \(command)") }
   return total() - before
-}
-
-/// Writes a log of viewers who watch segment after segment.
-private func writeLog(_ path: String, lines: Int) throws {
-  guard let pipe = popen("gzip -6 > '\(path)'", "w") else { throw BenchmarkFailure("cannot run gzip") }
-  var state: UInt64 = 1
-  for line in 0..<lines {
-    state = state &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407
-    let viewer = Int(state >> 40) % 2000
-    let second = line / 100
-    let clock = [second / 3600 % 24, second / 60 % 60, second % 60].map { $0 < 10 ? "0\($0)" : "\($0)" }
-    let title = viewer * viewer / 8000
-    let text =
-      "10.0.\(viewer / 250).\(viewer % 250) - - [11/Dec/2026:\(clock.joined(separator: ":")) +0000] "
-      + "\"GET /vod/film-\(title)/720p/seg-\(line / 2000 + viewer % 100).m4s HTTP/1.1\" 200 \(1_000_000 + state >> 44) "
-      + "\"https://www.example.com/\" \"Mozilla/5.0 (X11; Linux x86_64; rv:145.0) Gecko/20100101 Firefox/145.0\"\n"
-    fputs(text, pipe)
-  }
-  guard pclose(pipe) == 0 else { throw BenchmarkFailure("cannot write \(path)") }
 }

@@ -30,7 +30,8 @@ private func report(_ name: String, _ rounds: Int, per divisor: Double = 1, _ bo
   print(pad(name, 52), column(times.min() ?? .nan, decimals: 2), column(median(times), decimals: 2))
 }
 
-private func drawn(_ count: Int, seed: UInt64) -> [Float] {
+/// Numbers of a standard normal distribution.
+func drawn(_ count: Int, seed: UInt64) -> [Float] {
   var random = RandomStream(StreamKey(seed: seed, replication: 0, entity: "bench", purpose: "values"))
   return (0..<count).map { _ in Float(random.normal()) }
 }
@@ -100,7 +101,7 @@ private func benchmarkResidual(_ rounds: Int) throws {
 }
 
 /// A network with the layers of ResNet-18 and random weights.
-private func residualNetwork() throws -> Network {
+func residualNetwork() throws -> Network {
   var nodes: [Node] = []
   var parameters = ParameterTable()
   var tensor = "image"

@@ -10,6 +10,7 @@ struct Suite: Sendable {
   var run: @Sendable ([String]) throws -> Void
 
   static let all = [
+    Suite(name: "commands", summary: "every command, small and large, beside another build", run: CommandSuite.run),
     Suite(name: "engine", summary: "event queue and dispatch beside C++", run: EngineSuite.run),
     Suite(name: "network", summary: "shared links: speed, memory, conservation, accuracy", run: runNetworkBenchmarks),
     Suite(name: "cluster", summary: "nodes that gossip: simulated seconds per CPU second", run: ClusterSuite.run),
