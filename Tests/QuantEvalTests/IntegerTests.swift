@@ -84,6 +84,10 @@ struct IntegerTests {
     let found = Forward(read).outputs(bench.test.inputs)
     let expected = SimulatedNetwork(bench.network, plan: plan).outputs(bench.test.inputs)
     #expect(zip(found.rowMaxima, expected.rowMaxima).count { $0 == $1 } >= 499)
+    // onnxruntime would round the bias of a layer to the coarse scale of its accumulator.
+    let layers =
+      try OnnxModel(bytes, source: "export").graph?.nodes.filter { ["Conv", "Gemm"].contains($0.type) } ?? []
+    #expect(layers.map(\.inputs.count) == Array(repeating: bits < 8 ? 2 : 3, count: plan.count))
     let float = try OnnxReader.network(bytes: OnnxWriter.bytes(bench.network), source: "export")
     #expect(Forward(float).outputs(bench.test.inputs) == bench.logits)
   }

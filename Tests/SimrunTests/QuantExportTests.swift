@@ -33,6 +33,6 @@ struct QuantExportTests {
     let lines = try String(contentsOfFile: Tool.path("Tests/Fixtures/quant/digits.csv"), encoding: .utf8)
       .split(separator: "\n").dropFirst()
     let result = try quant("prune --train-rows train --fine-tune 0 --format summary")
-    #expect(result.output.contains("correct of \(lines.count { !$0.contains("train") })"), "\(result.output)")
+    #expect(result.output.contains("of \(lines.count { !$0.contains("train") }) correct"), "\(result.output)")
   }
 }

@@ -246,11 +246,12 @@ package struct OnnxWriter {
       if plan[index]?.dynamic != nil, weights[index] != nil { inputs[0] = dynamicallyRounded(node.inputs[0]) }
       if node.weight != nil {
         inputs.append(weight(index, transposed: false))
-        if let bias = bias(index) { inputs.append(bias) }
+        if !hasSeparateBias(index), let bias = bias(index) { inputs.append(bias) }
       } else {
         for name in node.parameters { inputs.append(read(name)) }
       }
-      add(node, inputs, as: target)
+      add(node, inputs, as: hasSeparateBias(index) ? "\(node.output)/product" : target)
+      if hasSeparateBias(index) { addBias(index, as: target) }
     }
     if let quantizer { _ = pair(target, quantizer, as: output) }
   }
@@ -294,21 +295,29 @@ package struct OnnxWriter {
     let isGemm =
       node.operation.as(Dense.self)?.isGemm == true || deployed != nil && shapes[0][node.inputs[0]]?.count == 2
     let weight = weight(index, transposed: !isGemm)
-    if isGemm {
-      let bias = bias(index).map { [$0] } ?? []
-      nodes.append(
-        OnnxWrittenNode(
-          type: "Gemm", name: node.name, inputs: [input, weight] + bias, outputs: [output],
-          attributes: [.integer("transB", 1)]))
-      return
-    }
-    guard let name = node.bias, let bias = network.parameters[name] else {
-      nodes.append(OnnxWrittenNode(type: "MatMul", name: node.name, inputs: [input, weight], outputs: [output]))
-      return
-    }
-    let product = "\(node.output)/product"
-    nodes.append(OnnxWrittenNode(type: "MatMul", name: node.name, inputs: [input, weight], outputs: [product]))
-    let sum = [product, add(OnnxConstant(name, bias))]
+    let isSeparate = node.bias != nil && (!isGemm || hasSeparateBias(index))
+    let bias = isSeparate ? [] : bias(index).map { [$0] } ?? []
+    nodes.append(
+      OnnxWrittenNode(
+        type: isGemm ? "Gemm" : "MatMul", name: node.name, inputs: [input, weight] + bias,
+        outputs: [isSeparate ? "\(node.output)/product" : output], attributes: isGemm ? [.integer("transB", 1)] : []))
+    if isSeparate { addBias(index, as: output) }
+  }
+
+  /// Whether a layer's bias gets a node of its own.
+  ///
+  /// onnxruntime rounds a layer's own bias to the scale of its accumulator, which inputs below 8 bits make coarse enough
+  /// to change answers.
+  private func hasSeparateBias(_ index: Int) -> Bool {
+    network.nodes[index].bias != nil && weights[index] != nil && plan[index]?.input?.levelCount ?? .max <= 128
+  }
+
+  /// Adds a layer's bias to its product, in float.
+  private mutating func addBias(_ index: Int, as output: String) {
+    let node = network.nodes[index]
+    let bias = network.bias(of: index)
+    let shape = [bias.count] + network.weight(of: index).shape.dropFirst(2).map { _ in 1 }
+    let sum = ["\(node.output)/product", add(OnnxConstant(node.bias ?? "", Tensor(shape: shape, values: bias)))]
     nodes.append(OnnxWrittenNode(type: "Add", name: "\(node.name)/bias", inputs: sum, outputs: [output]))
   }
 }
