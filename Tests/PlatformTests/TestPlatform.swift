@@ -5,7 +5,7 @@ import TextFormats
 @testable import Findings
 @testable import PlatformCore
 
-/// A small platform for tests: two sites, a short catalog, ten minutes.
+/// A small platform for tests: two sites, a short catalog, ten minutes from an empty start.
 ///
 /// A run costs the segments that are watched, and viewers add up as it goes: seven minutes cost half of ten. Tests ask for no
 /// more minutes and viewers than their claims need.
@@ -27,12 +27,12 @@ enum TestPlatform {
         "rungs": ["500kbit/s", "1500kbit/s", "4Mbit/s"]
       },
       "viewers": {
-        "memberships": 2000, "sessions_per_day": 40,
+        "memberships": 2000, "sessions_per_day": 40, "earlier": "0s",
         "access": [{ "share": 1, "rate": "2Mbit/s" }, { "share": 2, "rate": "20Mbit/s" }],
         "premiere": { "at": "20:04", "sessions": 200, "rise": "30s", "fall": "2min", "length": "10min" }
       },
       "network": { "edge_link": "1Gbit/s", "origin_link": "500Mbit/s", "fetch_rate": "200Mbit/s" },
-      "cdn": { "edge": { "sites": 2, "disk": "5GB" } }
+      "cdn": { "history": "0s", "edge": { "sites": 2, "disk": "5GB", "forecaster": "demand", "load_factor": 1.25 } }
     }
     """
 

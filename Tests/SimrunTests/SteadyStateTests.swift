@@ -52,27 +52,6 @@ struct SteadyStateTests {
     return try #require(row?["value"].flatMap(Double.init))
   }
 
-  @Test("a comparison warns of its prefill, and no longer with the days that it names")
-  func prefillWarning() throws {
-    let short = try simrun("compare s.json \(Self.policies)")
-    let days = try #require(short.firstMatch(of: #/prefill.*use --days (\d+)/#)).1
-    #expect(try !simrun("compare s.json \(Self.policies) --days \(days)").contains("prefill"))
-  }
-
-  @Test("an LRU owes its prefill just the hits that an empty one does not have")
-  func prefillShare() throws {
-    let hits = try metric("month_byte_hit_ratio", of: "s.json --days 2")
-    let share = try metric("prefill_hit_share")
-    let fromEmpty = try metric("month_byte_hit_ratio", of: "s.json --days 2 --set cdn.edge.prefill=empty")
-    #expect(share > 0.05)
-    #expect(abs(share - (hits - fromEmpty) / (1 - fromEmpty)) < 0.01)
-  }
-
-  @Test("placed files and a whole catalog are no prefill", arguments: ["policy=hot-title-placement", "disk=100TB"])
-  func noPrefill(setting: String) throws {
-    #expect(try metric("prefill_hit_share", of: "s.json --set cdn.edge.\(setting)") == 0)
-  }
-
   @Test("promotion with too few buckets is not advised")
   func livesOnPrefill() throws {
     let options = "--set cdn.edge.policy=trafficserver --vary cdn.edge.admission=none,promote:buckets=4000"

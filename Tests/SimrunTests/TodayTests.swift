@@ -114,7 +114,7 @@ struct TodayTests {
     try call("test ! -e m.json")
   }
 
-  @Test("without viewers on demand, a refusal names the live audience", arguments: ["", #", "viewing_hours": 1000"#])
+  @Test("without viewers on demand, the live audience is scaled", arguments: ["", #", "viewing_hours": 35000"#])
   func liveOnly(hours: String) throws {
     let text = """
       {"name": "s", "fidelity": "caches", "duration": "2d", "warmup": "1d", "today": {"traffic": "50TB"\(hours)},
@@ -123,8 +123,10 @@ struct TodayTests {
        "live": [{"name": "tv", "audience": {"viewers": 100}}]}
       """
     _ = try scratch.write(text, to: "s.json")
-    let errors = try scratch.shell("simrun fit s.json -o m.json").errors.unwrapped
-    #expect(errors.contains(#/the live audiences give at least .* live\[\].audience by 0\.5\d? or less/#), "\(errors)")
+    let result = try scratch.shell("simrun fit s.json -o m.json && cat m.json")
+    try #require(result.status == 0, "\(result.errors)")
+    // 50 TB in 720 hours are 154 Mbit/s, and a viewer takes a little over 3.
+    #expect(result.output.contains(#/"audience": \{"viewers": (48|49|50)\}/#), "\(result.output)")
   }
 
   @Test("a measured curve is only checked, and capped devices keep their players")

@@ -100,17 +100,6 @@ struct AssessmentTests {
     #expect(answer.sentence.hasSuffix("$50 less, but only in theory: the new design is an oracle."))
   }
 
-  @Test(
-    "the prefill is doubted by its measured share", arguments: [(0.8, 0.3, false), (0.85, 0.3, true), (0.8, 0.4, true)])
-  func prefill(hits: Double, share: Double, warns: Bool) {
-    let caches = Metrics.monthCaches
-    let both = sides(
-      run(100, [row(caches.byteHitRatio, 0.801), row(caches.prefillShare, 0.302)]),
-      run(80, [row(caches.byteHitRatio, hits), row(caches.prefillShare, share)]))
-    #expect(compare(both).warnings.map(\.code) == (warns ? ["prefill"] : []))
-    #expect(DifferenceAnswer("it", both).warnings == compare(both).warnings)
-  }
-
   @Test("a change must save 0.1 % of the bill", arguments: [(9_991.0, 0), (9_989.0, 1)])
   func negligibleSaving(cost: Double, winner: Int) {
     let choices = compare(sides(run(10_000), run(cost), run(20_000)))

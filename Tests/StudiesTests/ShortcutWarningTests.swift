@@ -54,14 +54,11 @@ struct ShortcutWarningTests {
     #expect(try warnings(Self.slice + [setting, "scale.fraction=1"]).isEmpty)
   }
 
-  @Test("a channel with a time of day but no length, and a failure beyond the billed week, are reported")
+  @Test("a channel with a time of day but no length is reported")
   func events() throws {
     let channel = #"live=[{"name": "final", "audience": {"viewers": 10, "at": "20:06"}}]"#
     #expect(try warnings([channel]).map(\.code) == ["no-length"])
     #expect(try warnings([channel, "live.0.length=2h"]).isEmpty)
-    let failure = #"failures=[{"at": "20:10", "what": "edge-site", "duration": "7d"}]"#
-    #expect(try warnings([failure]).isEmpty)
-    #expect(try warnings([failure, "failures.0.duration=8d"]).map(\.code) == ["long-failure"])
   }
 
   @Test("a difference must lie within its bound and three standard errors")

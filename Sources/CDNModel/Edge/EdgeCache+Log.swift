@@ -67,7 +67,6 @@ extension EdgeCache {
     }
     guard storesOnMiss else { return count(log.results.map { $0 == .pinned ? .pinnedHit : .notPlacedMiss }, of: log) }
     if let store = other as? any LogStore { store.serve(log, admission: admission) } else { reactive.serve(log) }
-    prefilled.note(log)
     return count(outcomes(of: log), of: log)
   }
 

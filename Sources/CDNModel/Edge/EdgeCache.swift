@@ -85,7 +85,6 @@
   /// The reactive share where it is not the built-in LRU.
   @usableFromInline let other: (any ReactiveStore)?
   @usableFromInline let admission: EdgeAdmission?
-  @usableFromInline let prefilled: PrefillLedger
   /// The placed titles; the owner fills and changes them.
   @usableFromInline package var placed: PlacedTitles
   /// The first segments of files that are kept for good; the owner fills it.
@@ -151,8 +150,6 @@
     } else {
       store = makeLRU(reactiveBytes)
     }
-    let ledger = try PrefillLedger(policy, capacity: reactiveBytes, load: load, seed: seed)
-    prefilled = ledger
     self.policy = policy
     self.tracksMissCauses = tracksMissCauses
     sampleRate = Int64(load.sampleRate)
@@ -189,7 +186,6 @@
     let (key, name) = (dense(key), name(of: key))
     let hit = other?.lookup(name, bytes: bytes, now: now) ?? reactive.lookup(key)
     if let admission { admission.observe(key, bytes: bytes, hit: hit) }
-    prefilled.note(key, bytes: bytes, isHit: hit)
     return hit ? .reactiveHit : cause(ofMissing: key, bytes: bytes)
   }
 
@@ -234,7 +230,7 @@
   package mutating func prefill(_ key: SegmentKey, bytes: Int64) {
     let nginx = nginx
     nginx?.setPrefilling(true)
-    if offer(key, bytes: bytes, through: nil, now: 0) { prefilled.add(dense(key)) }
+    _ = offer(key, bytes: bytes, through: nil, now: 0)
     nginx?.setPrefilling(false)
   }
 
@@ -346,7 +342,6 @@
   mutating func copyState(of original: borrowing EdgeCache) {
     reactive.copyState(of: original.reactive)
     seen.copyState(of: original.seen)
-    prefilled.copyState(of: original.prefilled)
     if let store = original.other { (other as? any CopyableStore)?.copyState(of: store) }
     (placed, prefixes, counters, written) = (original.placed, original.prefixes, original.counters, original.written)
   }

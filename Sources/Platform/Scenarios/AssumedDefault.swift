@@ -35,6 +35,8 @@ package enum DefaultCondition: String, Sendable {
   case caches, upperTiers
   /// A cache run of drawn viewers without a history.
   case coldStart
+  /// Viewers on demand, who need disks.
+  case onDemand
   /// Own caches at the default price of storage.
   case rentedDisks
   /// A played failure or a live crowd that moves viewers, or a played failure that could move them to another site.
@@ -118,7 +120,8 @@ extension Scenario {
     case .dailyCurve: has(.drawnViewers) && (regions.isEmpty || regions.contains(where: \.diurnal.isEmpty))
     case .caches: cdn.edge.ownsSites || has(.upperTiers)
     case .upperTiers: cdn.regional != nil || cdn.shield != nil
-    case .coldStart: runsCachesOnly && has(.drawnViewers) && cdn.history == .zero
+    case .coldStart: runsCachesOnly && has(.drawnViewers) && cdn.history == .zero && cdn.chosenHistory == nil
+    case .onDemand: viewers.memberships > 0 || hasPremiere || !viewers.sessions.isEmpty || !viewers.like.isEmpty
     case .rentedDisks: has(.caches) && cdn.prices.storagePerGBMonth == PriceSettings().storagePerGBMonth
     case .steeredViewers:
       !runsCachesOnly && failures.contains { $0.kind is ProviderFailure }

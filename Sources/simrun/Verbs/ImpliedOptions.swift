@@ -50,7 +50,8 @@ struct ImpliedOptions {
     else {
       return nil
     }
-    let keepsPeriod = file.scenario.cdn.history > .zero || given.isGiven("until") || keys.contains("duration")
+    let keepsPeriod =
+      file.scenario.cdn.statedHistory ?? .zero > .zero || given.isGiven("until") || keys.contains("duration")
     return keepsPeriod ? ("set", "fidelity=caches") : ("days", "\(PolicyComparison.days(for: file))")
   }
 

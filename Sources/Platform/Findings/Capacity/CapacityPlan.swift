@@ -18,6 +18,8 @@ package struct PeakLoad: Sendable {
 
   /// Consistent hashing alone makes the busiest server this much busier than the mean.
   private static let hashingImbalance = 1.1
+  /// Servers without a `load_factor` are planned for at least this imbalance.
+  private static let unboundedImbalance = 1.25
   /// From this share of a server's limit on, the servers that one title or file would need grow without bound.
   private static let hottestUse = 0.9
 
@@ -89,7 +91,9 @@ package struct PeakLoad: Sendable {
   }
 
   /// The busiest of several servers is planned for `load_factor` times their mean, but for no more than twice.
-  private var plannedImbalance: Double { max(imbalance, min(link.cache?.loadFactor ?? 1, 2)) }
+  private var plannedImbalance: Double {
+    max(imbalance, link.cache.map { min($0.statedLoadFactor ?? Self.unboundedImbalance, 2) } ?? 1)
+  }
 
   var driveWritesPerDay: Double? {
     link.cache.flatMap { $0.diskBytes > 0 ? writtenBytesPerDay / Double($0.diskBytes) : nil }

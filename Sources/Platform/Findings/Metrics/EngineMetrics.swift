@@ -50,9 +50,7 @@ struct FastModeTotals: Sendable {
     (run, obstacle, backEndSites) = (fastMode, record.obstacle, record.scale.toldSites)
     minutes = Double(record.sites.count) * record.reached.sinceStart.seconds / 60
     exactMinutes = record.sites.compactMap(\.repeatedTime).reduce(0) { $0 + $1.seconds } / 60
-    let caches =
-      (0..<record.scale.keptSites).map { cdn.edge.cache(ofSite: $0) } + [cdn.regional?.tier.cache, cdn.shield?.cache]
-    estimatesLoads = caches.contains { $0?.servers ?? 1 > 1 }
+    estimatesLoads = cdn.boundsServerLoads
   }
 }
 

@@ -34,7 +34,7 @@ public final class World {
   init(
     scenario: Scenario, pattern: SegmentPattern, edgeTrace: CapacityTrace?, identity: RunIdentity, sibling: Assembly?
   ) throws {
-    let scenario = scenario.withoutIdleChannels
+    let scenario = scenario.withoutIdleChannels.inSteadyState(pattern: pattern)
     (self.scenario, self.pattern, self.edgeTrace, self.identity) = (scenario, pattern, edgeTrace, identity)
     if scenario.runsCachesOnly {
       let run = try CacheRun([scenario], pattern: pattern, edgeTrace: edgeTrace, identity: identity)
@@ -115,6 +115,7 @@ public final class World {
     }
     var exact = scenario
     exact.fidelity = .exact
+    exact.limitReplayedHistory()
     sample.playEveryone(because: .exactMode)
     guard let obstacle = record.obstacle, options.restarts, options.reserveMemory(exact, sample) else { return record }
     options.fullLinks = []

@@ -42,7 +42,18 @@ public import TextFormats
   /// The origin that holds every title.
   package var origin = OriginSettings()
   /// Time before the run whose viewers have left their titles in the caches, on top of what these are filled with.
-  package var history = SimDuration.zero
+  package var history: SimDuration {
+    get { statedHistory ?? chosenHistory?.replayed ?? .zero }
+    set { (statedHistory, chosenHistory) = (newValue, nil) }
+  }
+  package private(set) var statedHistory: SimDuration?
+  /// What replaces an omitted history; `nil` until it is chosen, and where a warm-up or a record takes its place.
+  package var chosenHistory: ChosenHistory?
+  /// The key `history`; it prints a chosen one if stating that gives the same run.
+  private var historyKey: Int64? {
+    get { (statedHistory ?? chosenHistory.flatMap { $0.isShortened ? nil : $0.needed })?.nanoseconds }
+    set { statedHistory = newValue.map { .nanoseconds($0) } }
+  }
   /// In fast mode, caches see one in so many segments; `nil` for the highest rate that the smallest disk allows.
   package var sampleRate: Int? { chosenSampleRate > 0 ? chosenSampleRate : nil }
   package var chosenSampleRate = 0
@@ -80,10 +91,10 @@ public import TextFormats
         "hot_titles", \.hotTitles, "Serves the popular titles and the long tail from different places; optional."
       )
       .group("origin", \.origin, "The origin that holds every title.")
-      .duration(
-        "history", \.history.nanoseconds, 0...2_592_000_000_000_000,
-        "Viewing time before the run that warms the caches, so that policies differ from the first minute. With 0s "
-          + "only 'prefill' applies."
+      .value(
+        "history", \.historyKey, .optional(.quantity(.duration, 0...Scenario.longestRun.nanoseconds), initial: 0),
+        "Viewing time before the run that warms the caches. If omitted, it is what the caches need, up to 56 days; "
+          + "in a cache run, a 'warmup' of 12 hours or more takes its place. With 0s only 'prefill' applies."
       )
       .marked(.assumption)
       .integer(
@@ -114,11 +125,42 @@ public import TextFormats
   }
 }
 
+/// The history that simrun has chosen for a scenario that states none.
+package struct ChosenHistory: Sendable, Equatable {
+  /// The time after which the caches are warm.
+  package let needed: SimDuration
+  /// The part of it that the run replays; the days of the bill get all of it.
+  package var replayed: SimDuration
+
+  package init(needed: SimDuration) { (self.needed, replayed) = (needed, needed) }
+
+  package var isShortened: Bool { replayed < needed }
+}
+
 extension CDNSettings {
+  /// Changes the cache settings of each tier that there is, given its key in `cdn`.
+  package mutating func changeCaches(_ change: (_ tier: String, inout CacheSettings) -> Void) {
+    change("edge", &edge.cache)
+    if var cache = givenRegional?.tier.cache {
+      change("regional", &cache)
+      givenRegional?.tier.cache = cache
+    }
+    if var cache = shield?.cache {
+      change("shield", &cache)
+      shield?.cache = cache
+    }
+  }
+
   /// The cache settings of each tier that there is, with its key.
   package var tiers: [(key: String, cache: CacheSettings)] {
     [("cdn.edge", edge.cache), ("cdn.regional", regional?.tier.cache), ("cdn.shield", shield?.cache)]
       .compactMap { key, cache in cache.map { (key, $0) } }
+  }
+
+  /// Whether some cache has several servers, and a bound on the load of each.
+  package var boundsServerLoads: Bool {
+    edge.ownsSites && edge.mostServers > 1 && edge.cache.statedLoadFactor != nil
+      || tiers.dropFirst().contains { $0.cache.servers > 1 && $0.cache.statedLoadFactor != nil }
   }
 
   /// One way between the origin and the tier that asks it, where there is one between edge and origin.

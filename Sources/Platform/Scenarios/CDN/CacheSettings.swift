@@ -41,11 +41,20 @@ package struct CacheSettings: SettingsGroup, Equatable {
   /// Which missed segments a reactive cache takes in.
   package var admission = "none"
   /// What a reactive cache holds when the run starts.
-  package var prefill = Prefill.popular
+  package var prefill: Prefill {
+    get { forgoesPrefill ? .empty : statedPrefill }
+    set { (statedPrefill, forgoesPrefill) = (newValue, false) }
+  }
+  package private(set) var statedPrefill = Prefill.popular
+  /// Whether it starts empty because it would not store the prefilled objects itself.
+  package var forgoesPrefill = false
   /// Servers that share disk and memory equally.
   package var servers = 1
-  /// Requests in flight at one server over the mean, at most.
-  package var loadFactor = 1.25
+  /// Requests in flight at one server over the mean, at most; `nil` for no bound.
+  package var statedLoadFactor: Double?
+  /// The same with a factor that no server can reach in place of `nil`.
+  package var loadFactor: Double { statedLoadFactor ?? Double(Self.mostServers) }
+  private static let mostServers = 250
   /// What is spread over the servers.
   package var spread = Spread.file
   /// Share of the placed bytes for further copies of the most popular files.
@@ -87,7 +96,7 @@ package struct CacheSettings: SettingsGroup, Equatable {
   package static var settings: SettingsTable<CacheSettings> {
     SettingsTable<CacheSettings>("One cache of any tier.")
       .bytes("disk", \.diskBytes, 0...1_000_000_000_000_000_000, "Disk size of one cache, summed over its servers.")
-      .assumed("disks of {}", under: .any)
+      .assumed("disks of {}", under: .any, if: .onDemand)
       .text(
         "policy", \.policy,
         "Eviction or placement policy: hot-title-placement, lru, s3fifo, video-aware, wtinylfu, ..., with "
@@ -103,12 +112,12 @@ package struct CacheSettings: SettingsGroup, Equatable {
         "Initial content of a reactive cache; popular: the most popular files that do not fit into the tiers below."
       )
       .marked(.assumption)
-      .integer("servers", \.servers, 1...250, "Servers of one cache, which share its disk and memory equally.")
+      .integer("servers", \.servers, 1...mostServers, "Servers of one cache, which share its disk and memory equally.")
       .assumed("one server per cache", under: .serverCost)
-      .number(
-        "load_factor", \.loadFactor, 1...100,
+      .value(
+        "load_factor", \.statedLoadFactor, .optional(.number(1...100), initial: 1.25),
         "Bounded-load limit: requests in flight at one server relative to the mean. Beyond it the next server takes "
-          + "the request."
+          + "the request. If omitted, there is no bound, as in nginx."
       )
       .choice("spread", \.spread, "Unit that consistent hashing distributes over the servers.")
       .fraction(

@@ -38,7 +38,7 @@ package struct EdgeSettings: SettingsGroup, Equatable {
   /// Factor on the disk of every site.
   package var diskFactor = 1.0
   /// How hot-title placement foretells the demand.
-  package var forecaster = "demand"
+  package var forecaster = "nightly"
   /// How often a forecaster has a site filled anew.
   package var refillInterval = SimDuration.seconds(3_600)
   /// Time that a learned forecaster takes for a title.

@@ -43,7 +43,7 @@ package struct EventCalendar: Sendable {
     let weekly = events.filter { $0.day != nil && !$0.hasNumberedDay }
     for daysEarlier in 0..<Int64(15) {
       latestWeekly = duration - .day * daysEarlier
-      if weekly.allSatisfy({ moment($0.timeOfDay, on: $0.day).sinceStart + $0.countedLength <= duration }) { return }
+      if weekly.allSatisfy({ moment($0.timeOfDay, on: $0.day).sinceStart + $0.measuredLength <= duration }) { return }
     }
     latestWeekly = .zero
   }

@@ -23,6 +23,7 @@ extension Scenario {
     run.mode = .caches
     run.warmup = warmup
     run.duration = warmup + length
+    run.cdn.chosenHistory = cdn.chosenHistory.map { ChosenHistory(needed: $0.needed) }
     // It begins with the viewers of a running service.
     if run.duration != duration || choice != .unmoved(withFailures: true), viewers.recording == nil {
       run.viewers.earlier = max(viewers.earlier, .seconds(3 * 3_600))
@@ -67,7 +68,7 @@ extension Scenario {
   /// A failure of more than a week need not, and an event on a numbered day cannot be moved there.
   package var partlyMeasuredEvents: [ScenarioEvent] {
     occurrences.filter {
-      $0.event.countedLength == $0.event.length && !$0.event.hasNumberedDay
+      $0.event.measuredLength == $0.event.length && !$0.event.hasNumberedDay
         && ($0.span.lowerBound < .zero + warmup || $0.span.upperBound > .zero + duration)
     }.map(\.event)
   }
@@ -92,7 +93,7 @@ extension Scenario {
   private func measuringEvents(of original: Scenario) -> Scenario {
     var longer = self
     let slack = SimDuration.day * (hasDatedEvents ? 16 : 2)
-    let limit = min(Self.longestRun, events.reduce(duration) { max($0, duration + $1.countedLength + slack) })
+    let limit = min(Self.longestRun, events.reduce(duration) { max($0, duration + $1.measuredLength + slack) })
     while longer.duration <= limit {
       let aligned = longer.keepingWeekdayOfEvents(in: original)
       if aligned.partlyMeasuredEvents.isEmpty { return aligned }

@@ -35,7 +35,7 @@ extension Scenario {
   package func playedRun(of period: Range<SimTime>, with occurrences: [Occurrence]) -> EventRun {
     var played = eventRun(of: period, with: occurrences)
     var run = played.scenario
-    run.cdn.history = cdn.history + min(played.start.sinceStart, duration)
+    run.cdn.history = min(Self.longestRun, cdn.history + min(played.start.sinceStart, duration))
     run.output = output
     run.output.interval = OutputSettings().interval
     run.failures.removeAll { $0.kind is WorkersFailure }
@@ -79,9 +79,7 @@ extension Scenario {
   }
 
   package mutating func setPrefill(_ prefill: CacheSettings.Prefill) {
-    cdn.edge.cache.prefill = prefill
-    cdn.regional?.tier.cache.prefill = prefill
-    cdn.shield?.cache.prefill = prefill
+    cdn.changeCaches { $1.prefill = prefill }
   }
 
   /// A run in fast mode with only some events, from shortly before the period or the first of them.

@@ -22,8 +22,8 @@ package struct ScenarioEvent: Sendable {
   /// The time from its start until its viewers begin to arrive.
   package var viewersAfter = SimDuration.zero
 
-  /// The part of its length that counts beyond the end of a run.
-  var countedLength: SimDuration { kind == .failure ? min(length, Scenario.longestBilledFailure) : length }
+  /// The part of its length that a run is extended or arranged to measure.
+  var measuredLength: SimDuration { kind == .failure ? min(length, .week) : length }
   var hasNumberedDay: Bool { if case .number? = day { true } else { false } }
 
   /// Whether it stands for all of `cluster.events`.
@@ -48,8 +48,8 @@ extension LiveChannelSettings {
 }
 
 extension Scenario {
-  /// The longest part of a failure that is billed if the run does not contain it.
-  package static var longestBilledFailure: SimDuration { .week }
+  /// The time that a bill covers.
+  package static var billedTime: SimDuration { .day * 30 }
   /// The bill has the effect of a failure for this long after its end.
   package static var refillTime: SimDuration { .day }
 
@@ -158,9 +158,9 @@ extension Scenario {
     occurrences.filter { $0.span.lowerBound < .zero + duration || $0.event.day != nil }
   }
 
-  /// The end of the last billed event, as far as it counts; the end of the run if that is later.
+  /// The end of the last billed event, as far as a month has it; the end of the run if that is later.
   package var endOfEvents: SimTime {
-    billedOccurrences.reduce(.zero + duration) { max($0, $1.span.lowerBound + $1.event.countedLength) }
+    billedOccurrences.reduce(.zero + duration) { max($0, $1.span.lowerBound + min($1.event.length, Self.billedTime)) }
   }
 
   /// The end of the events, and in a cache run that of the refill of the caches that they leave empty.
@@ -173,12 +173,6 @@ extension Scenario {
       (failures[number].kind as? any OutageKind)?.keepsContent == false && during.upperBound <= end
     }
     return emptying.reduce(end) { max($0, $1.during.upperBound + Self.refillTime) }
-  }
-
-  /// Whether a failure lasts longer than both the run and what is billed beyond it.
-  package var hasUnbilledFailureTime: Bool {
-    let counted = endOfEvents
-    return billedOccurrences.contains { $0.span.upperBound > counted }
   }
 
   package mutating func removePremieres() {

@@ -139,7 +139,7 @@ extension Feature {
       "Spill-over between servers", keys: inTiers("load_factor"), keepsRequests: true, fast: .approximate,
       cacheRun: .approximated(warnings: ["server-spill"]), omission: .serverLoads
     ) {
-      $0.cdn.edge.ownsSites && $0.cdn.edge.mostServers > 1 || $0.cdn.tiers.dropFirst().contains { $0.cache.servers > 1 }
+      $0.cdn.boundsServerLoads
         ? "servers" : nil
     },
   ]
@@ -162,7 +162,7 @@ extension Feature {
       sampled: .approximate, cacheRun: .omitted("in a cache run, viewers move at once")),
     Feature(
       "Failures", keys: ["failures"], sampled: .approximate,
-      cacheRun: .approximated(warnings: ["viewers-would-leave", "long-failure"])),
+      cacheRun: .approximated(warnings: ["viewers-would-leave"])),
     Feature("A premiere in an origin outage, with a small audience", fast: .refused, cacheRun: .approximate) {
       scenario in
       guard let number = scenario.originOutageOfPremiere, scenario.hasSmallAudience else { return nil }

@@ -41,7 +41,12 @@ import ViewingData
   package var record = RecordSettings()
   package var weekly = [Double](repeating: 1, count: 7)
   /// Time before the run whose viewers are still there when it starts.
-  package var earlier = SimDuration.zero
+  package var earlier: SimDuration {
+    get { .nanoseconds(earlierNanoseconds ?? 0) }
+    set { earlierNanoseconds = newValue.nanoseconds }
+  }
+  /// The key `earlier`; `nil` until it is stated or chosen.
+  package private(set) var earlierNanoseconds: Int64?
 
   /// What viewers ask of the services, where there are any.
   package var services = ServiceUseSettings()
@@ -92,9 +97,10 @@ import ViewingData
       .optionalGroup("seeks", \.seeks, "Seeks within a title; if omitted, there are none.")
       .group("round_trip", \.roundTrip, "Round-trip time between viewer and edge site (lognormal).")
       .optionalGroup("premiere", \.premiere, "A release that draws a burst of sessions.")
-      .duration(
-        "earlier", \.earlier.nanoseconds, 0...86_400_000_000_000,
-        "Time before the run whose viewers are still watching when it starts; 0s: the run starts empty."
+      .value(
+        "earlier", \.earlierNanoseconds, .optional(.quantity(.duration, 0...86_400_000_000_000), initial: 0),
+        "Time before the run whose viewers are still watching when it starts. If omitted, it is three hours, or more "
+          + "for longer titles; 0s: the run starts empty."
       )
       .text(
         "sessions", \.sessions,

@@ -18,7 +18,6 @@ struct Assessment {
   let doubts: [(kind: Objection.Kind, text: String)]
   /// `nil` unless the design was compared in cache runs, and then played.
   let played: PlayedCheck?
-  private let prefill: Sides<PrefillCheck>
 
   /// One for each design, today's included.
   ///
@@ -29,8 +28,6 @@ struct Assessment {
     let today = results.baseline
     let upgrades = upgrades(of: results, runs: runs, by: criterion.metric)
     let harms = results.harms(guardsViewers: criterion.guardsViewers)
-    let prefill = runs.map(PrefillCheck.init)
-    let dependents = PrefillCheck.dependents(among: prefill)
     // Where every design has an oracle, it is not what is being chosen.
     let choosesOracle = !runs.indices.allSatisfy(results.isOracle)
     let choosesStart = !results.configurations.allSatisfy(\.neverStarts)
@@ -39,15 +36,13 @@ struct Assessment {
         (.oracle, choosesOracle && results.isOracle(design) ? "oracle" : nil),
         (.viewers, choosesStart && results.configurations[design].neverStarts ? "a player that never starts" : nil),
         (.work, Objection.unfinishedReshard(in: runs[design])),
-        (.prefill, dependents.contains(design) ? "lives on its prefill" : nil),
       ]
       let played = PlayedCheck(of: results.configurations[design].name, in: results.extra)
       let own = design == today ? [] : harms.compactMap { harm in harm.excess(design, today).map { (harm, $0) } }
       return Assessment(
         results: results, design: design, upgrades: (upgrades[today], upgrades[design]),
         harms: (played?.harms ?? []) + own,
-        doubts: doubts.compactMap { kind, text in text.map { (kind, $0) } }, played: played,
-        prefill: (prefill[today], prefill[design]))
+        doubts: doubts.compactMap { kind, text in text.map { (kind, $0) } }, played: played)
     }
   }
 
@@ -81,9 +76,6 @@ struct Assessment {
   }
 
   func isHarmed(in metric: Metric) -> Bool { harms.contains { $0.harm.metric == metric } }
-
-  /// The sides whose prefill could account for much of the difference between the bills.
-  var doubtfulPrefills: [PrefillCheck] { prefill.design.doubtful(against: prefill.today) }
 
   /// The resources that the design overloads: first those that are busier than today, and then by their load.
   var overloads: [(load: ResourceLoad, isWorse: Bool)] {

@@ -7,7 +7,6 @@ package struct Objection {
     case data = "less durable"
     case work = "leaving work undone"
     case oracle = "an oracle"
-    case prefill = "dependent on its prefill"
 
     var isHarm: Bool { [.viewers, .data, .work].contains(self) }
   }

@@ -76,7 +76,7 @@ package struct PlatformLimit {
 
   /// Why the capacity plan has no servers for one of its `hotSpots`, and what helps.
   package static let hotSpotAdvice =
-    "one title or file fills a server, which more servers do not cure; set cdn.edge.spread=segment, or lower cdn.edge.load_factor"
+    "one title or file fills a server, which more servers do not cure; set cdn.edge.spread=segment, or a low cdn.edge.load_factor"
 
   // MARK: - Resources
 

@@ -187,9 +187,7 @@ package struct Deployment {
           && ![".policy", ".admission", ".forecaster", ".revalidate"].contains(where: path.hasSuffix)
       }
     }
-    let changing = ranked.filter {
-      !changes(by: $0, in: decision).isEmpty && decision.objections[$0]?.has(.prefill) != true
-    }
+    let changing = ranked.filter { !changes(by: $0, in: decision).isEmpty }
     let today = files[decision.name(decision.reference)]?.scenario.cdn.tiers ?? []
     // LRU is the default, and says nothing about the software.
     let ownSoftware = today.filter { $0.cache.policy != "lru" }.compactMap { ServerSetup($0.cache)?.software }

@@ -1,3 +1,4 @@
+import Platform
 package import Runs
 package import ScenarioFiles
 import Scenarios
@@ -59,10 +60,10 @@ package struct UnchangedScenario {
 }
 
 extension ScenarioFile {
-  /// Whether it differs from an original in the comparison's sampling rates and output interval at most.
+  /// Whether it differs from an original in the comparison's warm-up, sampling rates and output interval at most.
   package func equals(_ file: ScenarioFile) -> Bool {
-    let original = file.scenario
-    var scenario = scenario
+    let original = file.scenario.withoutChosenWarmUp
+    var scenario = scenario.withoutChosenWarmUp
     if original.cdn.sampleRate == nil { scenario.cdn.chosenSampleRate = original.cdn.chosenSampleRate }
     if original.viewers.sampleRate == nil { scenario.viewers.chosenSampleRate = original.viewers.chosenSampleRate }
     if overrides.contains(where: { $0.cause == .interval }) {

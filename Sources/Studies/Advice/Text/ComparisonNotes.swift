@@ -22,9 +22,8 @@ extension ComparisonResults {
       "shadow-link-full",
       "a link was full, so viewers would request less than in the cache runs that rank the designs. Compare without "
         + "--shadow")
-    let decisions = contains(Metrics.monthCaches.prefillShare) ? Decision.all(of: self, by: .cost) : []
     return failures + notPlayed + (hasShadows && wasLinkFull ? [fullLink] : []) + (backTest?.warnings ?? [])
-      + PrefillCheck.warnings(of: decisions.flatMap(\.assessments)) + configurations.flatMap(\.warnings)
+      + configurations.flatMap(\.warnings)
   }
 
   private var wasLinkFull: Bool {

@@ -108,7 +108,6 @@ extension DifferenceAnswer {
   /// Follows the money.
   private var doubt: String {
     let kinds = assessment.doubts.map(\.kind.rawValue)
-    guard kinds.isEmpty else { return ", but only in theory: the new design is \(Purchase.list(kinds))" }
-    return PrefillCheck.warnings(of: [assessment]).contains(where: \.isShown) ? ", which may not last" : ""
+    return kinds.isEmpty ? "" : ", but only in theory: the new design is \(Purchase.list(kinds))"
   }
 }

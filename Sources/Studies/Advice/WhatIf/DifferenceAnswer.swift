@@ -151,7 +151,7 @@ package struct DifferenceAnswer {
     return assumptions
   }
 
-  package var allWarnings: [RunWarning] { PrefillCheck.warnings(of: [assessment]) + sides.flatMap(\.warnings) }
+  package var allWarnings: [RunWarning] { sides.flatMap(\.warnings) }
 
   /// Those of the changed side, and those that only today has; the sentence and the table have the overloads.
   package var warnings: [RunWarning] {

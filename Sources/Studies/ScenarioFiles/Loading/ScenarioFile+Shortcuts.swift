@@ -16,7 +16,6 @@ extension ScenarioFile {
       RunWarning.unlikeSites: { SliceCheck.warning(for: $0.scenario) },
       "partial-slice": { SliceCheck.warningOfSharedParts(in: $0.scenario) }, "slow-misses": \.warningOfSlowMisses,
       "fewer-viewers": \.warningOfFewerViewers, "billed-refills": \.warningOfBilledRefills,
-      "long-failure": \.warningOfLongFailure,
     ]
     // The bill of every mode rests on a cache run. The other codes of the table follow from the metrics of a run.
     let ofTable = Feature.warnings(in: .cacheRun).withoutRepeats.compactMap { checks[$0] }
@@ -49,15 +48,6 @@ extension ScenarioFile {
         "the day behind the monthly bill refills only every \(DisplayNumber.duration(interval.seconds)) to save time, so "
           + "its fill traffic may be too low (--days 2 keeps cdn.edge.refill)")
     }
-  }
-
-  private var warningOfLongFailure: RunWarning? {
-    guard scenario.kind == .platform, !purpose.isCutShort, scenario.hasUnbilledFailureTime else { return nil }
-    let days = Int(Scenario.longestBilledFailure / .day)
-    return RunWarning(
-      "long-failure",
-      "a failure outlasts the run, and the monthly bill has only its first \(days) days (a run with enough --days has all of it)"
-    )
   }
 
   /// A channel with a time of day looks like an event, and costs hundreds of times as much without a length.

@@ -35,6 +35,8 @@ package struct ScenarioFile: Sendable {
   private var cutoff: SimDuration?
   /// The period of the file that `--days` or `--shadow` has replaced, for it and all its variants.
   var writtenPeriod: WrittenPeriod?
+  /// That of the study which it and all its variants belong to.
+  package private(set) var sharedWarmUp: SharedWarmUp?
   package var purpose = RunPurpose()
   /// The requested `duration`, and the message for the user if the run was extended.
   package var extended: (from: SimDuration, note: String)?
@@ -118,7 +120,14 @@ package struct ScenarioFile: Sendable {
     file.textChecksum = base?.textChecksum ?? RunInput.checksum(ofScenario: text)
     file.overrides = (base?.overrides ?? []) + overrides
     file.writtenPeriod = base?.writtenPeriod ?? WrittenPeriod(of: text, replacedBy: overrides)
-    return file.withEventsInPlace
+    return file.sharing(base?.sharedWarmUp).withEventsInPlace
+  }
+
+  /// The same scenario in the steady state, with the warm-up of a study if it belongs to one.
+  package func sharing(_ warmUp: SharedWarmUp?) -> ScenarioFile {
+    var file = changed { $0 = $0.inSteadyState(pattern: pattern, sharing: warmUp) }
+    file.sharedWarmUp = warmUp
+    return file
   }
 
   /// The same scenario, ended sooner; what would happen later is left out, not an error.
@@ -165,7 +174,8 @@ package struct ScenarioFile: Sendable {
       mediaDescription = nil
     }
     try tables.fill(&scenario)
-    var notes = tables.notes
+    scenario.adaptDefaults(to: document.root)
+    var notes = tables.notes + [scenario.widenSliceToSharedCaches()].compactMap(\.self)
     edgeTrace = try Self.edgeTrace(of: scenario, beside: path, in: document, inputs: inputs, notes: &notes)
     try Self.readLines(of: &scenario, beside: path, inputs: inputs, notes: &notes)
     inputCache = inputs
@@ -271,6 +281,7 @@ extension ScenarioFile {
     for file in openedFiles { hash.update(" \(file.checksum)".utf8) }
     hash.update(sizeHashes.joined().utf8)
     if let keyframes = pattern.keyframes { hash.update("\(keyframes)".utf8) }
+    if let chosen = scenario.cdn.chosenHistory, chosen.isShortened { hash.update(" \(chosen.needed.nanoseconds)".utf8) }
     if let period = purpose.requestedPeriod {
       hash.update(" \(period.duration.nanoseconds) \(period.warmup.nanoseconds) \(period.weekday.rawValue)".utf8)
     }
@@ -279,9 +290,9 @@ extension ScenarioFile {
 
   /// The scenario with all its defaults, as JSON that decodes to the same scenario.
   ///
-  /// It leaves out the omitted prices whose defaults depend on other keys, so that an edit has the same effect on both.
+  /// It leaves out the omitted history and prices, whose defaults depend on other keys, so that an edit has the same effect on both.
   package var resolvedText: String {
-    var resolved = Scenario.settings.resolved(scenario)
+    var resolved = Scenario.settings.resolved(scenario.withoutChosenWarmUp)
     for key in scenario.cdn.prices.keysWithDependentDefaults { resolved["cdn"]?["prices"]?[key] = nil }
     return resolved.text(indented: true)
   }

@@ -3,7 +3,7 @@ extension ScenarioOverride {
   package static func cacheRun(days: Int) -> [ScenarioOverride] {
     let warmupHours = days * 24 - min(7 * 24, days * 12)
     let settings = [
-      ("fidelity", "caches"), ("duration", "\(days)d"), ("warmup", "\(warmupHours)h"), ("cdn.history", "0s"),
+      ("fidelity", "caches"), ("duration", "\(days)d"), ("warmup", "\(warmupHours)h"), ("cdn.history", "null"),
     ]
     return settings.map { path, value in
       var override = ScenarioOverride(path: path, value: value, origin: "--days \(days)", cause: .days)

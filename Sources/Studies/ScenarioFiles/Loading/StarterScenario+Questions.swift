@@ -32,7 +32,7 @@ extension StarterScenario {
       "network": { "origin_link": "20Gbps" },
       "cdn": {
         // "share" is a site's part of the viewers; "disk" and "link" are totals for the site.
-        "edge": { "policy": "lru", "forecaster": "nightly", "server_throughput": "25Gbps", "sites": [
+        "edge": { "policy": "lru", "server_throughput": "25Gbps", "sites": [
           { "name": "north", "share": 0.5, "servers": 1, "disk": "4TB", "link": "20Gbps" },
           { "name": "south", "share": 0.5, "servers": 1, "disk": "4TB", "link": "20Gbps" }
         ] },
@@ -82,8 +82,7 @@ extension StarterScenario {
       "network": { "edge_link": "10Gbps", "origin_link": "10Gbps" },
       "cdn": {
         // There are no own sites. The other keys describe one that could be built.
-        "edge": { "sites": 0, "servers": 1, "disk": "2TB", "server_throughput": "20Gbps",
-                  "forecaster": "nightly" },
+        "edge": { "sites": 0, "servers": 1, "disk": "2TB", "server_throughput": "20Gbps" },
         // "share" is a vendor's part of the viewers. A commitment is paid even if it is not used.
         "providers": [
           { "name": "oak", "share": 0.7, "hit_ratio": 0.96, "contracts": [

@@ -41,7 +41,7 @@ package enum StarterScenario {
       "network": { "origin_link": "20Gbps" },
       "cdn": {
         "edge": {
-          "policy": "lru", "forecaster": "nightly", "server_throughput": "40Gbps",
+          "policy": "lru", "server_throughput": "40Gbps",
           // "share" is a site's part of the viewers; "disk" and "link" are totals for the site.
           // Write "sites": 0 if vendors serve all your viewers.
           "sites": [

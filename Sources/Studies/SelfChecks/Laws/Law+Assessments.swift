@@ -72,7 +72,7 @@ extension Law {
       plus: Tolerance.bill.amount(at: rows[0].number("cost_per_month")))
     let objections = [
       ("video quality", #/video quality (?:falls|\S+ points lower)/#), ("unserved", #/are not served/#),
-      ("throttled", #/throttled/#), ("oracle", #/is an oracle/#), ("prefill", #/on its prefill/#),
+      ("throttled", #/throttled/#), ("oracle", #/is an oracle/#),
     ]
     for (objection, words) in objections {
       let isNamed = answer.output.contains(words)
@@ -85,7 +85,7 @@ extension Law {
   }
 
   /// The warnings that follow from results, and not from the options of a command.
-  private static let doubts = MetricSummary.warningKinds.map(\.code) + ["prefill"]
+  private static let doubts = MetricSummary.warningKinds.map(\.code)
 
   private static func overloadIsNamed(_ trial: LawTrial) throws {
     let question = Question(trial)

@@ -6,6 +6,7 @@ extension Law {
   static let ofSteadyState: [Law] = [
     Law("ordinary-days", when: { !$0.sites.isEmpty }, check: negligibleEventKeepsOrdinaryDays),
     Law("own-month", check: fitKeepsOwnMonth), Law("lasting", check: savingsLast),
+    Law("warm-start", check: omittedWarmUpIsEnough),
   ]
 
   /// The caches start empty and misses are expensive, so that any other day has another bill.
@@ -54,8 +55,8 @@ extension Law {
   private static func savingsLast(_ trial: LawTrial) throws {
     let file = try trial.file(smallService(of: trial).text(indented: true), suffix: "json")
     let comparison = try bareComparison(of: file, trial)
-    if let code = try comparison.warnings.first(where: ["prefill", "cold-cache"].contains) {
-      return trial.remarks.append("lasting: excused by \(code)")
+    if try comparison.warnings.contains("cold-cache") {
+      return trial.remarks.append("lasting: excused by cold-cache")
     }
     let fromEmpty = ["fidelity=caches", "duration=56d", "warmup=35d", "cdn.history=0s", "cdn.edge.prefill=empty"]
     let long = try bareComparison(of: file, trial, set: fromEmpty + ["output.interval=1d"]).rows("ranking")
@@ -69,6 +70,47 @@ extension Law {
       let allowed = max(0.25 * abs(lasting), advice.number("half_width_95"))
       trial.expect("the saving of \(advice["configuration"])", saving, equals: lasting, within: 0, plus: allowed)
     }
+  }
+
+  /// An evening that states no warm-up has the month of a long history, and the viewers of a run that began long before.
+  private static func omittedWarmUpIsEnough(_ trial: LawTrial) throws {
+    let (file, replications) = (try trial.file(evening(of: trial).text(indented: true), suffix: "json"), 4.0)
+    func mean(_ metric: String, set settings: [String]) throws -> Double {
+      let run = try trial.simrun("run", file: file, days: nil, set: settings, with: ["--replications", "4"])
+      let rows = try run.rows("summary").filter { $0["metric"] == metric && $0["entity"] == "all" }
+      trial.expect(rows.count == Int(replications), "summary.csv has \(rows.count) values of \(metric)")
+      return rows.reduce(0) { $0 + $1.number("value") } / replications
+    }
+    let hits = try [[], ["cdn.history=56d"]].map { try mean("month_byte_hit_ratio", set: $0) }
+    trial.expect("the month's hit ratio", hits[0], equals: hits[1], within: 0, plus: 0.015)
+    let early = ["start=17:00", "duration=185min", "warmup=3h", "viewers.earlier=0s", "cdn.history=0s"]
+    let viewers = try [[], early].map { try mean("concurrency_mean", set: $0) }
+    // Concurrent viewers are a Poisson count, or a little more variable if they watch episodes.
+    let noise = ((viewers[0] + viewers[1]) / replications).squareRoot()
+    trial.expect("the audience at the start", viewers[0], equals: viewers[1], within: 0, plus: 3.5 * noise)
+  }
+
+  /// Five minutes of a random service, with any policy and any tiers.
+  private static func evening(of trial: LawTrial) -> JSONValue {
+    var stream = RandomStream(
+      StreamKey(seed: UInt64(trial.platform.seed), replication: 0, entity: "swarm", purpose: "evening"))
+    func pick(_ values: JSONValue...) -> JSONValue { values[stream.below(values.count)] }
+    var service = smallService(of: trial)
+    let period: [(String, JSONValue)] = [
+      ("fidelity", "fast"), ("start", "20:00"), ("duration", "5min"), ("warmup", "0s"),
+    ]
+    for (key, value) in period { service[key] = value }
+    service["live"] = nil
+    service["viewers"]?["memberships"] = pick(1_000, 3_000, 12_000)
+    service["viewers"]?["diurnal"] = "evening"
+    service["catalog"]?["releases"] = pick(.null, ["per_day": 2], ["per_day": 10])
+    service["cdn"]?["edge"]?["sites"] = pick(1, 1, 3)
+    service["cdn"]?["edge"]?["disk"] = pick("200GB", "500GB", "1TB", "3TB", "20TB")
+    let policy = pick("lru", "lru", "fifo", "s3fifo", "nginx:inactive=30d,min-uses=3", "hot-title-placement")
+    service["cdn"]?["edge"]?["policy"] = policy
+    if policy == "lru" { service["cdn"]?["edge"]?["admission"] = pick("none", "second-hit", "promote") }
+    service["cdn"]?["shield"] = pick(.null, .null, ["disk": "2TB"])
+    return service
   }
 
   private static func bareComparison(of file: String, _ trial: LawTrial, set settings: [String] = []) throws

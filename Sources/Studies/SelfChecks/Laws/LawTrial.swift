@@ -71,7 +71,7 @@ final class LawTrial {
     set settings: [String] = [], with options: [String] = [], into shared: String? = nil
   ) throws -> CommandResults {
     let arguments =
-      try [verb, path ?? file(variant ?? platform), "--seed", "\(seed)"] + (days.map { ["--days", "\($0)"] } ?? [])
+      try [verb, path ?? file(variant ?? platform), "--seed", "\(seed)"] + (days.map(Self.options) ?? [])
       + settings.flatMap { ["--set", $0] } + options
     if case let command = ArgumentLine.text(["simrun"] + arguments), !commands.contains(command) {
       commands.append(command)
@@ -90,6 +90,9 @@ final class LawTrial {
     if shared == nil { known[arguments] = results }
     return results
   }
+
+  /// A comparison would lengthen the warm-up, and so have other caches than the runs that a law checks it against.
+  private static func options(days: Int) -> [String] { ["--days", "\(days)", "--set", "cdn.history=0s"] }
 
   func expect(_ holds: Bool, _ otherwise: @autoclosure () -> String) {
     if !holds { violations.append(otherwise()) }

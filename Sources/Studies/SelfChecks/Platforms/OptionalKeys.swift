@@ -131,7 +131,7 @@ struct OptionalKeys {
     maybe("\(tier).prefill", "empty")
     if maybe("\(tier).servers", "2", "4") {
       maybe("\(tier).spread", "segment", "title")
-      maybe("\(tier).load_factor", "2", "100", chance: 0.5)
+      maybe("\(tier).load_factor", "1.25", "2", "100", chance: 0.5)
     }
     if maybe("\(tier).memory", "20GB") { maybe("\(tier).promotion_hits", "2") }
     maybe("\(tier).disk_latency", "5ms")

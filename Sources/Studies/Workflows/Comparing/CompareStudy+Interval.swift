@@ -1,3 +1,4 @@
+import Platform
 import Runs
 import ScenarioFiles
 import Scenarios
@@ -32,6 +33,12 @@ extension CompareStudy {
     let wider = ScenarioOverride(
       path: "output.interval", value: "\(minutes)min", origin: "the comparison's interval", cause: .interval)
     return try configurations.map { $0.with(try $0.file.with([wider])) }
+  }
+
+  /// Gives all configurations the longest history that any needs.
+  static func sharingWarmUp(_ configurations: [Configuration]) -> [Configuration] {
+    let warmUp = SharedWarmUp(configurations.map { ($0.file.scenario, $0.file.pattern) })
+    return configurations.map { $0.with($0.file.sharing(warmUp)) }
   }
 
   /// Extends all configurations as far as any, so that their totals cover the same time.

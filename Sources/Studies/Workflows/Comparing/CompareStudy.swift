@@ -89,11 +89,12 @@ package struct CompareStudy {
     return configurations
   }
 
-  /// One sampling rate for all, so that they meet the same segments and play the same viewers.
+  /// One warm-up and one sampling rate for all, so that they meet the same segments and play the same viewers.
   static func sharingRates(_ configurations: [Configuration]) throws -> [Configuration] {
     try Currency.checkSame(configurations.map { ($0.file.path, $0.file.scenario.cdn.prices.currency) })
     let sameSegments = try sharingLowest(
-      "cdn.sample_rate", among: sharingInterval(sharingDuration(configurations)), automatic: \.automaticSampleRate)
+      "cdn.sample_rate", among: sharingInterval(sharingDuration(sharingWarmUp(configurations))),
+      automatic: \.automaticSampleRate)
     return try sharingLowest("viewers.sample_rate", among: sameSegments, automatic: \.automaticViewerSampleRate)
   }
 

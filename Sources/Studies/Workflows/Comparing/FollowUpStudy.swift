@@ -49,7 +49,7 @@ struct FollowUpStudy {
   /// Gives a reference the samples of the comparison, unless it needs finer ones.
   private mutating func add(reference: Configuration) throws -> Configuration {
     let peer = study.configurations.withSharedViewers[study.baseline].file
-    var file = reference.file
+    var file = reference.file.sharing(peer.sharedWarmUp)
     let rates = [
       ("cdn.sample_rate", file.automaticSampleRate, peer.sampleRate),
       ("viewers.sample_rate", file.automaticViewerSampleRate, peer.viewerSampleRate),

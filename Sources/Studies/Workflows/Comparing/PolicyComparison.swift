@@ -97,7 +97,7 @@ package struct PolicyComparison {
       ("cdn.providers.1.share=0,0.3", cdn.providers.count > 1 && cdn.providers[0].share == nil),
       ("cdn.edge.owned=false,true", !cdn.edge.ownsSites && !cdn.edge.listed.isEmpty),
       ("cdn.edge.sites=0,2", !cdn.edge.ownsSites && cdn.edge.listed.isEmpty),
-      ("cdn.edge.disk=1TB,4TB", cdn.edge.ownsSites && cdn.edge.typicalDiskBytes == 0),
+      ("cdn.edge.disk=1TB,4TB", cdn.edge.ownsSites && cdn.edge.typicalDiskBytes == 0 && scenario.has(.onDemand)),
       ("cdn.shield.disk=1TB,10TB", !cdn.edge.ownsSites), ("player.abr=bola,throughput", true),
     ]
     return examples.filter(\.1).map(\.0)

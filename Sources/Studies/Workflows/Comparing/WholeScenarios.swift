@@ -1,4 +1,5 @@
 import Advice
+import Platform
 package import Runs
 package import ScenarioFiles
 import Scenarios
@@ -76,7 +77,8 @@ extension CompareStudy {
 extension Scenario {
   /// The keys other than prices and labels in which two scenarios differ.
   func keys(thatDifferFrom other: Scenario) -> [String] {
-    Self.differences(Self.settings.resolved(self), Self.settings.resolved(other), at: "")
+    Self.differences(
+      Self.settings.resolved(withoutChosenWarmUp), Self.settings.resolved(other.withoutChosenWarmUp), at: "")
   }
 
   private static func differences(_ one: JSONValue, _ other: JSONValue, at path: String) -> [String] {

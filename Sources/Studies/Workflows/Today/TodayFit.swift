@@ -29,7 +29,7 @@ package struct TodayFit {
   /// What makes a played scenario the cache run of a `compare` without options.
   private static func comparedDays(of file: ScenarioFile) -> [ScenarioOverride] {
     guard PolicyComparison(file) != nil else { return [.shadow] }
-    guard file.scenario.cdn.history > .zero else {
+    guard file.scenario.cdn.statedHistory ?? .zero > .zero else {
       return ScenarioOverride.cacheRun(days: PolicyComparison.days(for: file))
     }
     return [ScenarioOverride(path: "fidelity", value: "caches", origin: "--set fidelity=caches")]

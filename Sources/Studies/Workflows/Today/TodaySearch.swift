@@ -44,6 +44,7 @@ struct TodaySearch {
   private let targets: TodayTargets
   private var bitRate: MeanBitRate
   private let dailyPeak: DailyPeak
+  /// The sessions a day per member, or the factor on the live audiences.
   private var sessions: Double
   /// By the figure that decides them: the searches for the other three settings, and their first values.
   private var searches: [Kind: SecantSearch] = [:]
@@ -60,7 +61,7 @@ struct TodaySearch {
     let scenario = original.run.file.scenario
     (self.original, self.targets) = (original, targets)
     (bitRate, dailyPeak) = (MeanBitRate(original.run.file), DailyPeak(scenario))
-    sessions = scenario.viewers.sessionsPerDay
+    sessions = targets.scalesLive ? 1 : scenario.viewers.sessionsPerDay
     if let kind = targets.ofBitRate { searches[kind] = bitRate.search }
     if let kind = targets.ofExponent { searches[kind] = .ofExponent(scenario.catalog.popularity.exponent) }
     if let kind = targets.ofPeak {
@@ -137,15 +138,18 @@ struct TodaySearch {
     guard let kind = targets.ofSessions, let stated = targets.values[kind], abs(excess(kind) + shortfall) > 0.003 else {
       return
     }
-    let live = kind == .hours ? run.usage.liveHours : kind == .traffic ? run.usage.liveBytes : 0
+    let live =
+      targets.scalesLive ? 0 : kind == .hours ? run.usage.liveHours : kind == .traffic ? run.usage.liveBytes : 0
     let wanted = stated * DeterministicMath.exp(-shortfall) - live
     let factor = wanted <= 0 ? 0 : run[kind] > live ? wanted / (run[kind] - live) : 100
     // A bounded step finds a contradiction before a mistyped figure makes the run huge.
     let next = Self.sessionRange.clamping(sessions > 0 ? sessions * min(20, factor) : 1).rounded(toDigits: 4)
     if sessions * factor > 2 * Self.sessionRange.upperBound {
+      let (unit, key) =
+        targets.scalesLive
+        ? ("times the live audiences", "live[].audience") : ("sessions a day per member", "viewers.memberships")
       throw targets.refusal(
-        kind, "it needs \(DisplayNumber.count(sessions * factor)) sessions a day per member",
-        suggestion: "check it, or raise viewers.memberships")
+        kind, "it needs \(DisplayNumber.count(sessions * factor)) \(unit)", suggestion: "check it, or raise \(key)")
     }
     if next == sessions, misfit(kind, run) > 1 { throw targets.refusal(kind, nearest: run) }
     sessions = next
@@ -170,6 +174,15 @@ struct TodaySearch {
       return ["\(key) \(DisplayNumber.significant(old, digits: 3)) -> \(DisplayNumber.significant(new, digits: 3))"]
     }
     for kind in targets.solved {
+      if kind == targets.ofSessions, targets.scalesLive {
+        changes[kind] = original.run.file.scenario.live.enumerated().flatMap { number, channel -> [String] in
+          let (key, old) = ("live.\(number).audience.viewers", channel.audience.viewers)
+          guard old > 0, case let new = max(1, Int64((Double(old) * sessions).rounded())), new != old else { return [] }
+          text.set(key, to: .integer(new))
+          return ["\(key) \(old) -> \(new)"]
+        }
+        continue
+      }
       guard let value = searches[kind]?.value, let start = starts[kind] else {
         changes[kind] = write(
           "viewers.sessions_per_day", from: original.run.file.scenario.viewers.sessionsPerDay, to: sessions)

@@ -13,6 +13,8 @@ struct TodayTargets {
 
   private let file: ScenarioFile
   let values: [Kind: Double]
+  /// Whether `ofSessions` decides the live audiences, because nobody watches on demand.
+  let scalesLive: Bool
   /// The figures that decide the sessions a day, the bit rate, the daily curve and the exponent.
   let ofSessions: Kind?
   let ofBitRate: Kind?
@@ -33,11 +35,13 @@ struct TodayTargets {
     func first(_ kinds: Kind?..., if isFree: Bool) -> Kind? {
       isFree ? kinds.compactMap(\.self).first { values[$0] != nil } : nil
     }
-    let peak = first(.peakTraffic, .peakViewers, if: scenario.has(.drawnViewers))
+    scalesLive = scenario.hasLiveViewers && !scenario.has(.onDemand)
+    let hasFreeAudience = scalesLive || scenario.has(.drawnViewers)
+    let peak = first(.peakTraffic, .peakViewers, if: hasFreeAudience)
     (self.file, self.values) = (file, values)
-    ofSessions = first(.hours, .traffic, peak, if: scenario.has(.drawnViewers))
+    ofSessions = first(.hours, .traffic, peak, if: hasFreeAudience)
     ofBitRate = first(.traffic, if: ofSessions != .traffic && scenario.viewers.recording == nil)
-    ofPeak = ofSessions == peak ? nil : peak
+    ofPeak = ofSessions == peak || scalesLive ? nil : peak
     ofExponent = first(.byteHitRatio, if: scenario.hasZipfPopularity)
     let place = InputPlace(source: file.path, path: "today")
     guard scenario.kind == .platform else { throw InputError(place, "a cluster has no viewers to match") }
@@ -91,7 +95,7 @@ struct TodayTargets {
   func refusal(_ kind: Kind, nearest: TodayRun) -> InputError {
     let reached = kind.text(nearest[kind], in: currency)
     let isTooHigh = nearest[kind] > values[kind] ?? 0
-    // Without viewers on demand, the hours follow from the scenario's own audiences.
+    // Beside a premiere alone, the hours follow from the scenario's own audiences.
     if kind == ofBitRate, ofSessions == nil {
       let factor = DisplayNumber.significant((values[kind] ?? 0) / nearest[kind], digits: 2)
       return refusal(
@@ -125,6 +129,7 @@ struct TodayTargets {
         ("no daily curve gives less than", "viewers.weekly, and the audiences of live events and premieres")
       case (ofPeak, false):
         ("no daily curve gives more than", "whether the month had a live event or a premiere, and add it")
+      case _ where scalesLive: ("the nearest live audiences give", "live[].audience, and the links")
       case (_, true): ("live audiences and premieres alone give", "their sizes")
       case (_, false): ("1,000 sessions a day per member give only", "viewers.memberships")
       }

@@ -169,6 +169,11 @@ package struct WhatIfStudy {
       var root = file.document.root.value
       if name != scenarioNames[0] { root["today"] = nil }
       var text = ScenarioText(bytes: Array((root.text(indented: true) + "\n").utf8))
+      // A plain run would not choose the warm-up that both sides have shared.
+      if let history = file.scenario.cdn.chosenHistory?.needed, history > .zero {
+        text.set("cdn.history", to: .text(Quantity.text(baseUnits: history.nanoseconds, .duration)))
+      }
+      for (key, cache) in file.scenario.cdn.tiers where cache.forgoesPrefill { text.set("\(key).prefill", to: "empty") }
       text.move(file, to: "\(path)/\(name)")
       try folder.write(String(decoding: text.bytes, as: UTF8.self), to: name)
     }

@@ -1,5 +1,3 @@
-import CDNModel
-
 /// The requests for titles on demand and for live channels, with their manifests and playlists.
 package struct RequestCounts: Sendable {
   package var onDemand = 0.0
@@ -45,7 +43,6 @@ package struct LinkTraffic: Sendable {
   package var watched = WatchTime()
   /// The playlist requests of viewers that a site sends upstream one by one; `upstreamRequests` does not have them.
   var passedPlaylists = 0.0
-  var prefillHits = PrefillHits()
 
   /// Of the titles on demand.
   package var missRatio: Double { sent > live ? (fetched - liveFetched) / (sent - live) : 0 }
@@ -78,9 +75,6 @@ package struct LinkTraffic: Sendable {
     watched.onDemand = value(watched.onDemand, one.watched.onDemand, other.watched.onDemand)
     watched.live = value(watched.live, one.watched.live, other.watched.live)
     passedPlaylists = value(passedPlaylists, one.passedPlaylists, other.passedPlaylists)
-    prefillHits.bytes = value(prefillHits.bytes, one.prefillHits.bytes, other.prefillHits.bytes)
-    prefillHits.refusedBytes = value(
-      prefillHits.refusedBytes, one.prefillHits.refusedBytes, other.prefillHits.refusedBytes)
   }
 
   /// Changes the fills, and their requests in proportion.

@@ -177,7 +177,6 @@ final class PlatformTraffic {
       let flow = caches[link]
       let possible = site?.possibleBytes.map { $0 * factor } ?? possibleBytes(of: link)
       let storedShares = flow?.storedShares(in: windows) ?? []
-      let prefillHits = flow?.prefillHits(in: windows)
       let passesPlaylists = topology.sites.contains(link) && scenario.cdn.edge.passesPlaylists
       return detailed.map { window in
         let traffic = flow?.windows[window] ?? CacheTraffic(requested: atOrigin.transfers[window])
@@ -202,7 +201,6 @@ final class PlatformTraffic {
         entry.upstreamRequests = RequestCounts(
           onDemand: requests(traffic.fetched - traffic.live.fetched) + requests(traffic.filled),
           live: requests(traffic.live.fetched) * (passesPlaylists ? 1 : 1 + playlists))
-        if let prefillHits { entry.prefillHits.add(prefillHits[window], times: factor) }
         entry.stored = flow == nil ? 0 : (entry.fetched - entry.liveFetched) * storedShares[window]
         return entry
       }

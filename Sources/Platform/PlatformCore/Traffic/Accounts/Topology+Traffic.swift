@@ -49,13 +49,12 @@ extension Topology {
   ///
   /// - Parameters:
   ///   - live: by place, the live part of its bytes; if omitted, each keeps its live share.
-  ///   - uncached: by site, the part of its bytes that no own cache holds.
   ///   - bypassed: the caches above the edge that have failed.
   func traffic(
     like row: [LinkTraffic], serving served: [Double], live: [Double]? = nil, missRatios: [Int: Double] = [:],
-    uncached: [Int: Double] = [:], bypassed: Set<Int> = []
+    bypassed: Set<Int> = []
   ) -> [LinkTraffic] {
-    var (result, uncached) = (row, uncached)
+    var result = row
     let all = total(of: row)
     let liveShare = min(1, all.live / (1 + all.sent))
     // A link that had no such bytes has the requests per byte of all viewers.
@@ -72,7 +71,7 @@ extension Topology {
     for link in 0...origin {
       result[link].sent = link < served.count ? served[link] : 0
       let share = row[link].sent > 0 ? min(1, row[link].live / row[link].sent) : liveShare
-      result[link].live = (result[link].sent - uncached[link, default: 0]) * share
+      result[link].live = result[link].sent * share
     }
     let busiest = places.max { row[$0].liveFetched < row[$1].liveFetched }.map { row[$0] } ?? LinkTraffic()
     for place in places {
@@ -100,11 +99,7 @@ extension Topology {
       let least = parent == origin ? 0 : Self.leastShareForSampledRatio * (all.sent - all.live)
       let hasOwnRatio = row[link].sent - row[link].live > least
       let ratio = missRatios[link] ?? (hasOwnRatio ? nil : links[link].providerMissRatio) ?? row[link].missRatio
-      var missed = (result[link].sent - result[link].live - uncached[link, default: 0]) * ratio
-      if let bytes = uncached[link].map({ sites.contains(link) ? $0 / wireFactor : $0 }) {
-        missed += bytes
-        uncached[parent, default: 0] += bytes
-      }
+      let missed = (result[link].sent - result[link].live) * ratio
       let (before, filled) = (row[link].fetched - row[link].liveFetched, row[link].filled)
       if middle.contains(link), bypassed.contains(link) { result[link].liveFetched = result[link].live }
       result[link].stored *= before > 0 ? missed / before : 0

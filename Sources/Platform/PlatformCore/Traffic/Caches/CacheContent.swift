@@ -80,7 +80,6 @@ final class CacheContent: @unchecked Sendable {
   /// How often each server has lost its content.
   private var contentLosses: [UInt16]
   private var writtenBeforeStart: Int64 = 0
-  private var prefillHitsBeforeStart = PrefillHits()
   /// Objects offered to the policy after a fetch, and the probes and audio among them.
   @exclusivity(unchecked) var offered = (all: 0, uncounted: 0)
 
@@ -242,7 +241,6 @@ final class CacheContent: @unchecked Sendable {
   func restartCounters() {
     servers.restartCounters()
     writtenBeforeStart = servers.reactiveWrittenBytes
-    prefillHitsBeforeStart = servers.prefillHits
     tally = CacheTally()
     offered = (0, 0)
     ofVisits = (0, 0)
@@ -290,8 +288,6 @@ final class CacheContent: @unchecked Sendable {
     observation.version = version
     observation.bypassed = bypassed * Int64(sample.rate)
     observation.keyZoneUse = servers.keyZoneUse
-    observation.prefillHits.add(servers.prefillHits, times: Double(sample.rate))
-    observation.prefillHits.add(prefillHitsBeforeStart, times: -Double(sample.rate))
     observation.counted.add(sampled, times: Int64(sample.rate))
     if servers.count > 1 {
       observation.serverBytes = allServers.map { servers.requestedBytes(of: $0) * Int64(sample.rate) }

@@ -28,7 +28,6 @@ struct CacheObservation: Sendable {
   /// Shared by all observations of a cache, and complete at the end of the run.
   var hitsByRank: RankedHits?
   var keyZoneUse: KeyZoneUse?
-  var prefillHits = PrefillHits()
 }
 
 /// Turns the observations of a sampled cache into curves that add up to its counted totals.

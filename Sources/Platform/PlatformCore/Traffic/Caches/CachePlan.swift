@@ -76,7 +76,8 @@ final class CachePlan: @unchecked Sendable {
       settings.needsPlacement(placesFiles: !placesDaily)
       ? onEdge(edgePlacement(site), at: site) : FileRanking(emptyFor: catalog)
     let servers = try placement.makeServers(
-      settings, sample: sample, placesFiles: !placesDaily, numbers: sampleNumbers, seed: seed("edge-\(site)"),
+      settings, sample: sample, placesFiles: !placesDaily, at: .zero - scenario.cdn.history, numbers: sampleNumbers,
+      seed: seed("edge-\(site)"),
       pluginFailure: pluginFailure)
     let cache = cache(
       servers, settings, parent: parent, latency: scenario.backhaulLatency(ofSite: site),
@@ -175,7 +176,8 @@ final class CachePlan: @unchecked Sendable {
       ? FileRanking(emptyFor: catalog) : servesProviders ? placementBehindProviders : onEdge(placement, at: 0)
     // What own caches hold, providers may still miss.
     let servers = try placement.makeServers(
-      tier.cache, below: servesProviders ? 0 : below, sample: sample, numbers: sampleNumbers, seed: seed(streams),
+      tier.cache, below: servesProviders ? 0 : below, sample: sample, at: .zero - scenario.cdn.history,
+      numbers: sampleNumbers, seed: seed(streams),
       pluginFailure: pluginFailure)
     return cache(servers, tier.cache, parent: parent, latency: tier.originLatency, isBypassable: true, faults: faults)
   }

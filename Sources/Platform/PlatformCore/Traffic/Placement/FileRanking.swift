@@ -124,10 +124,11 @@ package struct FileRanking {
   ///   - below: bytes that the tiers below hold: the best files, which this cache is not asked for.
   ///   - sample: the segments that the reactive share and the memory see.
   ///   - placesFiles: `false` if the pinned share is left to a `DailyPlacement`.
+  ///   - start: when the reactive share is filled; it gets no title that is released later.
   /// - Throws: `PolicyFailure` where the policy cannot work with the disk.
   func makeServers(
     _ settings: CacheSettings, below: Int64 = 0, sample: SegmentSample = .everything, placesFiles: Bool = true,
-    numbers: SampleNumbers? = nil, seed: UInt64, pluginFailure: PluginFailure? = nil
+    at start: SimTime = .zero, numbers: SampleNumbers? = nil, seed: UInt64, pluginFailure: PluginFailure? = nil
   ) throws(PolicyFailure) -> CacheServers {
     var equipment = settings.equipment
     equipment.memoryBytes /= Int64(sample.rate)
@@ -137,7 +138,13 @@ package struct FileRanking {
     (load.titles, load.pluginFailure) = (catalog, pluginFailure)
     load.audio = sample.audio
     load.sampleNumbers = numbers
-    let wanted = ranking(below: below, holdsPremiere: false)
+    var wanted = ranking(below: below, holdsPremiere: false)
+    if start < .zero, !catalog.popularity.isFixed {
+      wanted.removeAll {
+        let title = candidates[$0].file.title
+        return catalog.isPremiere(title) || !catalog.popularity.isAvailable(title, at: start)
+      }
+    }
     let planned = atLastFill.first ?? self
     var placeable: [PlacementCandidate] = []
     var copies: [Int]?
@@ -233,6 +240,5 @@ package struct FileRanking {
       cache.expect(coming, isPrefill: true)
     }
     forEachObject { cache.prefill($0, bytes: $1) }
-    if choose(from: wanted, room: .max, where: belongsHere).count == chosen.count { cache.notePrefillOfWholeCatalog() }
   }
 }

@@ -114,18 +114,6 @@ struct CacheFlow {
     }
   }
 
-  /// The hits on prefilled objects in each window; those between two snapshots are spread like the requests.
-  func prefillHits(in schedule: CacheRunWindows) -> [PrefillHits] {
-    var spread = windows.map { _ in PrefillHits() }
-    for (index, span) in schedule.spans.enumerated() {
-      var hits = observations[index].prefillHits
-      if index > 0 { hits.add(observations[index - 1].prefillHits, times: -1) }
-      let requested = windows[span].reduce(1) { $0 + Double($1.requested.bytes) }
-      for window in span { spread[window].add(hits, times: Double(windows[window].requested.bytes) / requested) }
-    }
-    return spread
-  }
-
   /// For each window the share of the missed bytes that was written to disk between the snapshots around it.
   ///
   /// Live segments are never written.

@@ -48,7 +48,6 @@ final class CacheLedger: @unchecked Sendable {
     let reached = original.cache.observe(at: now)
     first = original.first
     first.counted.subtract(reached.counted)
-    first.prefillHits.add(reached.prefillHits, times: -1)
   }
 
   /// Counts what the cache has asked upstream in a step, during which it neither fails nor returns.
@@ -89,7 +88,6 @@ final class CacheLedger: @unchecked Sendable {
   func snapshot(at now: SimTime) {
     var observation = cache.observe(at: now)
     observation.counted.subtract(first.counted)
-    observation.prefillHits.add(first.prefillHits, times: -1)
     observations.append(observation)
     if violations.isEmpty, let overfull = cache.overfullDisk { violations.append("by \(now) \(overfull)") }
   }

@@ -46,6 +46,8 @@ final class RoutedVisits: @unchecked Sendable {
 
   /// Gets the CPU time of the visits.
   var phases: PhaseTimes?
+  /// Whether `requested` has the titles that `cdn.hot_titles` keeps off the edge, even if no shield sees them.
+  var logsAllTitles = false
   private let plan: VisitPlan
   private let sites: [Int]
   private let positions: [Int: Int]
@@ -145,7 +147,7 @@ final class RoutedVisits: @unchecked Sendable {
       totals[index].measuredMediaS += requested[index].measuredMediaS
       totals[index].measuredScores += requested[index].measuredScores
       for (side, entries) in zip(TitleSide.allCases, requested[index].entriesOffEdge) {
-        guard let place = plan.titleRouting?.provider(of: side, site: sites[index]),
+        guard let place = plan.titleRouting?.provider(of: side, site: sites[index]), providers.contains(place),
           !plan.topology.originDelivery.contains(place)
         else { continue }
         served[sites.count + place - providers.lowerBound] += entries
@@ -192,7 +194,7 @@ final class RoutedVisits: @unchecked Sendable {
     empty.live = isHistory ? nil : plan.model.live
     empty.measured = SimTime.zero + plan.scenario.warmup..<SimTime.zero + plan.scenario.duration
     if isHistory { empty.measured = windows.start..<SimTime.zero }
-    if plan.scenario.cdn.shieldsProviders { empty.entriesOffEdge = TitleSide.allCases.map { _ in [] } }
+    if plan.scenario.cdn.shieldsProviders || logsAllTitles { empty.entriesOffEdge = TitleSide.allCases.map { _ in [] } }
     if !isHistory {
       empty.titles = RankedPlays(plan.ranks)
       empty.catalog = plan.model.profile.catalog

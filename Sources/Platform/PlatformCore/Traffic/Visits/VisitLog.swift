@@ -57,7 +57,7 @@ struct VisitTotals: Sendable {
 /// The requests of one site's visits in a step of a replay or a window of a run: the log of the sampled ones, and the totals of all.
 struct VisitLog: VisitSink, Sendable {
   var entries: [LoggedRequest] = []
-  /// The same for the provider of each side; empty unless a shield sees its misses.
+  /// The same for the provider of each side; empty unless a shield sees its misses, or its failure is tried.
   var entriesOffEdge: [[LoggedRequest]] = []
   /// For each period of the step: what goes to the edge.
   var totals: ArraySlice<VisitTotals> { allTotals[..<ends.count] }

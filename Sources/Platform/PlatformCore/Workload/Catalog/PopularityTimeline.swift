@@ -10,7 +10,7 @@ import SimEngine
 ///
 /// It stores the changes of each rank, so its memory grows with releases and drift and not with titles times hours.
 final class PopularityTimeline: Sendable {
-  /// Hours before the run at which the timeline begins: more than the longest history.
+  /// Hours before the run at which the timeline begins; popularity stands still in a history before that.
   private static let lead = 31 * 24
 
   /// From this hour on, a title has a rank.

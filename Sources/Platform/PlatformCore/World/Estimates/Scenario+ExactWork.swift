@@ -8,6 +8,7 @@ extension Scenario {
   var isQuickInExactMode: Bool {
     var exact = self
     exact.fidelity = .exact
+    exact.limitReplayedHistory()
     return hasSmallAudience && ViewerSample.expectedSessions(exact) <= Self.mostExactSessions.run
       && HistoryWork(scenario: exact).replayedSessions <= Self.mostExactSessions.history
   }

@@ -20,6 +20,8 @@ struct FailureTrial {
   let route: VisitRouting.Route
   /// The caches whose requests or content change, a failed one first.
   let touched: [Int]
+  /// Whether the sites also get the titles that `cdn.hot_titles` sends to the failed provider.
+  var movesTitles = false
 
   init(_ phase: Phase, of failed: Int, in period: Range<SimTime>, route: VisitRouting.Route, _ topology: Topology) {
     self.failed = failed
@@ -69,7 +71,7 @@ struct FailureTrials {
         .map { [topology.shares[$0], Double(scenario.regionNumber(ofSite: $0))] }
     }
     return one.phase == other.phase && one.period == other.period && one.isOfProvider == other.isOfProvider
-      && scenario.viewers.recording == nil
+      && scenario.viewers.recording == nil && (one.failed == other.failed || !one.movesTitles && !other.movesTitles)
       && one.route.map(\.share) == other.route.map(\.share)
       && one.touched.elementsEqual(other.touched) {
         topology.links[$0].parent.map(one.touched.firstIndex) == topology.links[$1].parent.map(other.touched.firstIndex)
@@ -86,6 +88,7 @@ struct FailureTrials {
     let normal = try run.batches.plans[0].hierarchy(sites: sites, includesProviders: false)
     let copies = trials.count > 1 ? try run.batches.plans[0].hierarchy(sites: sites, includesProviders: false) : normal
     let visits = RoutedVisits(world.visitPlan, for: [normal], windows: CacheRunWindows(lastDays: 0), isHistory: false)
+    visits.logsAllTitles = trials.contains(where: \.movesTitles)
     let links = sites + topology.providers.prefix(normal.shieldedProviders.count) + topology.caches(above: sites)
     var start = SimTime.zero
     if let saved = run.checkpoint, saved.time <= trials[0].period.lowerBound,
@@ -122,7 +125,15 @@ struct FailureTrials {
   ) -> [Double?] {
     var logs = Dictionary(uniqueKeysWithValues: zip(links, visits.served))
     for (site, share) in trial.route where trial.isOfProvider {
-      guard let requested = normal.sites.firstIndex(of: site).map({ visits.requested[$0] }) else { continue }
+      guard var requested = normal.sites.firstIndex(of: site).map({ visits.requested[$0] }) else { continue }
+      for (side, entries) in zip(TitleSide.allCases, requested.entriesOffEdge) {
+        guard let place = run.world.titleRouting?.provider(of: side, site: site),
+          topology.links[trial.failed].members.contains(place)
+        else { continue }
+        requested.entries += entries
+        requested.entries.sortByTime()
+        logs[place] = []
+      }
       logs[site] = requested.divided(by: requested.totals.map { _ in [(site, share)] })[site]
     }
     if trial.phase == .outage, let index = normal.sites.firstIndex(of: trial.failed) {

@@ -99,15 +99,18 @@ package struct Headroom: Sendable {
       return peaks[peers, default: []].flatMap { number in
         let period = accounts.periods[number]
         var route = isSite ? load.routes(in: number, without: [failed], isAmple: true)[failed] : []
+        let movesTitles = load.scenario.cdn.edge.ownsSites && load.servesTitles(failed)
         if topology.links[failed].kind == .provider {
           let routes = [[], load.lost(with: failed)].map { load.routes(in: number, without: $0, isAmple: true) }
           route = topology.sites.compactMap { site in
             let own = routes.map { $0[site].filter { $0.place == site }.total }
-            return own[1] > own[0] + 1e-9 ? (site, own[1]) : nil
+            return own[1] > (movesTitles ? 0 : own[0]) + 1e-9 ? (site, own[1]) : nil
           }
         }
         // An empty regional cache asks for less than a bypassed one.
-        return [FailureTrial(.outage, of: failed, in: period, route: route, topology)]
+        var outage = FailureTrial(.outage, of: failed, in: period, route: route, topology)
+        outage.movesTitles = movesTitles
+        return [outage]
           + (isSite ? [FailureTrial(.coldReturn, of: failed, in: period, route: [], topology)] : [])
       }
     }
@@ -136,7 +139,8 @@ package struct Headroom: Sendable {
     for period in normal.indices
     where trial.isOfProvider || worst.contains(period) || load.accounts.periods[period] == trial.period {
       let time = load.accounts.periods[period]
-      let simulated = time == trial.period ? missRatios : [:]
+      // The usual miss ratios say nothing about other titles.
+      let simulated = time == trial.period || trial.movesTitles ? missRatios : [:]
       let ample = load.outcome(in: period, without: lost, isAmple: true, missRatios: simulated)
       for link in links.indices where !lost.contains(link) {
         links[link].note(ample, link, at: time, in: trial, topology)

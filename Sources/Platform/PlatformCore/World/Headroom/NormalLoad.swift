@@ -48,12 +48,23 @@ package struct NormalLoad {
     topology.links[link].kind == .provider ? Set(topology.links[link].members) : [link]
   }
 
+  /// Whether `cdn.hot_titles` sends titles to a link, which the sites serve if it fails.
+  func servesTitles(_ link: Int) -> Bool {
+    lost(with: link).contains { place in
+      topology.providers.contains(place) && accounts.rows.contains { $0[place].demand > 0 }
+    }
+  }
+
   /// A period in which the titles of failed providers are wanted from the sites, as `cdn.hot_titles` then routes them.
   private func row(_ period: Int, without lost: Set<Int>) -> [LinkTraffic] {
     var row = accounts.rows[period]
     for provider in topology.providers where lost.contains(provider) && row[provider].demand > 0 {
       let perShare = row[provider].demand / topology.shares[topology.sites].reduce(0, +)
-      for site in topology.sites { row[site].demand += perShare * topology.shares[site] }
+      for site in topology.sites {
+        row[site].demand += perShare * topology.shares[site]
+        // This leaves the live bytes and the misses of the site as they are, unless a trial gives its miss ratio.
+        row[site].sent += perShare * topology.shares[site]
+      }
       row[provider].demand = 0
     }
     return row
@@ -76,14 +87,7 @@ package struct NormalLoad {
     let (row, routes) = (row(period, without: lost), routes(in: period, without: lost, isAmple: isAmple))
     let seconds = accounts.periods[period].seconds
     let served = topology.served(row, by: routes)
-    // Own caches do not hold the titles of a failed provider.
-    var uncached: [Int: Double] = [:]
-    for site in topology.sites where row[site].demand > accounts.rows[period][site].demand {
-      for (place, share) in routes[site] where topology.sites.contains(place) {
-        uncached[place, default: 0] += share * (row[site].demand - accounts.rows[period][site].demand)
-      }
-    }
-    let sent = topology.traffic(like: row, serving: served, missRatios: missRatios, uncached: uncached, bypassed: lost)
+    let sent = topology.traffic(like: row, serving: served, missRatios: missRatios, bypassed: lost)
       .map { $0.sent * 8 / seconds }
     let rates = sent.indices.map { sent[$0] * crossFactor(of: $0, in: period) }
     let stranded = topology.sites.reduce(0) { $0 + row[$1].demand * routes[$1].unservedShare }

@@ -133,7 +133,7 @@ struct EventPeriods {
       || indices.contains { topology.highestUse(in: demand.rows[$0]) >= Self.limitOfLinks }
     let isThrottled = isLimited && net > (0.02 + 1 / max(1, viewers).squareRoot()) * wanted.live
     for (index, bytes) in zip(indices, missing) {
-      topology.hold(back: isThrottled ? max(0, bytes) : 0, in: &billed.rows[index])
+      topology.hold(back: isThrottled ? max(0, bytes) : 0, of: demand.rows[index], in: &billed.rows[index])
     }
     // Viewers whom a full link keeps away are not throttled, but the link is too small for them.
     guard isThrottled, net + ofAbsent > Self.toleratedThrottling * wanted.demand else { return }
@@ -166,17 +166,28 @@ extension Topology {
   }
 
   /// Divides throttled bytes among the places behind the fullest links, and makes the demand match what became of it.
-  fileprivate func hold(back bytes: Double, in row: inout [LinkTraffic]) {
-    let uses = places.map { place in
-      (Array(shared) + vendors).reduce(row[place].utilisation) {
-        links[$1].members.contains(place) ? max($0, row[$1].utilisation) : $0
+  ///
+  /// A place first gets what it sent less than it would to `visits`. The rest is divided like the traffic.
+  fileprivate func hold(back bytes: Double, of visits: [LinkTraffic], in row: inout [LinkTraffic]) {
+    func uses(in row: [LinkTraffic]) -> [Double] {
+      places.map { place in
+        (Array(shared) + vendors).reduce(row[place].utilisation) {
+          links[$1].members.contains(place) ? max($0, row[$1].utilisation) : $0
+        }
       }
     }
+    let (played, wanted) = (uses(in: row), uses(in: visits))
     // Sampling noise can lift one link above its capacity, which makes the other full ones no less full.
-    let threshold = 0.9 * min(1, uses.max() ?? 0)
-    let full = places.filter { uses[$0] >= threshold }
-    let sent = full.reduce(0) { $0 + row[$1].sent }
-    for place in full { row[place].throttled = sent > 0 ? bytes * row[place].sent / sent : bytes / Double(full.count) }
+    let threshold = 0.9 * min(1, played.max() ?? 0)
+    // Players who have all switched down leave an overloaded link partly idle.
+    let full = places.filter { played[$0] >= threshold || wanted[$0] > 1.01 }
+    let shortfalls = full.map { max(0, visits[$0].sent - row[$0].sent) }
+    let (lacking, sent) = (shortfalls.reduce(0, +), full.reduce(0) { $0 + row[$1].sent })
+    let explained = min(bytes, lacking)
+    for (place, shortfall) in zip(full, shortfalls) {
+      let share = sent > 0 ? row[place].sent / sent : 1 / Double(full.count)
+      row[place].throttled = explained * shortfall / max(1, lacking) + (bytes - explained) * share
+    }
     let all = total(of: row)
     let outcome = all.sent + all.unserved + all.throttled
     for place in places {

@@ -57,6 +57,7 @@ package struct MonthAccounts: Sendable {
         time = end
       }
     }
+    MonthPlan.balance(&room)
     var all = [first] + parts.laterEvents(room: &room)
     for index in all.indices where parts.plan.playsEvents {
       all[index].playCrowds(of: scenario, ordinary: ordinary, with: play)

@@ -56,7 +56,7 @@ struct MonthPlan {
       let end = occurrence.span.upperBound + (occurrence.event.kind == .live ? TrafficAccounts.interval : .day)
       times.append(min(end, occurrence.span.lowerBound + occurrence.event.viewersAfter)..<end)
     }
-    eventTimes = times
+    eventTimes = times.map { $0.lowerBound..<min($0.upperBound, $0.lowerBound + Scenario.billedTime) }
     weekly = occurrences.flatMap { first in
       Self.weekdayWeights(every: first.event.every).enumerated().filter { $0.element > 0 }.map { later, weight in
         (occurrence: first.later(by: .day * Int64(later)), weight: weight, isFirst: later == 0)
@@ -83,7 +83,8 @@ struct MonthPlan {
     }
     // The history has no live viewers, and forecasters other than the nightly one make no fills in it.
     let refills = scenario.cdn.edge.placesFiles && scenario.cdn.edge.forecasterKind == .periodic
-    if scenario.billedDaysOfHistory > 0, !refills, !scenario.hasContinuousChannel { return .history }
+    let isWarm = scenario.cdn.chosenHistory?.isShortened != true || purpose.isCutShort
+    if scenario.billedDaysOfHistory > 0, isWarm, !refills, !scenario.hasContinuousChannel { return .history }
     guard !purpose.isCutShort else { return .dailyCurve }
     let run = ordinary.cacheRun(
       measuring: .day * Int64(max(1, ordinary.liveCycleDays)), after: ordinary.warmup, events: .none)
@@ -97,6 +98,17 @@ struct MonthPlan {
     switch days {
     case .own, .eventFree: run.hasEventInRun
     default: playsEvents && run.hasEventInRun && run.sessionsPerDay < 1e6
+    }
+  }
+
+  /// Takes the time that long events have overdrawn on some weekdays from the others, so that the month keeps its length.
+  ///
+  /// - Parameter room: how often the month has each period of the week without an event.
+  static func balance(_ room: inout [Double]) {
+    for time in 0..<TrafficAccounts.periodsPerDay {
+      let slots = stride(from: time, to: room.count, by: TrafficAccounts.periodsPerDay)
+      let (all, free) = (slots.reduce(0) { $0 + room[$1] }, slots.reduce(0) { $0 + max(0, room[$1]) })
+      for slot in slots where free > max(0, all) { room[slot] = max(0, room[slot]) * max(0, all) / free }
     }
   }
 

@@ -114,7 +114,6 @@ extension RunRecord {
       let place = link < sites.count ? sites[link] : providers[link - sites.count]
       let totals = place.snapshots[index].totals
       live = place.observations[index].live
-      entry.prefillHits = place.observations[index].prefillHits
       if passesPlaylists { entry.passedPlaylists = Double(totals.live.manifests) }
       entry.sent = Double(totals.carriedBytes)
       entry.possible = totals.possibleBytes
@@ -130,7 +129,6 @@ extension RunRecord {
       let results = number < regionals.count ? regionals[number] : number == regionals.count ? shield : nil
       let tier = results?.snapshots
       live = results?.observations[index].live
-      entry.prefillHits = results?.observations[index].prefillHits ?? PrefillHits()
       let egress = tier?[index].totals.link ?? origin.snapshots[index].totals.link
       entry.sent = Double(egress.carriedBytes)
       entry.possible = egress.possibleBytes
