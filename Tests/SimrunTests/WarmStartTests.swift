@@ -54,7 +54,8 @@ struct WarmStartTests {
 
   /// The scenario in the run.json of the last command.
   private func stored() throws -> [String: Any] {
-    let manifest = try JSONSerialization.jsonObject(with: Data(contentsOf: URL(filePath: scratch.path + "/out/run.json")))
+    let manifest = try JSONSerialization.jsonObject(
+      with: Data(contentsOf: URL(filePath: scratch.path + "/out/run.json")))
     return try #require((manifest as? [String: Any])?["scenario"] as? [String: Any])
   }
 
@@ -104,7 +105,8 @@ struct WarmStartTests {
     try simrun("compare s.json \(Self.fourDays) --replications 1 --vary cdn.prices.midgress_per_gb=0.01,0.02")
     #expect(try storedHistory() == nil)
     let policies = "--replications 1 --vary cdn.edge.policy=lru,\(Self.nginx)"
-    let lasting = try values("month_byte_hit_ratio", of: "compare s.json --days 70 --set cdn.edge.prefill=empty \(policies)")
+    let lasting = try values(
+      "month_byte_hit_ratio", of: "compare s.json --days 70 --set cdn.edge.prefill=empty \(policies)")
     for period in [Self.fourDays, "--days 4"] {
       let short = try values("month_byte_hit_ratio", of: "compare s.json \(period) \(policies)")
       #expect(short.count == 2 && zip(short, lasting).allSatisfy { abs($0 - $1) < 0.025 }, "\(short), \(lasting)")
@@ -121,7 +123,8 @@ struct WarmStartTests {
   @Test("a cache that stores nothing does not live on its prefill")
   func refusingCache() throws {
     let hits = try values(
-      "month_byte_hit_ratio", of: "compare s.json --days 4 --replications 1 --vary cdn.edge.admission=none,size:max=1kB")
+      "month_byte_hit_ratio", of: "compare s.json --days 4 --replications 1 --vary cdn.edge.admission=none,size:max=1kB"
+    )
     #expect(hits[0] > 0.2 && hits[1] == 0)
   }
 

@@ -27,7 +27,7 @@ extension Scenario {
   /// From this length on, the warm-up of a cache run takes the place of an omitted history.
   private static let leastCacheWarmup = SimDuration.day / 2
   /// A history has one of these lengths, so that a small change of a scenario seldom draws another.
-  private static let historyDays = [0, 0.125, 0.25, 0.5, 1, 2, 3, 4, 5, 7, 10, 14, 21, 28, 42, 56]
+  private static let historyDays = [0, 0.125, 0.25, 0.5, 0.75, 1, 2, 3, 4, 5, 7, 10, 14, 21, 28, 42, 56]
   /// The hit ratio of so many sessions is within a point of its mean.
   private static let leastBilledSessions = 10_000.0
   private static let leastEarlier = SimDuration.seconds(3 * 3_600)
@@ -42,7 +42,7 @@ extension Scenario {
     var run = self
     if viewers.earlierNanoseconds == nil, !statesWarmup { run.viewers.earlier = timeOfEarlierViewers }
     let choosesHistory = mayGetHistory && !statesWarmup && cdn.chosenHistory == nil
-    if choosesHistory || study?.comparesCaches == true { run.forgoLastingPrefills(pattern: pattern) }
+    if choosesHistory || study?.comparesCaches == true { run = run.withoutLastingPrefills(pattern: pattern) }
     let shared = mayGetHistory ? study?.history ?? .zero : .zero
     guard choosesHistory || shared > cdn.chosenHistory?.needed ?? .zero else { return run }
     let own = choosesHistory ? run.ownHistory(pattern: pattern) : .zero
@@ -100,24 +100,26 @@ extension Scenario {
   /// The history that a stated warm-up needs before it, so that no prefill is left.
   fileprivate func missingWarmUp(pattern: SegmentPattern) -> SimDuration {
     guard mayGetHistory, cdn.tiers.contains(where: { $0.cache.statedPrefill == .popular }) else { return .zero }
-    var run = self
-    run.forgoLastingPrefills(pattern: pattern)
-    guard let estimate = run.warmUpEstimate(pattern: pattern), estimate.prefilledDays > warmup / .day else {
+    guard let estimate = withoutLastingPrefills(pattern: pattern).warmUpEstimate(pattern: pattern),
+      estimate.prefilledDays > warmup / .day
+    else {
       return .zero
     }
     return .day * Int64(max(0, (Self.history(days: estimate.days) - warmup) / .day).rounded(.up))
   }
 
-  /// Lets the caches start empty that would live on their prefill.
-  private mutating func forgoLastingPrefills(pattern: SegmentPattern) {
-    guard viewers.recording == nil, cdn.tiers.contains(where: { $0.cache.admission != "none" }) else { return }
+  /// The same scenario, in which the caches start empty that would live on their prefill.
+  private func withoutLastingPrefills(pattern: SegmentPattern) -> Scenario {
+    guard viewers.recording == nil, cdn.tiers.contains(where: { $0.cache.admission != "none" }) else { return self }
+    var run = self
     let title = Catalog.singleTitle(like: catalog, pattern: pattern)
     let (segmentBytes, siteBytes) = (title.meanSegmentBytes / title.complexity(ofTitle: 0), cdn.edge.typicalDiskBytes)
-    cdn.changeCaches { tier, cache in
+    run.cdn.changeCaches { tier, cache in
       var typical = cache
       if tier == "edge" { typical.diskBytes = siteBytes }
       cache.forgoesPrefill = typical.refusesPopularObjects(segmentBytes: segmentBytes)
     }
+    return run
   }
 
   /// Whether the same caches store by the same rules, for the same share of the viewers.

@@ -1,3 +1,4 @@
+import Platform
 import Scenarios
 import SimEngine
 import TextFormats
@@ -30,10 +31,10 @@ extension Scenario {
     } && text["cdn"]?["edge"]?["promotion_hits"] != nil && text["fidelity"] == nil
   }
 
-  /// Adds the sites that share a cache with those of a slice, because that fetches a title once however many ask for it.
+  /// The sites of its slice and those that share a cache with them; `nil` if there are no others, or too many.
   ///
-  /// - Returns: the message for the user; `nil` if the slice stays as it is.
-  mutating func widenSliceToSharedCaches() -> String? {
+  /// A cache fetches a title once however many sites ask for it, so its misses cannot be scaled up from some of them.
+  var sitesOfWholeCacheGroups: Int? {
     let (kept, all) = (simulatedEdgeSites, cdn.edge.sites)
     guard kind == .platform, kept < all, has(.upperTiers) else { return nil }
     var needed = all
@@ -48,14 +49,9 @@ extension Scenario {
         site += 1
       }
     }
-    let sessions =
-      Double(viewers.memberships) * viewers.sessionsPerDay + live.reduce(0) { $0 + Double($1.audience.viewers) }
+    let sessions = live.reduce(sessionsPerDay) { $0 + Double($1.audience.viewers) }
     let share = cdn.edge.siteShares.prefix(needed).reduce(0, +) / Double(all)
-    guard needed > kept, needed <= Self.mostWidenedSites, sessions * share <= Self.mostWidenedSessions else {
-      return nil
-    }
-    scale.fraction = Double(needed) / Double(all)
-    return
-      "scale.fraction keeps \(kept) of \(all) sites, but they share a cache with others, so \(needed) are simulated"
+    return needed > kept && needed <= Self.mostWidenedSites && sessions * share <= Self.mostWidenedSessions
+      ? needed : nil
   }
 }

@@ -175,7 +175,13 @@ package struct ScenarioFile: Sendable {
     }
     try tables.fill(&scenario)
     scenario.adaptDefaults(to: document.root)
-    var notes = tables.notes + [scenario.widenSliceToSharedCaches()].compactMap(\.self)
+    var notes = tables.notes
+    if let needed = scenario.sitesOfWholeCacheGroups {
+      let (kept, all) = (scenario.simulatedEdgeSites, scenario.cdn.edge.sites)
+      notes.append(
+        "scale.fraction keeps \(kept) of \(all) sites, but they share a cache with others, so \(needed) are simulated")
+      scenario.scale.fraction = Double(needed) / Double(all)
+    }
     edgeTrace = try Self.edgeTrace(of: scenario, beside: path, in: document, inputs: inputs, notes: &notes)
     try Self.readLines(of: &scenario, beside: path, inputs: inputs, notes: &notes)
     inputCache = inputs

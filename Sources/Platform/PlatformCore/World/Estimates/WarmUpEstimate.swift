@@ -25,6 +25,8 @@ struct WarmUpEstimate {
   private static let leastWrittenShare = 0.05
   /// The share of its misses that a cache with an admission filter is taken to store.
   private static let filteredShare = 1.0 / 3
+  /// A filter that remembers names has settled when only this share of the requests is for objects that it has not seen.
+  private static let unseenShare = 0.02
   /// Nightly placement has settled after so many nights.
   private static let placementDays = 7.0
   /// A class has up to this factor between its first rank and its last.
@@ -47,12 +49,14 @@ struct WarmUpEstimate {
       let slowest = edge.listed.indices.max { slowness($0) < slowness($1) } ?? 0
       let limit = Self.longestDays(of: typical, ofSite, dailyBytes: dailyBytes * ownShare / count)
       add(edge.cache(ofSite: slowest), asked: ofSite.scaled(by: shares[slowest]), atMost: limit)
+      addFilter(of: edge.cache, asked: ofSite)
       if edge.placesFiles, edge.forecasterKind == .nightly { days = max(days, min(limit, Self.placementDays)) }
       missed = Self.misses(of: ofSite, diskBytes: typical).scaled(by: count)
     }
     func pass(through cache: CacheSettings, count: Double) {
       let (asked, disk) = (missed.scaled(by: 1 / count), Double(cache.diskBytes))
       add(cache, asked: asked, atMost: Self.longestDays(of: disk, asked, dailyBytes: dailyBytes / count))
+      addFilter(of: cache, asked: asked)
       missed = Self.misses(of: asked, diskBytes: disk).scaled(by: count)
     }
     if let regional = cdn.regional { pass(through: regional.tier.cache, count: Double(max(1, scenario.regionalCount))) }
@@ -77,6 +81,18 @@ struct WarmUpEstimate {
     needed = min(limit, max(needed, 2 * (cache.timeToLive / .day)))
     days = max(days, needed)
     if cache.statedPrefill == .popular { prefilledDays = max(prefilledDays, needed) }
+  }
+
+  /// A young filter refuses more than an old one, which can help a cache as much as a prefill does.
+  private mutating func addFilter(of cache: CacheSettings, asked: [FileClass]) {
+    guard cache.filtersMisses else { return }
+    func unseenBytes(after days: Double) -> Double {
+      asked.reduce(0) { $0 + $1.bytes * $1.rate * DeterministicMath.exp(-$1.rate * days) }
+    }
+    let longest = cache.inactiveTime.map { $0 / .day } ?? 365
+    var needed = 0.125
+    while needed < longest, unseenBytes(after: needed) > Self.unseenShare * unseenBytes(after: 0) { needed *= 1.25 }
+    days = max(days, needed)
   }
 
   /// - Parameter dailyBytes: what the viewers behind one cache request.
