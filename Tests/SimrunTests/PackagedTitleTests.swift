@@ -12,9 +12,10 @@ struct PackagedTitleTests {
       """
       {
         "name": "own", "duration": "5min", "warmup": "0s", "catalog": { "manifest": "titles" },
-        "viewers": { "memberships": 2000, "sessions_per_day": 20, "complete_share": 1, "access": [{ "share": 1, "rate": "6Mbit/s" }] },
+        "viewers": { "memberships": 2000, "sessions_per_day": 20, "complete_share": 1, "earlier": "0s",
+          "access": [{ "share": 1, "rate": "6Mbit/s" }] },
         "player": { "abr": "media3", "cmcd_sample": 1 },
-        "cdn": { "edge": { "sites": 1, "disk": "100GB", "prefill": "empty" } }
+        "cdn": { "history": "0s", "edge": { "sites": 1, "disk": "100GB", "prefill": "empty" } }
       }
       """, to: "own.json")
   }

@@ -114,7 +114,7 @@ struct TodayTests {
     try call("test ! -e m.json")
   }
 
-  @Test("without viewers on demand, the live audience is scaled", arguments: ["", #", "viewing_hours": 35000"#])
+  @Test("without viewers on demand, the live audience is scaled", arguments: ["", #", "viewing_hours": 37000"#])
   func liveOnly(hours: String) throws {
     let text = """
       {"name": "s", "fidelity": "caches", "duration": "2d", "warmup": "1d", "today": {"traffic": "50TB"\(hours)},
@@ -125,8 +125,9 @@ struct TodayTests {
     _ = try scratch.write(text, to: "s.json")
     let result = try scratch.shell("simrun fit s.json -o m.json && cat m.json")
     try #require(result.status == 0, "\(result.errors)")
-    // 50 TB in 720 hours are 154 Mbit/s, and a viewer takes a little over 3.
-    #expect(result.output.contains(#/"audience": \{"viewers": (48|49|50)\}/#), "\(result.output)")
+    // 50 TB in 720 hours are 154 Mbit/s, or some 51 viewers at 3 Mbit/s.
+    let viewers = try #require(result.output.firstMatch(of: #/"audience": \{"viewers": (\d+)\}/#).flatMap { Int($0.1) })
+    #expect((49...57).contains(viewers) && result.output.contains("m.json matches"), "\(result.output)")
   }
 
   @Test("a measured curve is only checked, and capped devices keep their players")

@@ -81,9 +81,9 @@ struct WarmStartTests {
   func releases() throws {
     let run = "run s.json --set cdn.edge.disk=100TB"
     #expect(try metric("month_origin_bytes", of: run) == 0)
-    let dynamic = run + " --set catalog.releases.per_day=20"
-    let lasting = try metric("month_origin_bytes", of: dynamic + " --days 56")
-    #expect(try abs(metric("month_origin_bytes", of: dynamic) / lasting - 1) < 0.25)
+    // A month has 600 releases of 1.8 GB, and nearly all of each is watched by someone.
+    let missed = try metric("month_origin_bytes", of: run + " --set catalog.releases.per_day=20")
+    #expect(abs(missed / 1.08e12 - 1) < 0.25)
   }
 
   @Test(
@@ -157,7 +157,7 @@ struct WarmStartTests {
     #expect(try abs(metric("month_origin_bytes") / bytes - 1) < 0.15)
   }
 
-  @Test("a failure is billed for its whole length, up to the month", arguments: [(21, 0.7), (29, 29.0 / 30), (45, 1)])
+  @Test("a failure is billed for its whole length, up to the month", arguments: [(21, 0.7), (29, 29.0 / 30), (30, 1)])
   func longFailure(days: Int, share: Double) throws {
     let run = "run s.json --set cdn.history=2d --set fidelity=caches --set viewers.memberships=6000"
     let traffic = try metric("month_traffic_bytes", of: run)

@@ -20,6 +20,8 @@ package struct PeakLoad: Sendable {
   private static let hashingImbalance = 1.1
   /// Servers without a `load_factor` are planned for at least this imbalance.
   private static let unboundedImbalance = 1.25
+  /// Where one server becomes several, each is taken to add this much to the imbalance, up to a limit.
+  private static let addedImbalance = (perServer: 0.15, most: 2.5)
   /// From this share of a server's limit on, the servers that one title or file would need grow without bound.
   private static let hottestUse = 0.9
 
@@ -62,9 +64,21 @@ package struct PeakLoad: Sendable {
       let mean = state.element / limit
       // The n servers for which `mean * imbalance(of: n)` is n.
       let unbounded = mean * (Self.hashingImbalance - hottestShare) / max(0, 1 - mean * hottestShare)
-      let needed = max(mean * plannedImbalance, min(mean * (link.cache?.loadFactor ?? 1), unbounded))
+      let needed = max(
+        mean * max(plannedImbalance, unmeasuredImbalance(forLoadOf: mean)),
+        min(mean * (link.cache?.loadFactor ?? 1), unbounded))
       return mean > 1 ? max(most, Double(state.offset) + needed) : most
     }
+  }
+
+  /// The imbalance of the servers that replace a single one, if nothing bounds it; a run of one server does not show it.
+  ///
+  /// - Parameter servers: those that an even load would need.
+  private func unmeasuredImbalance(forLoadOf servers: Double) -> Double {
+    guard let cache = link.cache, cache.servers == 1, cache.statedLoadFactor == nil, cache.spread != .segment else {
+      return 1
+    }
+    return 1 / max(1 / Self.addedImbalance.most, 1 - Self.addedImbalance.perServer * servers)
   }
 
   /// This load plus a multiple of the difference between two others.

@@ -98,7 +98,13 @@ package struct ExplainStudy {
   /// Whether stored viewer settings differ from a scenario's; keys that were added since count with their defaults.
   private static func differ(_ stored: JSONNode, _ viewers: ViewerSettings) -> Bool {
     let decoded = try? SettingsDecoder.decode(ViewerSettings.self, from: JSONText(root: stored, source: "run.json"))
-    return decoded.map(ViewerSettings.settings.resolved) != ViewerSettings.settings.resolved(viewers)
+    func resolved(_ viewers: ViewerSettings) -> JSONValue {
+      // A run that stored no value had no earlier viewers.
+      var stated = viewers
+      stated.earlier = viewers.earlier
+      return ViewerSettings.settings.resolved(stated)
+    }
+    return decoded.map(resolved) != resolved(viewers)
   }
 
   /// As a table: with `simulated` and `ratio` where a run was given.
