@@ -127,10 +127,9 @@ struct AssessmentTests {
   }
 
   @Test("a warning about negligible money is stored, but not shown", arguments: [(9.0, 0), (11.0, 1)])
-  func negligibleWarning(overflow: Double, lines: Int) {
-    let rows = [row(Metrics.visitLimits.overflowSwing, 0.08), row(Metrics.providerBills.monthlyBill, overflow)]
-    let warnings = run(10_000, rows).warnings
-    #expect(warnings.map(\.code) == ["instant-overflow"])
+  func negligibleWarning(price: Double, lines: Int) {
+    let warnings = run(10_000, [row(Metrics.unused.monthly, price, of: "oak: it has no share")]).warnings
+    #expect(warnings.map(\.code) == ["paid-but-unused"])
     #expect(warnings.lines().count == lines)
     #expect(warnings.pageItems().count == lines)
   }

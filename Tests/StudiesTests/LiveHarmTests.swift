@@ -90,14 +90,12 @@ struct LiveHarmTests {
     #expect(limit(full).contains(#/^edge-\d and edge-\d sent up to [\d.]+ % of their viewers elsewhere/#))
   }
 
-  @Test(
-    "a channel that rises faster than steering reacts warns that the vendor may get less",
-    arguments: [("20:07", "may get far less"), ("23:00", "31 to 50 % too low")])
-  func surge(peak: String, words: String) throws {
-    let curve = #"[{"at": "20:05", "viewers": 1}, {"at": "\#(peak)", "viewers": 100}, {"at": "23:30", "viewers": 1}]"#
+  @Test("a channel that rises faster than steering reacts is played for the bill")
+  func surge() throws {
+    let curve = #"[{"at": "20:05", "viewers": 1}, {"at": "20:07", "viewers": 100}, {"at": "21:30", "viewers": 1}]"#
     let channel = #"live=[{"name": "tv", "audience": {"viewers": 1000, "curve": \#(curve)}}]"#
     let result = try run([Self.vendor, "cdn.overflow={}", "network.edge_link=1Gbit/s", channel])
-    let texts = result.warnings.filter { $0.code == "instant-overflow" }.map(\.text)
-    #expect(texts.count == 1 && texts[0].contains(words) && texts[0].matches(of: #/may get|too low/#).count == 1)
+    #expect(result.summary.contains { $0.metric == "bill_played_overflow" })
+    #expect(!result.warnings.contains { $0.code == "not-played" })
   }
 }

@@ -77,25 +77,12 @@ struct ShortcutWarningTests {
   @Test("an excuse covers only its metrics, in its direction, and up to its bound")
   func excuses() {
     func passes(_ name: String, _ value: Double) -> Bool {
-      let excuse = Excuse("server-spill", ["origin_gbps"], .lower, by: 0.2)
+      let excuse = Excuse("omits_prefetch", ["origin_gbps"], .lower, by: 0.2)
       return ComparedValue(name: name, bound: .total, runs: [(value, 1)], excuses: [excuse]).passes
     }
     #expect(passes("origin_gbps", 0.76) && passes("origin_gbps", 1.04) && passes("edge_gbps", 0.96))
     #expect(!passes("origin_gbps", 0.74) && !passes("origin_gbps", 1.06) && !passes("edge_gbps", 0.9))
     #expect(!passes("origin_gbps", .nan))
-  }
-
-  @Test("a cache run warns if spill-over between servers adds to the origin's traffic")
-  func spills() throws {
-    func run(_ settings: String...) throws -> Replication {
-      let common = [
-        "cdn.regional=null", "cdn.edge.servers=4", "cdn.edge.disk=5TB", "failures=[]", "viewers.memberships=1000",
-      ]
-      return Replication(try file(common + settings).run(RunIdentity(seed: 1), jobs: 1))
-    }
-    func warns(_ run: Replication) -> Bool { run.warnings.contains { $0.code == "server-spill" } }
-    #expect(try warns(run("fidelity=caches")) && !warns(run("fidelity=caches", "cdn.edge.load_factor=3.9")))
-    #expect(try !warns(run("fidelity=caches", "cdn.edge.disk=1MB")))
   }
 
   /// The fixture keeps one platform for each pair, so that new draws do not change this test.
@@ -123,20 +110,6 @@ struct ShortcutWarningTests {
     }
   }
 
-  @Test(
-    "a cache run warns where viewers would leave, or overflow late",
-    arguments: [
-      (#"failures=[{"at": "20:10", "what": "origin", "duration": "2min"}]"#, ["viewers-would-leave"]),
-      (#"failures=[{"at": "20:10", "what": "origin", "duration": "5s"}]"#, []),
-      ("cdn.overflow.above=0.1", ["instant-overflow"]), ("cdn.overflow.above=5", []),
-    ])
-  func visitLimits(setting: String, codes: [String]) throws {
-    let results = try file(["fidelity=caches", #"cdn.providers=[{"name": "vendor"}]"#, setting]).run(
-      RunIdentity(seed: 1), jobs: 1)
-    let found = MetricSummary([Replication(results)]).warnings(of: "").map(\.code)
-    #expect(found.filter(["viewers-would-leave", "instant-overflow"].contains) == codes)
-  }
-
   @Test("a shadow warns of an origin outage that outlasts the buffers", arguments: ["5s", "1min"])
   func shadowOutage(length: String) throws {
     let common = [
@@ -161,13 +134,5 @@ struct ShortcutWarningTests {
     for setting in ["cdn.edge.sites.west.disk=1GB", "regions.1.time_zone=3"] {
       #expect(throws: InputError.self) { try vary(setting) }
     }
-  }
-
-  @Test(
-    "slow misses are reported with their cause",
-    arguments: ["cdn.origin.service=1s", "network.fetch_rate=10Mbit/s", "network.backhaul_latency=400ms"])
-  func slowMisses(setting: String) throws {
-    let found = try warnings(["fidelity=caches", setting])
-    #expect(found.map(\.code) == ["slow-misses"] && found[0].text.contains(setting.prefix { $0 != "=" }))
   }
 }

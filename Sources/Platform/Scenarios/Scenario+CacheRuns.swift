@@ -1,3 +1,4 @@
+import BackendModel
 import CDNModel
 package import SimEngine
 
@@ -35,6 +36,11 @@ extension Scenario {
     var kept = withChannelsOnAir
     kept.failures.removeAll { $0.kind is EncoderFailure }
     for number in kept.live.indices { kept.live[number].advertising = nil }
+    if let store = services?.objectStore {
+      // The players for the bill still wait for the store.
+      (kept.cdn.origin.service, kept.cdn.origin.serviceCV) = (store.firstByte.mean, store.firstByte.cv)
+      kept.network.fetchBitsPerSecond = min(network.fetchBitsPerSecond, store.transferBitsPerSecond)
+    }
     kept.services = nil
     kept.cluster = nil
     if !publishesIntoCatalog { kept.ingest = nil }

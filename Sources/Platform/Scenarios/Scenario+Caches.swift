@@ -18,3 +18,8 @@ extension Scenario {
   private static let edgeKeysThatKeepRequests = Feature.all.filter(\.keepsRequests).flatMap(\.keys)
     .map { String($0.trimmingPrefix("cdn.edge.")) }
 }
+
+extension CacheSettings {
+  /// Whether `load_factor` can send a request to another server than its own.
+  package var spillsOver: Bool { Double(servers) > loadFactor }
+}

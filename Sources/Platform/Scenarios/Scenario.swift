@@ -139,7 +139,8 @@ public struct Scenario: SettingsGroup, Equatable {
         "fidelity", \.mode,
         "exact: every request is an event. fast: viewers are simulated one at a time against sampled caches, with a "
           + "fallback to exact mode where links are full. caches: a cache run, which has no players and "
-          + "may last weeks (docs/modes.md)."
+          + "may last weeks. If omitted, a command takes exact mode where that needs about half a CPU minute at most, "
+          + "and otherwise fast mode (docs/modes.md)."
       )
       .marked(.assumption)
       .group("catalog", \.catalog, "Titles and their media.")

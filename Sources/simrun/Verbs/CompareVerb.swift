@@ -109,8 +109,14 @@ enum CompareVerb {
     let isBare = paths.count == 1 && !invocation.isGiven("vary")
     let implied = try isBare ? ImpliedOptions(invocation) { try read(paths[0], $0) } : nil
     let invocation = implied?.invocation ?? invocation
-    let files = try implied.map { [$0.file] } ?? paths.map { try read($0, invocation) }
-    let study = try study(of: files, implied: implied, invocation)
+    var files = try implied.map { [$0.file] } ?? paths.map { try read($0, invocation) }
+    var study = try study(of: files, implied: implied, invocation)
+    let choice = ModeChoice(for: study.mostExactRuns, replications: study.replications)
+    if !choice.overrides.isEmpty {
+      files = try files.map(choice.applied)
+      study = try Self.study(of: files, implied: implied, invocation)
+    }
+    adviseShadows(for: study, of: files, invocation)
     let file = files.first { $0.path == study.configurations[study.baseline].file.path } ?? files[0]
     try PluginOptions.checkUse(invocation, by: study.configurations.flatMap(\.file.scenario.cachePolicies))
     let thresholds = try RunVerb.thresholds(invocation)
@@ -179,7 +185,8 @@ enum CompareVerb {
     } else if !isQuiet {
       var choices = RankedChoices(results, metrics: shown, rankedBy: rank)
       let failover = choices.failoverSentence(scenario: Scenario.settings.resolved(file.scenario))
-      (choices.deployment, choices.remarks) = (deployment, (failover.map { [$0] } ?? []) + remarks)
+      let mode = file.modeNotes.map { "Mode: \($0)." }
+      (choices.deployment, choices.remarks) = (deployment, (failover.map { [$0] } ?? []) + mode + remarks)
       let screen = choices.screen(name: file.scenario.name, isVerbose: invocation.flag("verbose"))
       SummaryOption.show(screen, folder: folder, invocation)
     }
@@ -247,12 +254,6 @@ enum CompareVerb {
       ? CompareStudy.configurations(of: files, varying: variations)
       : CompareStudy.configurations(of: file, rows: rows, varying: variations)
     let isSampled = configurations.allSatisfy { $0.file.needsOneReplication }
-    let variesCachesOnly = isOneScenario && refused == nil
-    if !usesShadows, !isSampled, variesCachesOnly, file.scenario.runsFast, !invocation.flag("quiet") {
-      complain(
-        SummaryOption.wrapped(
-          "simrun: only cache settings are varied, so --shadow gives hit ratios and cost much sooner"))
-    }
     var baseline = 0
     if let name = invocation.text("baseline") {
       let matches = configurations.indices.filter { index in
@@ -279,6 +280,16 @@ enum CompareVerb {
       throw invocation.error("bounds", "needs a replay of the requests", suggestion: "add --shadow or --days")
     }
     return study
+  }
+
+  private static func adviseShadows(for study: CompareStudy, of files: [ScenarioFile], _ invocation: Invocation) {
+    let designs = study.configurations.map(\.file)
+    guard files.count == 1, files[0].scenario.runsFast, invocation.givenFlags.isDisjoint(with: ["shadow", "quiet"]),
+      !designs.allSatisfy(\.needsOneReplication), Set(designs.map(\.requestSettings)).count == 1
+    else { return }
+    complain(
+      SummaryOption.wrapped("simrun: only cache settings are varied, so --shadow gives hit ratios and cost much sooner")
+    )
   }
 
   /// The metrics of `--metric`; `nil` where none is given.

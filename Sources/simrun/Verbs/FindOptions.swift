@@ -21,6 +21,15 @@ enum FindOptions {
     .value("so-that", "EXPR", "Condition on a metric's mean: METRIC < > <= >= NUMBER, such as byte_hit_ratio > 0.9."),
   ]
 
+  /// The values that a search usually tries.
+  private static let typicalTrials = 4
+
+  static func expectedRuns(_ invocation: Invocation) throws -> Int { try typicalTrials * replications(invocation) }
+
+  private static func replications(_ invocation: Invocation) throws -> Int {
+    invocation.isGiven("replications") ? try ScenarioOptions.replications(invocation) : 10
+  }
+
   /// Searches, leaves find.csv and the runs in a folder, and says what was found.
   static func run(
     _ path: String, in file: ScenarioFile, _ invocation: Invocation, arguments: [String]
@@ -34,7 +43,7 @@ enum FindOptions {
     }
     let study = FindStudy(
       file, path: path, range: try range(of: path, in: file, invocation), promise: try promise(invocation),
-      replications: invocation.isGiven("replications") ? try ScenarioOptions.replications(invocation) : 10)
+      replications: try replications(invocation))
     let found = try StudyOptions.run(.find, named: "\(file.scenario.name)-find", invocation, arguments: arguments) {
       do { return try study.run(on: $0, writer: $1) } catch let error as UnknownMetric {
         throw invocation.error("so-that", "there is no metric '\(error.name)'", suggestion: error.suggestion)

@@ -97,7 +97,11 @@ enum RunVerb {
     }
     try SummaryOption.begin(invocation)
     try PluginOptions.register(invocation)
-    let file = try ScenarioOptions.file(invocation)
+    let file = try ScenarioOptions.file(invocation) { file in
+      if let count = invocation.isGiven("find") ? try FindOptions.expectedRuns(invocation) : nil { return count }
+      guard !isComparison(file, invocation) else { return nil }
+      return try precision(invocation)?.rule.minimum ?? ScenarioOptions.replications(invocation, file)
+    }
     try PluginOptions.checkUse(invocation, by: file.scenario.cachePolicies)
     return try run(file, invocation, arguments: Array(CommandLine.arguments.dropFirst()))
   }
@@ -135,9 +139,7 @@ enum RunVerb {
     for name in ["between", "so-that"] where invocation.isGiven(name) {
       throw invocation.error(name, "it needs --find", suggestion: "--find cdn.edge.disk")
     }
-    if !file.scenario.vary.isEmpty, !invocation.isGiven("configuration"), !invocation.isGiven("replication") {
-      return try compareVariations(of: file, invocation)
-    }
+    if isComparison(file, invocation) { return try compareVariations(of: file, invocation) }
     let precision = try precision(invocation)
     let thresholds = try thresholds(invocation)
     if invocation.isGiven("baseline-dir") && invocation.isGiven("against") {
@@ -226,6 +228,10 @@ enum RunVerb {
   }
 
   /// A scenario with `vary` is a comparison.
+  private static func isComparison(_ file: ScenarioFile, _ invocation: Invocation) -> Bool {
+    !file.scenario.vary.isEmpty && !invocation.isGiven("configuration") && !invocation.isGiven("replication")
+  }
+
   private static func compareVariations(of file: ScenarioFile, _ invocation: Invocation) throws -> ExitStatus {
     for option in ["precision", "against", "baseline-dir", "profile-events"] where invocation.isGiven(option) {
       let text = "--\(option) has no effect, because the scenario has 'vary' (--configuration base runs it unvaried)"
@@ -234,7 +240,11 @@ enum RunVerb {
     let variations = file.scenario.vary.map { (path: $0.path, values: $0.values) }
     let replications = try ScenarioOptions.replications(invocation, file)
     try ExperimentDesign.grid.checkSize(of: variations, replications: replications)
-    let configurations = try CompareStudy.configurations(of: file, varying: variations)
+    let designs = try CompareStudy.configurations(of: file, varying: variations)
+    let choice = ModeChoice(for: designs.map(\.file), replications: replications)
+    let file = try choice.applied(to: file)
+    let configurations =
+      try choice.overrides.isEmpty ? designs : CompareStudy.configurations(of: file, varying: variations)
     var study = CompareStudy(configurations: configurations, replications: replications)
     study.engine.queue = queue(invocation)
     let thresholds = try thresholds(invocation)

@@ -65,9 +65,11 @@ enum ScenarioOptions {
   ///   - isVaried: whether configurations are made from it, which decide whether an override has an effect.
   ///   - variations: those of `--vary`, whose values the scenario may need in order to be valid.
   ///   - extra: the overrides that the verb's own options stand for.
+  ///   - runs: how often the command simulates the scenario, for the choice of its mode; `nil` if it varies it.
   static func file(
     _ invocation: Invocation, path: String? = nil, isExact: Bool? = nil, isVaried: Bool = false,
-    varying variations: [ExperimentDesign.Variation] = [], with extra: [ScenarioOverride] = []
+    varying variations: [ExperimentDesign.Variation] = [], with extra: [ScenarioOverride] = [],
+    runs: (ScenarioFile) throws -> Int? = { $0.scenario.replications }
   ) throws -> ScenarioFile {
     let isExact = isExact ?? invocation.flag("exact")
     var overrides = try invocation.assignments("set").map {
@@ -80,9 +82,20 @@ enum ScenarioOptions {
     if isExact {
       overrides.append(ScenarioOverride(path: "fidelity", value: "exact", origin: "--exact"))
     }
-    let file = try read(path ?? invocation.required("SCENARIO"), overrides, varying: variations)
+    var file = try read(path ?? invocation.required("SCENARIO"), overrides, varying: variations)
     for note in file.notes { complain(SummaryOption.wrapped("simrun: \(note)")) }
-    if !isVaried, file.scenario.vary.isEmpty { warnOfUnusedOverrides(in: [file]) }
+    let shortened = try shortened(file, invocation, varying: variations)
+    guard !isVaried, let count = try runs(file) else { return shortened }
+    let choice = ModeChoice(for: [shortened], replications: count)
+    file = try choice.applied(to: file)
+    if file.scenario.vary.isEmpty { warnOfUnusedOverrides(in: [file]) }
+    return try choice.applied(to: shortened)
+  }
+
+  /// The scenario as far as `--until` lets it run.
+  private static func shortened(
+    _ file: ScenarioFile, _ invocation: Invocation, varying variations: [ExperimentDesign.Variation]
+  ) throws -> ScenarioFile {
     guard let until = try invocation.quantity("until", .duration, in: 1...Int64.max) else { return file }
     guard let shortened = file.ending(after: SimDuration(nanoseconds: until)) else {
       let warmup = DisplayNumber.significant(file.scenario.warmup.seconds)

@@ -63,13 +63,18 @@ enum SweepVerbs {
     examples: [Example("simrun sweep collect reports/disks", "Merge the sixty runs.")], action: collect)
 
   @Sendable static func plan(_ invocation: Invocation) throws -> ExitStatus {
-    let file = try ScenarioOptions.file(
+    var file = try ScenarioOptions.file(
       invocation, isVaried: true, varying: CompareVerb.variations(invocation, allowsRanges: true))
     let experiment = try experiment(invocation, seed: UInt64(file.scenario.seed))
     let variations = try CompareVerb.variations(invocation, allowsRanges: experiment.drawsPoints)
     try experiment.checkSize(of: variations, replications: try ScenarioOptions.replications(invocation))
     // Every configuration is checked now: a job array is the wrong place to learn of a misspelt key.
-    let configurations = try CompareStudy.configurations(of: file, varying: variations, design: experiment)
+    var configurations = try CompareStudy.configurations(of: file, varying: variations, design: experiment)
+    let choice = ModeChoice(for: configurations.map(\.file), replications: try ScenarioOptions.replications(invocation))
+    if !choice.overrides.isEmpty {
+      file = try choice.applied(to: file)
+      configurations = try CompareStudy.configurations(of: file, varying: variations, design: experiment)
+    }
     ScenarioOptions.warnOfUnusedOverrides(in: configurations.map(\.file))
     // The configurations of a sweep share their sampling rates, as those of a comparison do.
     let rates: [(String, KeyPath<Scenario, Int?>)] = [
@@ -83,7 +88,9 @@ enum SweepVerbs {
     }
     let design = SweepDesign(
       folder: invocation.required(option: "out"),
-      scenario: ScenarioOptions.arguments(invocation) + shared,
+      scenario: ScenarioOptions.arguments(invocation)
+        + choice.overrides.flatMap { ["--set", "\($0.path)=\($0.value)"] }
+        + shared,
       combinations: try experiment.combinations(of: variations),
       replications: try ScenarioOptions.replications(invocation),
       jobs: try ScenarioOptions.jobs(invocation))

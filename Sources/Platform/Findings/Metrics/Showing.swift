@@ -102,6 +102,7 @@ package enum SummaryLine: String, CaseIterable, Sendable {
   case fidelity
   case sampling
   case played = "simulated players"
+  case playedForBill = "players for the bill"
   case notModelled = "not modelled"
   case warning
   case coldCache = "cold cache"

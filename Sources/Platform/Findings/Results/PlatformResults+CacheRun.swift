@@ -21,24 +21,12 @@ extension PlatformResults {
       Metrics.arrivals.rows(of: observed.total.playback, in: .summary) + Metrics.upstream.rows(of: edge, in: .summary)
     rows += zip(siteNames, each).flatMap { Metrics.upstream.rows(of: $1, entity: $0, in: .eachSummary) }
     rows += Metrics.playback.rows(of: observed.total.playback, in: .summary, isCacheRun: true)
-    return rows + Metrics.cacheRuns.rows(of: CacheRunExtent(omissions: omissions), in: .summary) + visitLimitRows
+    return rows + Metrics.cacheRuns.rows(of: CacheRunExtent(omissions: omissions), in: .summary) + shortcutRows
       + (isComplete ? monthPeakRows : [])
   }
 
-  /// Rows of summary.csv on what visits cannot do; they concern a played run if its bill rests on visits.
-  var visitLimitRows: [MetricRow] {
-    let visited =
-      (isCachesOnly ? [accounts.filter { !month.played.periods.contains($0) }] : [])
-      + ([.history, .separateDay].contains(month.ordinary.basis) ? [month.ordinary.week] : [])
-    let edgeUse = visited.reduce(0) { max($0, $1.peakUtilisation(of: Array(topology.sites))) }
-    let places = Array(topology.places)
-    let liveShare = visited.reduce(0) { max($0, $1.peak(.live, of: places) / max(1, $1.peak(.sent, of: places))) }
-    var limits = VisitLimits(scenario: scenario, liveShare: liveShare, edgeUse: edgeUse, isShadow: purpose.isShadow)
-    if omissions.contains(.serverLoads) {
-      (limits.spillShare, limits.spilledHitShare) = (cacheRun?.missingSpillShare, cacheRun?.spilledHitShare)
-    }
-    return Metrics.visitLimits.rows(of: limits, in: .summary)
-  }
+  /// Rows of summary.csv on the limits of the shortcuts; they concern a played run too, whose bill may rest on visits.
+  var shortcutRows: [MetricRow] { Metrics.shortcuts.rows(of: shortcuts, in: .summary) }
 
   /// The time series: the platform in every window, each site in those of the measured period, and each cache by day.
   var cacheRunSeries: [MetricRow] {

@@ -48,7 +48,7 @@ extension PlatformResults {
     }
     rows += billRows
     if let store = origin?.objectStore { rows += Metrics.objectStore.rows(of: store, in: .summary) }
-    return rows + componentRows + visitLimitRows
+    return rows + componentRows + shortcutRows
   }
 
   /// The time series: one value a window and metric, warm-up included, by time.

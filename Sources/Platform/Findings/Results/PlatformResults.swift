@@ -51,6 +51,7 @@ public final class PlatformResults: Sendable {
   package let accounts: TrafficAccounts
   let month: MonthAccounts
   let playedEvents: PlayedEvents
+  let shortcuts: ShortcutReport
   /// The accounts that the peaks of links and vendors come from: the month's, if an event was played for the bill.
   let peakPeriods: TrafficAccounts
   var topology: Topology { accounts.topology }
@@ -173,6 +174,7 @@ public final class PlatformResults: Sendable {
     let accounts = wholeRun.filter { $0.lowerBound >= measuredFrom }
     self.accounts = accounts
     month = run.month ?? MonthAccounts(roughly: run)
+    shortcuts = ShortcutReport(run, month: month)
     let playedEvents = PlayedEvents(month, run: wholeRun)
     let peakPeriods = month.played.periods.isEmpty ? accounts : month.billedPeriods
     self.playedEvents = playedEvents

@@ -5,9 +5,6 @@ package import SimEngine
 ///
 /// Nothing in here but `purpose`, `tolerance`, `viewerSample` and the known full links changes a result.
 package struct RunOptions {
-  /// Sites from which on a platform is too large to fall back to exact mode lightly.
-  package static let manySites = 9
-
   package var jobs: Int
   package var purpose = RunPurpose()
   /// Starts of the windows in which an upstream link is known to be full.
@@ -18,8 +15,8 @@ package struct RunOptions {
   package var tolerance = 0.01
   /// Whether an obstacle leads to a restart; otherwise the run ends at it.
   package var restarts = true
-  /// Whether a `LinkCollapse` is an obstacle; the world decides that by the size of its scenario.
-  var stopsAtCollapse = false
+  /// Whether a collapse, mispredictions and failing services are obstacles; the world decides that by the budget of work.
+  var fitsExactMode = false
   /// Reserves the memory for a restart in exact mode or with everyone played; `false` if there is too little.
   package var reserveMemory: (Scenario, ViewerSample) -> Bool = { _, _ in true }
   /// Who is played, if that has been decided already.

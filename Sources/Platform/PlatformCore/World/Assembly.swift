@@ -138,6 +138,7 @@ final class Assembly {
         sampling: SamplingRecord(caches, scenario: scenario), exactFrom: options.fullLinks.min(),
         waitingShare: audit.waitingShare, evictedShare: audit.evictedShare)
     }
+    record.unplayed = scheduler?.unplayed ?? []
     record.ranks = sites.isEmpty ? nil : plan.ranks
     record.hotSetChanges = plan.titleRouting?.changes ?? []
     record.settleCaches()

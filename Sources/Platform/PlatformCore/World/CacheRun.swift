@@ -58,7 +58,7 @@ package struct CacheRun {
   ///
   /// - Parameter keepsGoing: told the share of the work that is done.
   func records(branches: Bool, jobs: Int, keepsGoing: (Double) -> Bool) -> [RunRecord]? {
-    traffic(estimatesSpills: true, branches: branches, jobs: jobs, keepsGoing: keepsGoing).map { found in
+    traffic(branches: branches, jobs: jobs, keepsGoing: keepsGoing).map { found in
       found.indices.map { record(of: $0, found[$0]) }
     }
   }
@@ -101,8 +101,7 @@ package struct CacheRun {
   ///   - skipsEqualGroups: whether equal groups of sites copy the traffic of the first, as they do in the history.
   ///   - branches: whether the traffic without the events is simulated too.
   func traffic(
-    in given: CacheRunWindows? = nil, skipsEqualGroups: Bool = false, estimatesSpills: Bool = false,
-    branches: Bool = false,
+    in given: CacheRunWindows? = nil, skipsEqualGroups: Bool = false, branches: Bool = false,
     jobs: Int, keepsGoing: (Double) -> Bool
   ) -> [Findings]? {
     var windows = given ?? CacheRunWindows(world.scenario, until: .zero + world.scenario.duration)
@@ -111,8 +110,7 @@ package struct CacheRun {
     var found: [Findings] = batches.plans.map { (PlatformTraffic($0.scenario, world.visitPlan, windows: windows), nil) }
     let isComplete = try? batches.forEach(skipsEqualGroups: skipsEqualGroups, jobs: jobs, keepsGoing: keepsGoing) {
       batch in
-      if estimatesSpills { startSpillEstimates(of: batch, windows) }
-      return run(batch, windows, branch, into: &found, jobs: jobs, keepsGoing: keepsGoing)
+      run(batch, windows, branch, into: &found, jobs: jobs, keepsGoing: keepsGoing)
     }
     guard let isComplete else { preconditionFailure("the caches were checked") }
     guard isComplete else { return nil }
@@ -121,11 +119,6 @@ package struct CacheRun {
       keepsGoing(1)
     }
     return hasBranched == false ? nil : found
-  }
-
-  private func startSpillEstimates(of batch: CacheBatches.Batch, _ windows: CacheRunWindows) {
-    let start = windows[SpillEstimate.firstWindow(of: windows, warmup: world.scenario.warmup)].lowerBound
-    for cache in batch.hierarchies.flatMap(\.all) { cache.spills?.count(from: start) }
   }
 
   /// The replay of some visits from a time of the run on.
@@ -183,11 +176,6 @@ package struct CacheRun {
     bounds?.end(bounded)
     for (index, number) in batch.configurations.enumerated() {
       found[number].traffic.add(sites: sites, visits.totals, replay.ledgers[index])
-      let caches = batch.hierarchies[index]
-      found[number].traffic.spilledBytes += caches.all.reduce(0) { $0 + ($1.spills?.originBytes ?? 0) }
-      for site in caches.edges.prefix(caches.sites.count) {
-        found[number].traffic.spilledEdgeBytes += site.spills?.missedBytes ?? 0
-      }
       if found[number].sampling?.add(batch.hierarchies[index], scenario: scenarios[number]) == nil {
         found[number].sampling = SamplingRecord(batch.hierarchies[index], scenario: scenarios[number])
       }

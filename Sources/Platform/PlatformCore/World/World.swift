@@ -57,8 +57,9 @@ public final class World {
   ///
   /// - Parameters:
   ///   - known: starts of windows in which an upstream link is known to be full, which saves a restart.
-  ///   - mostTurns: the exact time beyond which the whole run becomes exact; by default half of a small platform's run.
-  ///   - tolerance: the share of the requests that a small platform may mispredict before it restarts in exact mode.
+  ///   - mostTurns: the exact time beyond which the whole run becomes exact; by default half of a small run, which is one
+  ///     that would take about half a CPU minute at most in exact mode.
+  ///   - tolerance: the share of the requests that a small run may mispredict before it restarts in exact mode.
   ///   - jobs: threads; never changes a result.
   ///   - keepsGoing: told the progress now and then, at window boundaries; `false` stops the run there.
   public func run(
@@ -85,16 +86,13 @@ public final class World {
       return records?[0] ?? cacheRun.stoppedRecord
     }
     var options = options
-    if scenario.simulatedEdgeSites < RunOptions.manySites {
-      options.mostExactTime = options.mostExactTime ?? scenario.duration / 2
-    } else {
-      // Exact mode would take hours. The summary reports the mispredictions instead.
-      options.tolerance = .infinity
-    }
+    options.fitsExactMode =
+      scenario.runsFast && !options.purpose.forcesShortcuts
+      && Work.inExactMode(scenario, catalog: catalog) <= Work.budget
+    if options.fitsExactMode { options.mostExactTime = options.mostExactTime ?? scenario.duration / 2 }
     var sample =
       options.viewerSample
       ?? ViewerSample(scenario: scenario, pattern: pattern, edgeTrace: edgeTrace, seed: identity.seed)
-    options.stopsAtCollapse = options.restarts && sample.sampledSites > 0 && scenario.isQuickInExactMode
     if !options.exportedSites.isEmpty { sample.playEveryone(because: .export) }
     if !options.fullLinks.isEmpty { sample.playEveryone(because: .upstreamLink) }
     guard var record = attempt(scenario, sample, options, keepsGoing) else {
@@ -135,6 +133,12 @@ public final class World {
     if platform.needsOwnVisits { return attempt(scenario, sample, options, keepsGoing) }
     var records = [record]
     records[0].purpose = options.purpose
+    let misjudged: [(ShortcutLimit, Bool)] = [
+      (.slowMisses, sample.sampledSites > 0 && scenario.hasSlowMisses(pattern: pattern)),
+      (.premiereInOutage, scenario.originOutageOfPremiere != nil),
+      (.adBreaks, scenario.channelWithAdsOnNarrowBackhaul != nil),
+    ]
+    if scenario.runsFast { records[0].unplayed.formUnion(misjudged.filter(\.1).map(\.0)) }
     let (end, events) = (SimTime.zero + scenario.duration, records[0].logs.reduce(0) { $0 + $1.digest.eventCount })
     if records[0].obstacle == nil, records[0].reached == end {
       options.phases.begin(.history)

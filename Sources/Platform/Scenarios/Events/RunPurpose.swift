@@ -4,10 +4,12 @@ package import SimEngine
 package struct RunPurpose: Sendable, Equatable {
   /// `--until` has shortened it, so its month is a rough estimate from what has been simulated.
   package var isCutShort = false
-  /// Only its demand on ample links is used, so no live event is played.
+  /// Only its demand on ample links is used, so nothing is played for its bill.
   package var needsOnlyDemand = false
   /// It is the cache run that stands for a played run in `compare --shadow`.
   package var isShadow = false
+  /// It tests a shortcut, which therefore stays even where a more exact way fits the budget of work.
+  package var forcesShortcuts = false
   /// Its load.csv has a whole week of everything that can fail, and not only the busiest day.
   package var listsWeek = false
   /// The period that was asked for, if events have extended or moved it; it has the ordinary days of the bill.

@@ -10,6 +10,8 @@ package struct EventRun: Sendable {
 extension Scenario {
   /// A played live event begins no later than this after a failure or a premiere that overlaps it.
   package static var longestLead: SimDuration { .seconds(6 * 3_600) }
+  /// Viewers sit out an outage that is shorter than a typical buffer.
+  package static var bufferedOutage: SimDuration { .seconds(20) }
   private static var step: SimDuration { .seconds(300) }
 
   /// The viewers of one live event and nobody else, as a cache run.
@@ -56,26 +58,34 @@ extension Scenario {
     return played
   }
 
-  /// A crowd for the bill; no price or cache setting changes it, so designs share it.
+  /// A period in fast mode for the bill; no price changes it, so designs share it.
   ///
-  /// Its caches are prefilled, and its upstream links are ample, because such caches do not load them as they would.
-  /// - Returns: `nil` if its viewers cannot be sampled.
-  package func crowdRun(of period: Range<SimTime>, with occurrences: [Occurrence]) -> EventRun? {
+  /// - Parameter keepsCaches: whether it has the scenario's caches and upstream links. Otherwise more designs share it:
+  ///   it has default caches, which are prefilled, and ample upstream links, because such caches load them differently.
+  /// - Returns: `nil` if its viewers cannot be played in fast mode.
+  package func runForBill(of period: Range<SimTime>, with occurrences: [Occurrence], keepsCaches: Bool) -> EventRun? {
     guard occurrences.allSatisfy({ period.lowerBound - $0.span.lowerBound <= Self.longestLead }) else { return nil }
     var played = eventRun(of: period, with: occurrences)
     var run = played.scenario.withoutOmissions
-    let ample: Int64 = 1_000_000_000_000_000
-    if originProvider == nil { run.network.originBitsPerSecond = ample }
-    run.network.backhaulBitsPerSecond = nil
-    for site in run.cdn.edge.listed.indices { run.cdn.edge.listed[site].backhaulBitsPerSecond = nil }
-    run.cdn.regional?.tier.linkBitsPerSecond = ample
-    run.cdn.shield?.linkBitsPerSecond = ample
-    run.setPrefill(.popular)
-    run = run.withDefaultCaches.withoutPrices
+    if keepsCaches, viewers.recording == nil {
+      run.cdn.history = min(cdn.history + warmup, .week)
+    } else {
+      run.setPrefill(.popular)
+    }
+    if !keepsCaches {
+      let ample: Int64 = 1_000_000_000_000_000
+      if originProvider == nil { run.network.originBitsPerSecond = ample }
+      run.network.backhaulBitsPerSecond = nil
+      for site in run.cdn.edge.listed.indices { run.cdn.edge.listed[site].backhaulBitsPerSecond = nil }
+      run.cdn.regional?.tier.linkBitsPerSecond = ample
+      run.cdn.shield?.linkBitsPerSecond = ample
+      run = run.withDefaultCaches
+    }
+    run = run.withoutPrices
     run.today = nil
     if viewers.recording == nil, liveCycleDays == 1 { run.weekday = run.firstEqualWeekday }
     played.scenario = run
-    return run.runsFast ? played : nil
+    return run.runsFast && run.objectionToPlugins == nil ? played : nil
   }
 
   package mutating func setPrefill(_ prefill: CacheSettings.Prefill) {

@@ -8,7 +8,8 @@ extension Feature {
 
   private static let notModelled = Support.omitted("a cache run does not model it")
   private static let notSampled = Support.omitted("exact mode samples nothing")
-  private static let slowMisses = Support.approximated(warnings: ["slow-misses"])
+  /// Played for the bill where that matters, and fits the budget of work.
+  private static let playedForBill = Support.approximated(warnings: ["not-played"])
 
   private static func inGroup(_ group: String, _ keys: String...) -> [String] { keys.map { "\(group).\($0)" } }
 
@@ -89,21 +90,21 @@ extension Feature {
         "network", "edge_link", "edge_link_factor", "edge_buffer", "edge_trace", "edge_trace_units", "cross_traffic",
         "shared_links") + ["cdn.edge.sites[].link", "cdn.providers[].capacity"],
       sampled: .approximated(warnings: ["few-players"]),
-      cacheRun: .approximated(warnings: ["overloaded-link"])),
+      cacheRun: playedForBill),
     Feature(
       "Upstream links",
       keys: inGroup("network", "backhaul_link", "origin_link")
         + ["cdn.edge.sites[].backhaul", "cdn.regional.link", "cdn.shield.link"], fast: .approximate,
-      cacheRun: .approximated(warnings: ["overloaded-link"])),
+      cacheRun: playedForBill),
     Feature(
       "The time that a miss takes",
       keys: inGroup("network", "fetch_rate", "backhaul_latency") + inTiers("disk_latency") + [
         "cdn.regional.origin_latency", "cdn.shield.origin_latency", "cdn.edge.sites[].latency",
-      ], sampled: slowMisses),
+      ], sampled: playedForBill),
     Feature(
       "The origin's service and errors",
       keys: inGroup("cdn.origin", "service", "service_cv", "on_error", "retry_after", "timeout", "extra_round_trip"),
-      sampled: slowMisses, cacheRun: notModelled),
+      sampled: playedForBill, cacheRun: notModelled),
   ]
 
   private static let caches = [
@@ -131,13 +132,14 @@ extension Feature {
     Feature(
       "Request coalescing that is off or times out", keys: inTiers("coalescing", "lock_timeout"), fast: .approximate,
       cacheRun: notModelled),
-    Feature("Prefetching", keys: ["cdn.edge.prefetch"], fast: .approximate, cacheRun: notModelled, omission: .prefetch)
-    {
+    Feature(
+      "Prefetching", keys: ["cdn.edge.prefetch"], fast: .approximate, cacheRun: playedForBill, omission: .prefetch
+    ) {
       $0.cdn.edge.prefetch > 0 ? "cdn.edge.prefetch" : nil
     },
     Feature(
       "Spill-over between servers", keys: inTiers("load_factor"), keepsRequests: true, fast: .approximate,
-      cacheRun: .approximated(warnings: ["server-spill"]), omission: .serverLoads
+      cacheRun: playedForBill, omission: .serverLoads
     ) {
       $0.cdn.edge.ownsSites && $0.cdn.edge.mostServers > 1 || $0.cdn.tiers.dropFirst().contains { $0.cache.servers > 1 }
         ? "servers" : nil
@@ -156,27 +158,13 @@ extension Feature {
     Feature(
       "Overflow and steering by load",
       keys: inGroup("cdn.overflow", "above", "of") + inGroup("cdn.steering", "above", "candidates", "prefer"),
-      cacheRun: .approximated(warnings: ["instant-overflow"])),
+      cacheRun: playedForBill),
     Feature(
       "The delay of steering", keys: inGroup("cdn.steering", "detection", "by", "ttl", "interval", "extra_round_trip"),
       sampled: .approximate, cacheRun: .omitted("in a cache run, viewers move at once")),
     Feature(
       "Failures", keys: ["failures"], sampled: .approximate,
-      cacheRun: .approximated(warnings: ["viewers-would-leave", "long-failure"])),
-    Feature("A premiere in an origin outage, with a small audience", fast: .refused, cacheRun: .approximate) {
-      scenario in
-      guard let number = scenario.originOutageOfPremiere, scenario.hasSmallAudience else { return nil }
-      return "a premiere during failures[\(number)]"
-    },
-    Feature("A slow origin for a small live audience", fast: .refused, cacheRun: notModelled) { scenario in
-      guard let number = scenario.channelBehindSlowOrigin, scenario.hasSmallAudience else { return nil }
-      return "a slow first byte for live[\(number)]"
-    },
-    Feature("Ad breaks on a narrow backhaul, with a small audience", fast: .refused, cacheRun: notModelled) {
-      scenario in
-      guard let number = scenario.channelWithAdsOnNarrowBackhaul, scenario.hasSmallAudience else { return nil }
-      return "live[\(number)].advertising on a narrow backhaul"
-    },
+      cacheRun: .approximated(warnings: ["not-played", "long-failure"])),
     // The fetches then grow faster than the audience.
     Feature("Live channels without request coalescing", fast: .refused, cacheRun: notModelled) { scenario in
       guard scenario.hasLiveViewers else { return nil }

@@ -93,7 +93,8 @@ package struct Feature: Sendable {
       ## Features by mode
 
       A run falls back from a mode that refuses one of its features to the column before it. The codes are those of the
-      warnings that say when an approximation matters. The monthly bill of every mode rests on a cache run.
+      warnings that say when an approximation matters. The monthly bill of every mode rests on a cache run, which
+      players correct where visits cannot stand for them.
 
       \(table.joined())
       """

@@ -155,7 +155,7 @@ package struct DifferenceAnswer {
 
   /// Those of the changed side, and those that only today has; the sentence and the table have the overloads.
   package var warnings: [RunWarning] {
-    let changed = sides[1].replications[0].warnings.filter(\.isShown)
+    let changed = sides[1].warnings.filter(\.isShown)
     let others = allWarnings.filter { old in !changed.contains { $0.code == old.code } }
     return (changed + others).filter { $0.code != "overloaded-link" }
   }

@@ -34,6 +34,8 @@ package enum ResultFiles {
     package var neverStarts = false
     /// The clock of its scenario; `nil` if it was read back from a folder.
     package var calendar: EventCalendar?
+    /// The mode and the sampling rates that the user has left to simrun.
+    var chosenKeys: [String] = []
   }
 
   /// The columns that say which run a row belongs to; every table begins with them.

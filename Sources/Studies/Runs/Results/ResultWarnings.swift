@@ -10,10 +10,9 @@ extension MetricSummary {
     ("shield-bypassed", [Metrics.providers.bypassedBytes]),
     (RunWarning.unusedCapacity, [Metrics.unused.monthly]),
     ("few-players", [Metrics.viewerSample.fewPlayers]),
-    ("viewers-would-leave", [Metrics.visitLimits.lostViewers]),
-    ("instant-overflow", [Metrics.visitLimits.overflowSwing, Metrics.visitLimits.channelSurge]),
-    ("server-spill", [Metrics.visitLimits.spilled, Metrics.visitLimits.spilledHits]),
-    ("shadow-origin-outage", [Metrics.visitLimits.shadowOutage]),
+    (RunWarning.notPlayed, Metrics.shortcuts.all.filter { $0.name.hasPrefix("not_played_") }),
+    ("slow-live-origin", [Metrics.shortcuts.slowLiveOrigin]),
+    ("shadow-origin-outage", [Metrics.shortcuts.shadowOutage]),
     ("unscalable-policy", [Metrics.engine.unscalablePolicy]),
     ("mispredicted", [Metrics.engine.hastyEvictions, Metrics.engine.misjudgedShare]),
     ("assumed-popularity", [Metrics.record.assumedChanges]),
@@ -26,45 +25,49 @@ extension MetricSummary {
 
   /// The consequence and the cure, for the kinds whose metrics give only figures.
   private static let advice = [
-    "overloaded-link": "viewers get lower bit rates than the bill assumes (simrun headroom sizes the links)",
+    "overloaded-link": "viewers get lower bit rates (simrun headroom sizes the links)",
     RunWarning.coldCache: "hit ratios may be too low (lengthen --days or cdn.history)",
   ]
 
-  package func warnings(of configuration: String) -> [RunWarning] {
-    Self.warningKinds.compactMap { code, metrics in
-      if code == RunWarning.unusedCapacity { return unused.map { RunWarning(code, configuration: configuration, $0) } }
+  /// The warnings about a shortcut that the user has set, with that key, and what to call the shortcut's limit otherwise.
+  private static let ofSettings: [String: (key: String, limit: String)] = [
+    "few-players": ("viewers.sample_rate", "nearly full links with few viewers"),
+    "slow-live-origin": ("viewers.sample_rate", "a slow origin for live viewers"),
+    "unscalable-policy": ("cdn.sample_rate", "a cache policy that sampling distorts"),
+    "mispredicted": ("fidelity", "coalesced requests and quick evictions"),
+  ]
+  static let shortcutKeys = ["fidelity", "viewers.sample_rate", "cdn.sample_rate"]
+
+  /// - Parameter chosenKeys: those of `shortcutKeys` that simrun has chosen; `not-played` stands for their warnings.
+  package func warnings(of configuration: String, chosenKeys: [String] = []) -> [RunWarning] {
+    var unplayed: [String] = []
+    let warnings = Self.warningKinds.compactMap { code, metrics -> RunWarning? in
+      if code == RunWarning.unusedCapacity {
+        let stake = parts(Metrics.unused.monthly).map(\.value).reduce(0, +)
+        return unused.map { RunWarning(code, configuration: configuration, $0) }?
+          .weighed(stake: stake, bill: mean(Metrics.monthlyCost.total) ?? 0)
+      }
       if code == RunWarning.failedFailover {
         return failedFailovers.map { RunWarning(code, configuration: configuration, $0) }
       }
       let affected = ofRuns(showing: metrics)
-      var advice = Self.advice[code].map { "; \($0)" } ?? ""
-      var text = affected.line(.warning, of: metrics) ?? affected.line(.coldCache, of: metrics)
-      if metrics.contains(Metrics.cacheRuns.overload), mean(Metrics.monthlyCost.playedProviderPeak) != nil {
-        advice.replace(" than the bill assumes", with: "")
-        text?.replace(", up to", with: ", with a demand of up to", maxReplacements: 1)
+      guard var text = affected.line(.warning, of: metrics) ?? affected.line(.coldCache, of: metrics) else {
+        return nil
       }
-      return text.map { RunWarning(code, configuration: configuration, $0 + advice) }
-    }.map { (warning: RunWarning) in
-      warning.weighed(stake: stake(of: warning.code), bill: mean(Metrics.monthlyCost.total) ?? 0)
+      let chosen = Self.ofSettings[code].flatMap { chosenKeys.contains($0.key) ? $0.limit : nil }
+      if code == RunWarning.notPlayed || chosen != nil {
+        unplayed.append(chosen ?? text)
+        return nil
+      }
+      if metrics.contains(Metrics.cacheRuns.overload), mean(Metrics.monthlyCost.playedProviderPeak) != nil {
+        text.replace(", up to", with: ", with a demand of up to", maxReplacements: 1)
+      }
+      return RunWarning(code, configuration: configuration, text + (Self.advice[code].map { "; \($0)" } ?? ""))
     }
-  }
-
-  /// The most money a month that a warning is about; `nil` if it concerns viewers, or traffic without a price.
-  private func stake(of code: String) -> Double? {
-    let limits = Metrics.visitLimits
-    switch code {
-    case RunWarning.unusedCapacity:
-      return parts(Metrics.unused.monthly).map(\.value).reduce(0, +)
-    case "instant-overflow" where mean(limits.overflowSwing) ?? 0 > 0:
-      // The overflow may double.
-      let paid = mean(Metrics.providerBills.monthlyBill) ?? 0
-      return paid > 0 || mean(Metrics.providers.bytes) == 0 ? paid : nil
-    case "server-spill":
-      let paid = Metric.upstreamCosts.compactMap { mean($0) }.reduce(0, +)
-      return paid > 0 ? mean(limits.spilled).map { paid * $0 / (1 - $0) } : nil
-    default:
-      return nil
-    }
+    guard !unplayed.isEmpty else { return warnings }
+    let text =
+      "too large to play in full, and only approximated: \(unplayed.joined(separator: ", ")) (check a slice with --exact)"
+    return warnings + [RunWarning(RunWarning.notPlayed, configuration: configuration, text)]
   }
 
   /// The first reasons why manual failovers did nothing.
@@ -91,7 +94,7 @@ extension MetricSummary {
 }
 
 extension ResultFiles.Configuration {
-  package var warnings: [RunWarning] { MetricSummary(replications).warnings(of: name) }
+  package var warnings: [RunWarning] { MetricSummary(replications).warnings(of: name, chosenKeys: chosenKeys) }
 }
 
 extension Replication {

@@ -41,7 +41,8 @@ extension ResultFiles.Configuration {
       replications: replications, settings: settings, equipment: Equipment.list(file.scenario),
       defaults: file.assumedDefaults, itemNames: Self.itemNames(in: file.document.root.value),
       isChanged: file.overrides.contains { Self.changesService($0.origin) },
-      neverStarts: file.reasonNeverToStart != nil, calendar: file.scenario.calendar)
+      neverStarts: file.reasonNeverToStart != nil, calendar: file.scenario.calendar,
+      chosenKeys: MetricSummary.shortcutKeys.filter { !file.states($0) })
   }
 
   package var json: JSONValue {

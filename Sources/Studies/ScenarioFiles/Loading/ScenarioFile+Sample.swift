@@ -60,6 +60,6 @@ extension ScenarioOverride {
   package var keepsRequests: Bool { Feature.of(key: path)?.keepsRequests == true }
 
   package static func commonRate(_ rate: Int, at path: String) -> ScenarioOverride {
-    ScenarioOverride(path: path, value: "\(rate)", origin: "the comparison's sampling rate")
+    ScenarioOverride(path: path, value: "\(rate)", origin: "the comparison's sampling rate", cause: .chosen(note: nil))
   }
 }

@@ -1,3 +1,4 @@
+import Platform
 import Scenarios
 import TextFormats
 
@@ -29,6 +30,10 @@ extension ScenarioFile {
       played.mode = .fast
       return UnusedKeys(played)
     }
+    let forBills = configurations.filter {
+      $0.scenario.runsCachesOnly && $0.scenario.hasSlowMisses(pattern: $0.pattern)
+    }
+    .map { $0.changed { $0 = $0.withoutOmissions }.changed { $0.mode = .fast } }
     let withoutEffect = asGiven + withPlayers
     let unused = zip(configurations, asGiven).map(unusedOverrides)
     let candidates = (unused + zip(configurations, withPlayers).map(unusedOverrides)).joined()
@@ -42,7 +47,7 @@ extension ScenarioFile {
         unused.allSatisfy({ $0.contains { contains($0.key, key) } })
           || isTyped && withoutEffect.allSatisfy({ $0.all.contains { contains($0.key, key) } })
       else { continue }
-      guard played.allSatisfy({ UnusedKeys($0.scenario).contains(key) }) else { continue }
+      guard (played + forBills).allSatisfy({ UnusedKeys($0.scenario).contains(key) }) else { continue }
       warnings.append((key, "\(key) (\(option)) has no effect: \(reason)"))
     }
     return warnings.map(\.text)

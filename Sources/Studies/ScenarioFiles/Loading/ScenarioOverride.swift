@@ -12,6 +12,8 @@ package struct ScenarioOverride: Sendable, Equatable {
     case interval
     /// A comparison has extended the run from a duration to that of its longest design.
     case commonDuration(from: SimDuration)
+    /// simrun has chosen the mode or a sampling rate; the summary has the note.
+    case chosen(note: String?)
     case other
   }
 

@@ -28,7 +28,7 @@ struct ShortcutPair {
 
     fileprivate var excuses: [Excuse] {
       switch self {
-      case .sampledViewers, .sampledUnderLoad, .sampledLive, .liveTrouble, .headroom: Excuse.ofVisits
+      case .sampledViewers, .sampledUnderLoad, .sampledLive, .liveTrouble, .headroom: []
       case .cacheRun, .liveCacheRun, .shadow: Excuse.ofCacheRuns
       case .slice: Excuse.ofSlices
       case .bill, .longEvent: Excuse.ofBills
@@ -149,18 +149,19 @@ struct ShortcutPair {
 
   /// Runs both sides; returns their values, each with the excuses that the shortcut gives.
   mutating func run(seed: Int) throws -> [ComparedValue] {
-    let own = try file(shortcut, seed: seed)
+    var own = try file(shortcut, seed: seed)
+    own.purpose.forcesShortcuts = true
     var found = try kind == .headroom ? compareHeadroom(own, seed: seed) : compareRuns(own, seed: seed)
     let codes =
       (found.warnings + ScenarioFile.warningsOfShortcuts(in: [own])).map(\.code)
       + (kind == .shadow ? own.scenario.asCacheRun : own.scenario).omissions.map { "omits_" + $0.rawValue }
-    let excuses = kind.excuses.given(codes: codes, summary: found.summary)
+    let excuses = kind.excuses.filter { codes.contains($0.code) }
     for index in found.values.indices { found.values[index].excuses = excuses }
     return found.values
   }
 
   /// The compared values, and what the shortcut reports besides.
-  private typealias Outcome = (values: [ComparedValue], warnings: [RunWarning], summary: [MetricRow])
+  private typealias Outcome = (values: [ComparedValue], warnings: [RunWarning])
 
   private func compareRuns(_ own: ScenarioFile, seed: Int) throws -> Outcome {
     let other = try file(reference, seed: seed)
@@ -180,7 +181,7 @@ struct ShortcutPair {
       if value.isNaN, wanted.value.isNaN { return nil }
       return ComparedValue(name: name, bound: bound, runs: [(shrinks ? value / share : value, wanted.value)])
     }
-    return (values, found.warnings, found.summary)
+    return (values, found.warnings)
   }
 
   /// The results of a design in `compare --shadow`.
@@ -217,7 +218,7 @@ struct ShortcutPair {
         name: "worst_peak_gbps of \(need.link.name)", bound: .peak,
         runs: [(need.worstPeak / 1e9, played.peak(.sent, of: links) / 1e9)])
     }
-    return (values, study.warnings, [])
+    return (values, study.warnings)
   }
 
   /// How long before the end of a predicted peak the played run begins, so that it includes a premiere.

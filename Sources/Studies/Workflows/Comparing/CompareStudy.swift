@@ -42,6 +42,9 @@ package struct CompareStudy {
       && Set(configurations.map(\.file.requestSettings)).count == 1
   }
 
+  /// The runs whose mode the budget of work decides: with `--shadow`, only the baseline is played.
+  package var mostExactRuns: [ScenarioFile] { playedBaseline.map { [$0] } ?? configurations.map(\.file) }
+
   var repeatsFinalists: Bool {
     mayRepeat && replications == 1 && configurations.allSatisfy(\.file.scenario.runsCachesOnly)
   }

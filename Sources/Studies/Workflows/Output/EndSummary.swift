@@ -21,6 +21,8 @@ package struct EndSummary: Sendable {
   let machine: ProcessMeasure
   /// Whether options have changed the service, so that its stated figures no longer apply.
   var isChanged = false
+  /// Why simrun has chosen the mode.
+  var modeNotes: [String] = []
 
   /// How much is said about failures: the rows of the table, the other failures with a sentence, and the advice.
   private typealias Detail = (rows: Int, others: Int, hasAdvice: Bool)
@@ -131,6 +133,7 @@ package struct EndSummary: Sendable {
       precision.map { "Precision: \($0.text)" },
       reused > 0 ? "Reused \(reused) of \(count) replications from the output folder" : nil,
       scenario.settingThatNeedsExactMode.map { "Mode: exact, because fast mode does not support \($0)" },
+      modeNotes.first.map { "Mode: \($0)" }, figures.line(.playedForBill).map { "Played for the bill: \($0)" },
       figures.line(.fidelity, of: fallbacks).map { "Mode: \($0)" }, played(figures).map { "Simulated players: \($0)" },
       "The run took \(DisplayNumber.duration(machine.wallSeconds))",
     ]

@@ -60,7 +60,7 @@ package struct RunStudy {
     let summary = EndSummary(
       scenario: file.scenario, media: file.mediaDescription, defaults: base.defaults, replications: base.replications,
       precision: report, backTest: backTest, warnings: warnings, interruption: interruption, machine: writer.machine,
-      isChanged: base.isChanged || file.purpose.isCutShort)
+      isChanged: base.isChanged || file.purpose.isCutShort, modeNotes: file.modeNotes)
     let content = ResultWriter.Content(
       scenario: file.scenario, configurations: [base], sources: [source], files: file.inputs, warnings: warnings,
       isComplete: isComplete)

@@ -29,10 +29,10 @@ struct PlayedPair {
     case peak
   }
 
-  let files: [ScenarioFile]
+  private(set) var files: [ScenarioFile]
   let period: PlayedPeriod
-  /// The expected CPU time of both runs.
-  let seconds: Double
+  /// The estimated work of both runs.
+  let work: Double
   private let sides: [Scenario]
   private let areEventsNew: Bool
   /// When the changed side starts, in the time of the cache runs.
@@ -40,8 +40,6 @@ struct PlayedPair {
 
   /// The players at once and the longest period; a later pair is taken if an earlier one would take too long.
   private static let efforts = [(800.0, PlayedPeriod.longest), (300, PlayedPeriod.longest), (300, PlayedPeriod.hour)]
-  /// The expected CPU seconds that players may take by default.
-  private static let leastBudget = 30.0
   /// On a large platform, they may take as long as its cache runs so many times.
   private static let mostCacheRuns = 7.0
   /// Audiences are alike if their shares of live sessions are at most this far apart.
@@ -53,20 +51,30 @@ struct PlayedPair {
   /// Viewers have recovered once their losses are below this share of the peak.
   private static let recoveredShare = 0.05
 
-  /// The expected CPU seconds that all played runs of two designs may take; it reads no clock.
+  /// The work that all played runs of two designs may take.
   static func budget(for sides: [ScenarioFile]) -> Double {
-    max(leastBudget, mostCacheRuns * sides.map(seconds).reduce(0, +))
+    max(Work.budget, mostCacheRuns * sides.reduce(0) { $0 + Work.of($1.scenario, catalog: $1.catalog) })
   }
 
-  /// The most thorough pair that fits a budget of CPU seconds; `nil` if none does.
+  /// The most thorough pair that fits a budget of work; `nil` if none does.
   ///
   /// - Throws: `InputError` if the scenarios cannot start at that time.
   static func fitting(_ subject: Subject, of month: Month, overloads: [Overload], budget: Double) throws
     -> PlayedPair?
   {
-    for (players, limit) in efforts {
-      let pair = try PlayedPair(subject, of: month, overloads: overloads, players: players, limit: limit)
-      if pair.seconds <= budget { return pair }
+    // Everyone is played only if that is quick, because a sample already shows what viewers would notice.
+    let everyone = (players: Double.infinity, limit: PlayedPeriod.longest, budget: min(budget, Work.share))
+    for (players, limit, most) in [everyone] + efforts.map({ ($0.0, $0.1, budget) }) {
+      var pair = try PlayedPair(subject, of: month, overloads: overloads, players: players, limit: limit)
+      guard pair.work <= most else { continue }
+      let choice = ModeChoice(for: pair.files, replications: 1, budget: min(budget, Work.budget), onlyForTrouble: true)
+      pair.files = try pair.files.map { file in
+        var chosen = try choice.applied(to: file)
+        // The cache runs have the bills.
+        chosen.purpose.needsOnlyDemand = true
+        return chosen
+      }
+      return pair
     }
     return nil
   }
@@ -98,10 +106,15 @@ struct PlayedPair {
     }
     let paired = Self.paired(derived, leastRate: month.changesCaches && !areEventsNew ? Self.leastSampledRate : 1)
     files = try zip(month.sides, paired).map { try $0.stating($1) }
-    // A full upstream link that gets no fetch rate makes the run play everyone.
     let hasFullLink = month.runs.contains(where: Self.overloadsUpstream)
-    seconds = files.reduce(0) {
-      $0 + Self.seconds($1) * Double(hasFullLink && !$1.scenario.slowsVisitsOnFullLinks ? $1.viewerSampleRate : 1)
+    let isOverloaded = !overloads.isEmpty
+    work = files.reduce(0) { sum, file in
+      let (scenario, sample) = (file.scenario, file.viewerSample)
+      // A full upstream link that gets no fetch rate makes the run play everyone, in exact windows.
+      let restarts = hasFullLink && (sample.sampledSites == 0 || !scenario.slowsVisitsOnFullLinks)
+      let busyShare = restarts || isOverloaded && sample.sampledSites == 0 ? 1 : sample.busyShare
+      let played = restarts ? 1 : sample.playedShare(of: scenario)
+      return sum + Work.of(scenario, catalog: file.catalog, playedShare: played, busyShare: busyShare)
     }
     self.period = period
     self.sides = sides
@@ -168,9 +181,5 @@ struct PlayedPair {
       if rates[1] <= 2 * rates[0] { scenario.viewers.chosenSampleRate = .number(max(leastRate, rates[1])) }
       return scenario
     }
-  }
-
-  private static func seconds(_ file: ScenarioFile) -> Double {
-    RunTime(scenario: file.scenario, pattern: file.pattern, sample: file.viewerSample, purpose: file.purpose).seconds
   }
 }

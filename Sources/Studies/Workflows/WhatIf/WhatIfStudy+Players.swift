@@ -23,7 +23,7 @@ extension WhatIfStudy {
   ///
   /// - Parameters:
   ///   - events: those that the change adds.
-  ///   - budget: the expected CPU seconds that players may take; those that they took are subtracted.
+  ///   - budget: the work that players may take; what they took is subtracted.
   /// - Returns: the runs in which viewers notice most; `nil` if nothing was played.
   func play(
     _ events: [Occurrence], after cacheRuns: [Replication], on scheduler: RunScheduler,
@@ -50,7 +50,7 @@ extension WhatIfStudy {
         continue
       }
       if all.contains(where: { $0.pair.period.covers(pair.period.measured) }) { continue }
-      budget -= pair.seconds
+      budget -= pair.work
       let runs = try Self.run(
         zip(Self.names, pair.files).map { RunSource(name: "\($0), played", file: $1) }, on: scheduler)
       let results = runs.indices.map {

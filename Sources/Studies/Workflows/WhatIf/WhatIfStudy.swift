@@ -29,7 +29,9 @@ package struct WhatIfStudy {
     let files = try Self.sharingViewers([first, change.file]).map {
       try Self.file($0, over: period, like: today.scenario)
     }
-    sides = try CompareStudy.sharingRates(files.map { Configuration([], file: $0) }).map { side in
+    let choice = ModeChoice(for: files, replications: 1)
+    sides = try CompareStudy.sharingRates(files.map { Configuration([], file: try choice.applied(to: $0)) }).map {
+      side in
       var file = side.file
       // Both have the ordinary days of today's own run, and thus its bill.
       let requested = today.purpose.requestedPeriod ?? today.scenario.period

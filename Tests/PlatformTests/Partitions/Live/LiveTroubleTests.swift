@@ -102,20 +102,19 @@ struct LiveTroubleTests {
     #expect(try periods("network.fetch_rate=6Mbit/s").first?.contains(.seconds(299)) == true)
   }
 
-  @Test("a slow origin makes a small audience exact, and not a large one")
+  @Test("fast mode misjudges a slow origin")
   func slowOrigin() throws {
-    #expect(try scenario(Self.slowOrigin).settingThatNeedsExactMode == "a slow first byte for live[0]")
-    #expect(try scenario(Self.slowOrigin + ["live.0.audience.viewers=50000"]).runsFast)
-    #expect(try scenario(Self.slowOrigin + ["viewers.memberships=1000000"]).runsFast)
+    #expect(try scenario(Self.slowOrigin).settingThatFastModeMisjudges == "a slow first byte for live[0]")
+    #expect(try scenario([]).settingThatFastModeMisjudges == nil)
   }
 
-  @Test("ads on a narrow backhaul make a small audience exact")
+  @Test("fast mode misjudges ads on a narrow backhaul")
   func adsOnBackhaul() throws {
     let ads = #"live.0.advertising={"breaks": [{"at": "20:02", "length": "2min"}]}"#
     let narrow = [ads, "network.backhaul_link=400Mbit/s"]
-    #expect(try scenario(narrow).settingThatNeedsExactMode == "live[0].advertising on a narrow backhaul")
-    #expect(try scenario(narrow + ["live.0.audience.viewers=50000"]).runsFast)
-    #expect(try scenario(narrow + ["live.0.advertising.films=4"]).runsFast && scenario([ads]).runsFast)
+    #expect(try scenario(narrow).settingThatFastModeMisjudges == "live[0].advertising on a narrow backhaul")
+    #expect(try scenario(narrow + ["live.0.advertising.films=4"]).settingThatFastModeMisjudges == nil)
+    #expect(try scenario([ads]).settingThatFastModeMisjudges == nil)
   }
 
   @Test("a large audience behind a slow origin rebuffers within a factor of three of exact mode", .long)

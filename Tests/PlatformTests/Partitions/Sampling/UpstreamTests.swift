@@ -160,8 +160,6 @@ struct UpstreamTests {
     #expect(hasOccurred(fullMinutes: 10, departuresPerMinute: 11))
     #expect(!hasOccurred(fullMinutes: 9, departuresPerMinute: 50))
     #expect(!hasOccurred(fullMinutes: 30, departuresPerMinute: 9))
-    #expect(try TestPlatform.scenario(Self.platform).isQuickInExactMode)
-    #expect(try !TestPlatform.scenario(Self.platform + ["viewers.memberships=3000000"]).isQuickInExactMode)
   }
 
   @Test("a small run restarts in exact mode after a collapse", .long)
@@ -172,6 +170,10 @@ struct UpstreamTests {
       identity: RunIdentity(seed: 1))
     let record = world.run(jobs: 1)
     #expect(record.restart != nil && record.fastMode == nil && record.reached == .seconds(900))
+    var options = RunOptions(jobs: 1)
+    options.purpose.forcesShortcuts = true
+    let forced = world.run(options)
+    #expect(forced.restart == nil && forced.unplayed == [.collapse])
   }
 
   @Test("followers in an empty cache hit, at any sampling rate", .long, arguments: [19, 199])
@@ -186,14 +188,15 @@ struct UpstreamTests {
     #expect((0.5...2).contains(sampled.value("rebuffer_ratio") / exact.value("rebuffer_ratio")))
   }
 
-  @Test("a premiere in an outage of the origin makes a small audience exact")
+  @Test("fast mode misjudges a premiere whose viewers arrive in an outage of the origin")
   func premiereInOutage() throws {
     let overrides = Self.platform + [#"viewers.premiere={"at": "20:02", "sessions": 3000}"#, Self.failure("origin")]
-    #expect(try TestPlatform.scenario(overrides).settingThatNeedsExactMode == "a premiere during failures[0]")
-    #expect(try TestPlatform.scenario(overrides + ["viewers.premiere.sessions=300000"]).runsFast)
-    #expect(try TestPlatform.scenario(overrides + ["viewers.premiere.at=20:07"]).runsFast)
-    let arrived = ["at=20:00", "rise=10s", "fall=10s"].map { "viewers.premiere.\($0)" }
-    #expect(try TestPlatform.scenario(overrides + arrived).runsFast)
+    func setting(_ more: [String]) throws -> String? {
+      try TestPlatform.scenario(overrides + more).settingThatFastModeMisjudges
+    }
+    #expect(try setting([]) == "a premiere during failures[0]")
+    #expect(try setting(["viewers.premiere.at=20:07"]) == nil)
+    #expect(try setting(["at=20:00", "rise=10s", "fall=10s"].map { "viewers.premiere.\($0)" }) == nil)
   }
 
   @Test("audio files that are too short for a sample make no visit give up in an outage")

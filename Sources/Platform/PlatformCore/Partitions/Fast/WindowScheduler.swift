@@ -53,6 +53,8 @@ final class WindowScheduler {
   private var exactTime = SimDuration.zero
   private(set) var audit = PredictionAudit()
   private var collapse = LinkCollapse()
+  /// What would have been an obstacle if exact mode fitted the budget of work; the audit has the mispredictions.
+  private(set) var unplayed: Set<ShortcutLimit> = []
   /// Edge sites, then providers.
   private let sites: [EdgeSite]
   private let tiers: [any PlatformPartition]
@@ -278,19 +280,25 @@ final class WindowScheduler {
   }
 
   private func obstacle(after window: Range<SimTime>, end: SimTime) -> AheadObstacle? {
-    if isCrowded && !fitsRates || visits?.isUpstreamFull == true || hasCollapsed(after: window) {
+    let isCollapsed = hasCollapsed(after: window)
+    if isCrowded && !fitsRates || visits?.isUpstreamFull == true || isCollapsed && options.fitsExactMode {
       return .fullLink(from: window.lowerBound)
     }
     if let most = options.mostExactTime, exactTime > most, let first = options.fullLinks.min() {
       return .fullLink(from: first)
     }
     let progress = window.upperBound.sinceStart / end.sinceStart
+    guard options.fitsExactMode else {
+      if isCollapsed { unplayed.insert(.collapse) }
+      if servicesFail(progress: progress) { unplayed.insert(.failingServices) }
+      return nil
+    }
     return audit.obstacle(tolerance: options.tolerance, progress: progress)
       ?? (servicesFail(progress: progress) ? .failingServices : nil)
   }
 
   private func hasCollapsed(after window: Range<SimTime>) -> Bool {
-    guard options.stopsAtCollapse, let upstream = visits?.upstream, upstream.fitsRates else { return false }
+    guard let upstream = visits?.upstream, upstream.fitsRates else { return false }
     let gaveUp = sites.reduce(0) {
       $0 + $1.state.audience.observer.totals.lostAtStartup + $1.state.audience.observer.totals.lostInStall
     }

@@ -14,8 +14,6 @@ final class PlatformTraffic {
   /// By link; those of providers are there after `finish`.
   private(set) var caches: [Int: CacheFlow] = [:]
   private(set) var atOrigin = UpstreamRequests(windows: 0)
-  /// The sums of the caches' `SpillEstimate`s: the additional bytes from the origin, and the additional misses of the sites.
-  var (spilledBytes, spilledEdgeBytes): (Int64, Int64) = (0, 0)
   /// The same run without its events, if that was simulated.
   var eventFree: PlatformTraffic?
   private let groups: SiteGroups

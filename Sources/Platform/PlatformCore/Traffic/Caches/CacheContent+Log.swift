@@ -39,7 +39,6 @@ extension CacheContent {
       let bytes = entry.kind == .sessionStart ? 0 : knownSizes.next() ?? bytes(of: entry.key)
       let (needed, answer) = take(entry, bytes: bytes)
       if tracksLoads, let answer { occupyServer(with: entry, answer) }
-      if let spills, let answer, entry.kind == .demand { spills.add(entry, bytes: bytes, answer, at: self) }
       guard let kind = needed else { continue }
       // A segment that a visit has looked up may be evicted before it is requested.
       if !originOutages.isEmpty, end != nil, parent == nil, entry.isVisit, entry.kind == .demand, kind == .demand,

@@ -30,7 +30,7 @@ extension CacheContent {
 
   /// Whether nothing but the policy of one server has to follow the requests one by one.
   var servesWholeLogs: Bool {
-    providerContent == nil && workingShare >= 1 && spills == nil && turnover == nil && pending.isEmpty
+    providerContent == nil && workingShare >= 1 && turnover == nil && pending.isEmpty
       && prefetched.fetchedBytes == 0 && controls.sessionKeyShare == 0 && servers.servesWholeLogs
   }
 

@@ -64,8 +64,6 @@ final class CacheContent: @unchecked Sendable {
   /// The part of `tally` that visits have caused, for `PredictionAudit`.
   @exclusivity(unchecked) var ofVisits = (upstreamRequests: Int64(0), coalesced: Int64(0))
   @exclusivity(unchecked) var loads = LoggedLoads()
-  /// `nil` except in a cache run with several servers.
-  @exclusivity(unchecked) var spills: SpillEstimate?
   /// Detects a sample that is too small for the policy; `nil` for policies that scale.
   @exclusivity(unchecked) var turnover: AdmissionTurnover?
   /// Changes whenever a failure makes earlier answers obsolete.

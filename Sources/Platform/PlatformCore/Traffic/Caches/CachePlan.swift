@@ -192,7 +192,6 @@ final class CachePlan: @unchecked Sendable {
     let cache = CacheContent(
       servers, settings: settings, catalog: catalog, sample: sample, parent: parent, path: path,
       isBypassable: isBypassable, faults: faults)
-    if scenario.runsCachesOnly { cache.spills = SpillEstimate(settings) }
     if let sampleNumbers { cache.sampleNumbers = sampleNumbers }
     cache.originOutages = scenario.originDowntimes
     cache.originSilence = OriginSilence(scenario)

@@ -17,7 +17,7 @@ package struct MonthWork {
     if case .requested(let run, _) = plan.days { cacheRuns.append(run) }
     cacheRuns += [plan.eventRun].compactMap(\.self)
     let topology = Topology(scenario)
-    let limit = min(1, scenario.cdn.overflow?.above ?? 1, scenario.cdn.steering?.above ?? 1)
+    let limit = min(LinkLimits.busy, LinkLimits(scenario, topology).ofCrowds)
     let links = (scenario.cdn.edge.ownsSites ? Array(topology.sites) : topology.vendors).map { topology.links[$0] }
     let capacity = limit * links.reduce(0) { $0 + $1.capacity * $1.keptShare }
     let events = plan.firstOccurrences.filter { $0.event.kind == .live }
@@ -38,7 +38,7 @@ package struct MonthWork {
       // Weekdays with equal demand share a run.
       let days = MonthPlan.weekdayWeights(every: first.event.every).count { $0 > 0 }
       let runs = max(isPlayedInRun ? 0 : 1, min(days, Set(scenario.viewers.weekly).count))
-      let secondsPerViewer = Double(runs) * first.span.seconds / Double(CrowdRun.sampleRate(for: viewers, in: scenario))
+      let secondsPerViewer = Double(runs) * first.span.seconds / Double(BillRun.sampleRate(for: viewers, in: scenario))
       let live = shares.reduce(0, +) * perSite
       played.segments += live * secondsPerViewer / channel.segment.seconds
       played.pieces += live * secondsPerViewer / channel.piece.seconds

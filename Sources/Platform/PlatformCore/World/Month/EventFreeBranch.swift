@@ -95,7 +95,6 @@ struct EventFreeBranch {
       cache.schedule = CacheSchedule()
       cache.originOutages = []
       cache.originSilence = OriginSilence()
-      cache.spills = nil
     }
     return copy
   }

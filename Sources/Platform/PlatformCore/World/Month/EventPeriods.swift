@@ -4,8 +4,18 @@ import TextFormats
 
 /// Periods with events, each of which replaces the same time of an ordinary day some number of times.
 struct EventPeriods {
-  /// Returns the accounts of a period with played viewers, if it can be played.
-  typealias Player = (_ period: Range<SimTime>, _ occurrences: [Occurrence]) -> TrafficAccounts?
+  /// A period in which visits cannot stand for the viewers.
+  struct Part {
+    let period: Range<SimTime>
+    let limit: ShortcutLimit
+    /// Those that meet the period, at most one of each event.
+    let occurrences: [Occurrence]
+    /// Whether a crowd reaches the capacity of a link or a threshold of steering; it is then played at any cost.
+    let fillsLink: Bool
+  }
+
+  /// Returns the accounts of a part with played viewers, if it can be played.
+  typealias Player = (Part) -> TrafficAccounts?
 
   /// What is delivered, and what visits would get on ample links; the latter is `nil` if only players were simulated.
   var billed: TrafficAccounts
@@ -19,13 +29,18 @@ struct EventPeriods {
   /// The periods that were played for the month, and those of events that the links are clearly too small for.
   private(set) var played: [Int] = []
   private(set) var overloaded: [Int] = []
+  private(set) var limits: (played: Set<ShortcutLimit>, unplayed: Set<ShortcutLimit>) = ([], [])
 
-  /// A smaller live event does not change how the other viewers are steered.
-  private static let leastPlayedShare = 0.1
   /// Links that hold back more of an event count as overloaded; a crowd's first minute may cost this much.
   private static let toleratedThrottling = 0.05
-  /// Visits fill a link up to the first utilisation, and players at least up to the second.
-  private static let (limitOfLinks, fullFrom) = (0.99, 0.9)
+  /// Players fill a link at least up to this utilisation.
+  private static let fullFrom = 0.9
+  /// Live viewers are back so long after a failure.
+  private static let liveRecovery = SimDuration.seconds(600)
+  /// An outage is played if it can drive away this share of the month's traffic; under half of that usually leaves.
+  private static let leastExposedShare = 0.0025
+  /// By then, all whom an outage of the origin drives away have left.
+  private static let longestPlayedOutage = SimDuration.seconds(6 * 3_600)
 
   private var topology: Topology { billed.topology }
 
@@ -35,43 +50,98 @@ struct EventPeriods {
     weights = accounts.periods.map { _ in 1 }
   }
 
-  /// Replaces the visits of the live events that overflow or fill a link by players, and notes what these do not get.
-  mutating func playCrowds(of scenario: Scenario, ordinary: OrdinaryDays, with play: Player) {
+  /// Replaces the visits of busy live events and of long outages by players, and notes what these do not get.
+  mutating func play(in scenario: Scenario, ordinary: OrdinaryDays, with play: Player) {
     guard let demand else { return }
-    let limit = Self.limitOfLinks * min(1, scenario.cdn.overflow?.above ?? 1, scenario.cdn.steering?.above ?? 1)
+    let links = LinkLimits(scenario, topology)
     let crowded = demand.rows.indices.filter { index in
       let row = demand.rows[index]
-      guard topology.highestUse(in: row) >= limit else { return false }
+      guard links.highestUse(in: row) >= min(LinkLimits.busy, links.ofCrowds) else { return false }
       let (all, period) = (topology.total(of: row), demand.periods[index])
       let usual = ordinary.periods(in: ordinary.slot(of: period.lowerBound)).first.map {
         topology.total(of: ordinary.cycle.rows[$0.index]).live * period.seconds / TrafficAccounts.interval.seconds
       }
-      return all.live - (usual ?? 0) >= Self.leastPlayedShare * all.sent
-    }.map { demand.periods[$0] }
-    for period in crowds(in: crowded) {
+      return all.live - (usual ?? 0) >= LinkLimits.leastLiveShare * all.sent
+    }
+    var periods = busyPeriods(crowded: crowded.map { demand.periods[$0] }).map { ($0, ShortcutLimit.busyEvents) }
+    for outage in outages(in: scenario, ordinary: ordinary) where !periods.contains(where: { $0.0.overlaps(outage) }) {
+      periods.append((outage, .outages))
+    }
+    for (period, limit) in periods {
       let indices = billed.periods.indices.filter { billed.periods[$0].overlaps(period) }
-      var members: [Occurrence] = []
-      // A run has each event once, so of two that meet the period it has the one that is on for longer.
-      for occurrence in occurrences.sortedOutOfLine(by: {
-        $0.span.clamped(to: period).seconds > $1.span.clamped(to: period).seconds
-      })
-      where occurrence.span.overlaps(period) && !members.contains(where: { $0.event.isSame(as: occurrence.event) }) {
-        members.append(occurrence)
-      }
-      let needsPlayers = crowded.contains { $0.overlaps(period) && $0.upperBound > playedUntil }
-      let end = period.upperBound.next(TrafficAccounts.interval)
-      let players = needsPlayers ? play(period.lowerBound..<end, members) : nil
+      let open = crowded.filter { demand.periods[$0].overlaps(period) && demand.periods[$0].upperBound > playedUntil }
+      let part = Part(
+        period: period, limit: limit, occurrences: members(of: period),
+        fillsLink: open.contains { links.highestUse(in: demand.rows[$0]) >= links.ofCrowds })
+      let needsPlayers = limit == .outages || !open.isEmpty
+      let players = needsPlayers ? play(part) : nil
+      if players != nil { limits.played.insert(limit) } else if needsPlayers { limits.unplayed.insert(limit) }
       let later = players == nil ? [] : indices.filter { billed.periods[$0].upperBound > playedUntil }
       let earlier = indices.filter { billed.periods[$0].upperBound <= playedUntil }
       let rows = players?.resampled(to: later.map { billed.periods[$0] }).rows ?? []
       deliver(as: rows, in: later)
-      let viewers = members.reduce(0) { sum, member in
+      let viewers = part.occurrences.reduce(0) { sum, member in
         sum + (member.event.kind == .live ? member.event.number.map { scenario.live[$0].audience.viewers } ?? 0 : 0)
       }
       noteThrottling(
-        in: earlier + later, of: demand, limit: limit, players: earlier.map { billed.rows[$0] } + rows,
+        in: earlier + later, of: demand, links: links, players: earlier.map { billed.rows[$0] } + rows,
         viewers: Double(viewers) * PlatformScale(scenario: scenario).keptShare)
     }
+  }
+
+  /// A run has each event once, so of two occurrences that meet a period it has the one that is on for longer.
+  private func members(of period: Range<SimTime>) -> [Occurrence] {
+    occurrences.sortedOutOfLine { $0.span.clamped(to: period).seconds > $1.span.clamped(to: period).seconds }
+      .reduce(into: []) { found, next in
+        if next.span.overlaps(period), !found.contains(where: { $0.event.isSame(as: next.event) }) {
+          found.append(next)
+        }
+      }
+  }
+
+  /// Whole live events that are busy while nothing fails; of the others, only the failures that make them busy.
+  ///
+  /// A failure thus never changes how the rest of its event is billed.
+  private func busyPeriods(crowded: [Range<SimTime>]) -> [Range<SimTime>] {
+    let incidents = occurrences.filter { $0.event.kind == .failure }.map {
+      wholePeriods($0.span.lowerBound..<$0.span.upperBound + Self.liveRecovery)
+    }
+    return crowds(in: crowded).map { event in
+      let own = crowded.filter(event.overlaps)
+      let causes = incidents.filter { own.contains(where: $0.overlaps) }
+      guard own.allSatisfy({ causes.contains(where: $0.overlaps) }), let start = causes.map(\.lowerBound).min(),
+        let end = causes.map(\.upperBound).max()
+      else { return event }
+      return (start..<end).clamped(to: event)
+    }
+  }
+
+  /// The failures that stall many viewers, each until those who left would have finished; visits never leave.
+  private func outages(in scenario: Scenario, ordinary: OrdinaryDays) -> [Range<SimTime>] {
+    let failures = occurrences.filter { $0.event.kind == .failure && $0.span.seconds > Scenario.bufferedOutage.seconds }
+    guard !failures.isEmpty, ordinary.count > 0 else { return [] }
+    func bytes(_ accounts: TrafficAccounts) -> Double { accounts.rows.reduce(0) { $0 + topology.total(of: $1).demand } }
+    let live = billed.rows.reduce(0) { $0 + topology.total(of: $1).live }
+    let month = bytes(ordinary.cycle) * 30 / Double(ordinary.count) + live
+    let recovery = max(Self.liveRecovery, .seconds(scenario.sessionsPerDay > 0 ? scenario.regularSessionS : 0))
+    let routing = VisitRouting(scenario)
+    return failures.compactMap { failure in
+      let start = failure.span.lowerBound
+      let isOriginDown = scenario.originDowntimes.contains(where: failure.span.overlaps)
+      // A failover drives viewers away only when it begins.
+      let end = isOriginDown ? min(failure.span.upperBound, start + Self.longestPlayedOutage) : start
+      let period = wholePeriods(start..<end + recovery)
+      let lost = Double(routing.lostPlaces(at: start + Scenario.bufferedOutage).count)
+      let share = isOriginDown ? 1 : lost / Double(topology.places.count)
+      let exposed = share * bytes(billed.filter { $0.overlaps(period) && $0.upperBound > playedUntil })
+      return exposed > Self.leastExposedShare * month ? period : nil
+    }
+  }
+
+  /// The same time, widened to the periods of the accounts.
+  private func wholePeriods(_ time: Range<SimTime>) -> Range<SimTime> {
+    let met = billed.periods.filter(time.overlaps)
+    return (met.first?.lowerBound ?? time.lowerBound)..<(met.last?.upperBound ?? time.upperBound)
   }
 
   /// The times of the live events that have crowded periods; different events that overlap are played together.
@@ -95,13 +165,7 @@ struct EventPeriods {
   private mutating func deliver(as players: [[LinkTraffic]], in indices: [Int]) {
     let topology = topology
     for (index, row) in zip(indices, players) {
-      let places = row[topology.places]
-      billed.rows[index] = topology.traffic(
-        like: billed.rows[index], serving: places.map(\.sent), live: places.map(\.live))
-      for place in topology.places {
-        billed.rows[index][place].requests = row[place].requests
-        billed.rows[index][place].watched = row[place].watched
-      }
+      billed.rows[index] = topology.traffic(like: billed.rows[index], deliveredAs: Array(row[topology.places]))
       for site in topology.sites {
         (billed.rows[index][site].possible, billed.rows[index][site].cross) = (row[site].possible, row[site].cross)
       }
@@ -111,11 +175,9 @@ struct EventPeriods {
 
   /// Counts the live bytes that the players who were present got less than visits, if that exceeds the sampling error.
   ///
-  /// - Parameters:
-  ///   - limit: the utilisation from which on an event is played.
-  ///   - players: their own accounts of these periods.
+  /// - Parameter players: their own accounts of these periods.
   private mutating func noteThrottling(
-    in indices: [Int], of demand: TrafficAccounts, limit: Double, players: [[LinkTraffic]], viewers: Double
+    in indices: [Int], of demand: TrafficAccounts, links: LinkLimits, players: [[LinkTraffic]], viewers: Double
   ) {
     let topology = topology
     var (missing, wanted, ofAbsent) = ([Double](), LinkTraffic(), 0.0)
@@ -124,13 +186,13 @@ struct EventPeriods {
       let present = visits.watched.live > 0 ? min(1, played.watched.live / visits.watched.live) : 1
       missing.append(visits.live * present - played.live)
       wanted.add(visits, times: 1)
-      if topology.highestUse(in: row) >= Self.fullFrom { ofAbsent += visits.live * (1 - present) }
+      if links.highestUse(in: row) >= Self.fullFrom { ofAbsent += visits.live * (1 - present) }
     }
     let net = missing.reduce(0, +)
     // If no link reaches its threshold, a design with a higher one has the same viewers, and was not even played.
     let isLimited =
-      players.contains { topology.highestUse(in: $0) >= min(limit, Self.fullFrom) }
-      || indices.contains { topology.highestUse(in: demand.rows[$0]) >= Self.limitOfLinks }
+      players.contains { links.highestUse(in: $0) >= min(links.ofCrowds, Self.fullFrom) }
+      || indices.contains { links.highestUse(in: demand.rows[$0]) >= LinkLimits.busy }
     let isThrottled = isLimited && net > (0.02 + 1 / max(1, viewers).squareRoot()) * wanted.live
     for (index, bytes) in zip(indices, missing) {
       topology.hold(back: isThrottled ? max(0, bytes) : 0, in: &billed.rows[index])
@@ -160,11 +222,6 @@ struct EventPeriods {
 }
 
 extension Topology {
-  /// The utilisation of the busiest link to viewers.
-  fileprivate func highestUse(in row: [LinkTraffic]) -> Double {
-    (Array(places) + shared + vendors).reduce(0) { max($0, row[$1].utilisation) }
-  }
-
   /// Divides throttled bytes among the places behind the fullest links, and makes the demand match what became of it.
   fileprivate func hold(back bytes: Double, in row: inout [LinkTraffic]) {
     let uses = places.map { place in

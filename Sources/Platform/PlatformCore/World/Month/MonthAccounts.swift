@@ -37,14 +37,16 @@ package struct MonthAccounts: Sendable {
   package private(set) var played: TrafficAccounts
   /// The largest share of an event's demand that full links hold back; `nil` if there is none, or only players were run.
   package let throttledShare: Double?
-  /// The effect of `events` on the ordinary days.
-  private let billedEvents: TrafficAccounts
+  /// What was played for the bill, and what should have been.
+  package private(set) var limits: (played: Set<ShortcutLimit>, unplayed: Set<ShortcutLimit>) = ([], [])
   /// The later occurrences, and how often the month has each of their periods and of the ordinary ones.
   package private(set) var repeats: TrafficAccounts
   private var repeatWeights: [Double] = []
   private var ordinaryWeights: [Double]
+  /// What is delivered: on ordinary days, with the effect of `events` on these, and in `repeats`.
+  private var billed: (days: TrafficAccounts, events: TrafficAccounts, repeats: TrafficAccounts)
 
-  init(_ parts: MonthParts, play: EventPeriods.Player) {
+  init(_ parts: MonthParts, days: PlayedDays, play: EventPeriods.Player) {
     let (scenario, ordinary) = (parts.record.scenario, parts.ordinary)
     let none = parts.own.filter { _ in false }
     let first = parts.firstEvents
@@ -59,11 +61,27 @@ package struct MonthAccounts: Sendable {
     }
     var all = [first] + parts.laterEvents(room: &room)
     for index in all.indices where parts.plan.playsEvents {
-      all[index].playCrowds(of: scenario, ordinary: ordinary, with: play)
+      all[index].play(in: scenario, ordinary: ordinary, with: play)
     }
     self.ordinary = ordinary
     events = all[0].billed
-    billedEvents = parts.onOrdinaryDays(all[0])
+    let routing = scenario.failures.isEmpty ? nil : VisitRouting(scenario)
+    /// - Parameter periods: those of the accounts if they have events, some of which are played already.
+    func delivered(_ accounts: TrafficAccounts, of periods: EventPeriods? = nil, hasFailures: Bool = false)
+      -> TrafficAccounts
+    {
+      guard parts.plan.playsEvents, ordinary.basis != .dailyCurve else { return accounts }
+      var result = accounts
+      let (topology, played) = (accounts.topology, Set(periods?.played ?? []))
+      for (index, period) in accounts.periods.enumerated() where !played.contains(index) {
+        if let periods, period.upperBound <= periods.playedUntil { continue }
+        let lost = hasFailures ? routing?.lostPlaces(at: period.lowerBound + .seconds(period.seconds / 2)) : nil
+        let row = days.correction?.applied(to: accounts.rows[index], in: period, topology, without: lost ?? [])
+        result.rows[index] = topology.withinCapacity(row ?? accounts.rows[index])
+      }
+      return result
+    }
+    billed = (delivered(ordinary.cycle), delivered(parts.onOrdinaryDays(all[0]), of: all[0], hasFailures: true), none)
     throttledShare = all.compactMap(\.throttledShare).max()
     (played, repeats) = (none, none)
     loads = Loads(measured: parts.measured, firstEvents: none, laterEvents: none, throttled: none)
@@ -71,10 +89,13 @@ package struct MonthAccounts: Sendable {
     for (slot, times) in room.enumerated() {
       for (index, share) in ordinary.periods(in: slot) { ordinaryWeights[index] += max(0, times) * share }
     }
+    limits = days.correction == nil ? ([], Set(days.limits)) : (Set(days.limits), [])
     for (number, periods) in all.enumerated() {
       func isObserved(_ period: Range<SimTime>) -> Bool {
         period.lowerBound >= parts.measuredFrom && period.upperBound <= periods.playedUntil
       }
+      limits.played.formUnion(periods.limits.played)
+      limits.unplayed.formUnion(periods.limits.unplayed)
       played.append(periods.billed[periods.played])
       loads.throttled.append(periods.billed[periods.overloaded].filter { !isObserved($0) }.withThrottledAsSent)
       guard var demand = periods.demand else { continue }
@@ -83,6 +104,7 @@ package struct MonthAccounts: Sendable {
         continue
       }
       repeats.append(periods.billed)
+      billed.repeats.append(delivered(periods.billed, of: periods))
       repeatWeights += periods.weights
       demand.periods = periods.simulatedIn
       if ordinary.basis != .dailyCurve { loads.laterEvents.append(demand) }
@@ -92,7 +114,7 @@ package struct MonthAccounts: Sendable {
   /// The month of a run that did not get to simulate it, from that run alone.
   package init(roughly record: RunRecord) {
     let plan = MonthPlan(record.scenario, purpose: RunPurpose(isCutShort: true))
-    self.init(MonthParts(record, plan: plan, eventFree: nil, days: nil, events: nil)) { _, _ in nil }
+    self.init(MonthParts(record, plan: plan, eventFree: nil, days: nil, events: nil), days: PlayedDays()) { _ in nil }
   }
 
   /// All periods whose traffic the links carry, or would carry if they were large enough.
@@ -135,7 +157,7 @@ package struct MonthAccounts: Sendable {
       let all = periods.reduce(0) { $0 + weights[$1] }
       for index in periods where all > 0 { weights[index] *= max(0, all - Double(30 - days)) / all }
     }
-    return [(ordinary.cycle, weights), (billedEvents, events.periods.map { _ in 1 }), (repeats, repeatWeights)]
+    return [(billed.days, weights), (billed.events, events.periods.map { _ in 1 }), (billed.repeats, repeatWeights)]
   }
 }
 

@@ -48,7 +48,7 @@ final class MonthParts {
     let isEarly = isDemand && plan.eventTimes.contains { $0.lowerBound < measuredFrom }
     let warm = isEarly ? all.warmed(before: measuredFrom) : all
     var part = warm.filter { plan.eventTimes.contains(where: $0.overlaps) }.withShareOfLiveFetches(scenario)
-    part.scale(fills: scenario.scale.viewers, misses: 1)
+    part.scale(fills: scenario.scale.viewers)
     return part
   }
 

@@ -33,7 +33,6 @@ struct MonthRunner {
     let days = simulate(
       separate, of: plans[0], skipsEqualGroups: skipsEqualGroups, beside: &records, keepsGoing: goesOn)
     let events = simulate(eventRuns, of: plans[0], skipsEqualGroups: true, beside: &records, keepsGoing: goesOn)
-    let runner = EventRunner(world: world, jobs: jobs, continuation: continuation)
     for (index, plan) in plans.enumerated() where !isStopped {
       let record = records[index]
       var ordinary = days[index]
@@ -46,12 +45,13 @@ struct MonthRunner {
         eventFree = playWithoutEvents(record, keepsGoing: goesOn)
       }
       let parts = MonthParts(record, plan: plan, eventFree: eventFree, days: ordinary, events: events[index])
+      let runs = BillRun(for: record, in: world, jobs: jobs)
+      let runner = EventRunner(runs: runs, scenario: record.scenario, continuation: continuation)
       for first in plan.firstOccurrences where first.event.every != nil {
-        parts.audiences += [runner.audience(of: first, in: record.scenario, keepsGoing: goesOn)].compactMap(\.self)
+        parts.audiences += [runner.audience(of: first, keepsGoing: goesOn)].compactMap(\.self)
       }
-      records[index].month = MonthAccounts(parts) { period, occurrences in
-        runner.play(period, with: occurrences, in: record.scenario, keepsGoing: goesOn)
-      }
+      let played = PlayedDays(parts, runs: runs, keepsGoing: goesOn)
+      records[index].month = MonthAccounts(parts, days: played) { runner.play($0, keepsGoing: goesOn) }
     }
     for index in records.indices where isStopped {
       records[index].month = nil

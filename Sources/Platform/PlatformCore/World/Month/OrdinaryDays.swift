@@ -67,8 +67,7 @@ package struct OrdinaryDays: Sendable {
     } else {
       days = days.withShareOfLiveFetches(scenario)
       // Disks do not shrink with the simulated viewers, who therefore pay only their share of the fills.
-      days.scale(
-        fills: basis == .history ? 1 : scenario.scale.viewers, misses: basis == .run ? 1 : record.prefetchFactor)
+      days.scale(fills: basis == .history ? 1 : scenario.scale.viewers)
       let isWholeWeeks = simulatedDays.isMultiple(of: 7) || simulatedDays > 7 || !scenario.hasUnlikeWeekdays
       cycle = isWholeWeeks ? days : days.week(by: curves, VisitRouting(scenario))
     }
@@ -117,7 +116,7 @@ package struct OrdinaryDays: Sendable {
     let before = measured.periods.filter { $0.upperBound <= firstEvent }
     let periods = before.isEmpty ? measured.periods : before
     var total = measured.resampled(to: [periods[0].lowerBound..<periods[periods.count - 1].upperBound])
-    total.scale(fills: scenario.scale.viewers * min(1, total.periods[0].seconds / 86_400), misses: 1)
+    total.scale(fills: scenario.scale.viewers * min(1, total.periods[0].seconds / 86_400))
     repeatsEvents = before.isEmpty
     cycle = cycle.resampled(to: TrafficAccounts.periods(from: .zero, days: 7))
     let beginsFull = scenario.viewers.recording != nil && scenario.recordOffset == .zero || !scenario.live.isEmpty
@@ -130,14 +129,14 @@ package struct OrdinaryDays: Sendable {
 }
 
 extension TrafficAccounts {
-  /// Multiplies the fills and the misses of the edge, with the upstream traffic that they cause.
-  mutating func scale(fills: Double, misses: Double) {
-    guard fills != 1 || misses != 1 else { return }
+  /// Multiplies the fills, with the upstream traffic that they cause.
+  mutating func scale(fills: Double) {
+    guard fills != 1 else { return }
     for (period, var row) in rows.enumerated() {
       var ratios: [Int: Double] = [:]
       for place in topology.places {
         row[place].setFilled(row[place].filled * fills)
-        ratios[place] = row[place].missRatio * (topology.sites.contains(place) ? misses : 1)
+        ratios[place] = row[place].missRatio
       }
       rows[period] = topology.traffic(like: row, serving: topology.places.map { row[$0].sent }, missRatios: ratios)
     }

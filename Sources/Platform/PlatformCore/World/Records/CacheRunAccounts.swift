@@ -10,10 +10,6 @@ package struct CacheRunAccounts: Sendable {
   /// That of the same viewers without the events, if it was simulated.
   let eventFree: TrafficAccounts?
   private let sitesPassingPlaylists: [Int]
-  /// The share of the origin's traffic that is missing because no request spills to another server.
-  package let missingSpillShare: Double
-  /// The share of the sites' bytes that are hits only for that reason.
-  package let spilledHitShare: Double
   private let windows: CacheRunWindows
   private let visits: [RoutedVisits.Site]
   private let caches: [CacheFlow]
@@ -39,7 +35,6 @@ package struct CacheRunAccounts: Sendable {
     endOfWarmup = windows.snapshotTimes.endOfWarmup(finished.scenario.warmup)
     eventFree = finished.eventFree?.accounts
     sitesPassingPlaylists = topology.sitesPassingPlaylistsToOrigin(in: finished.scenario)
-    (missingSpillShare, spilledHitShare) = (finished.missingSpillShare, finished.spilledHitShare)
     hasRecord = finished.scenario.viewers.recording != nil
     hasRecordedContent = finished.scenario.startsWithRecordedContent
   }

@@ -145,18 +145,4 @@ extension RunRecord {
     entry.upstreamRequests.live = liveFetches * (passesPlaylists ? 1 : 1 + playlists)
     return entry
   }
-
-  /// The factor by which unused prefetches raised the fetches of the edge in the measured period.
-  var prefetchFactor: Double {
-    guard scenario.cdn.edge.prefetch > 0 else { return 1 }
-    var edge = CacheTally()
-    for site in sites {
-      edge.add(site.snapshots[site.snapshots.count - 1].totals.cache)
-      if let cut = site.snapshots.map(\.at).endOfWarmup(scenario.warmup) {
-        edge.subtract(site.snapshots[cut].totals.cache)
-      }
-    }
-    let needed = edge[.fetchedBytes] - max(0, edge[.prefetchedBytes] - edge[.prefetchUsedBytes])
-    return needed > 0 ? Double(edge[.fetchedBytes]) / Double(needed) : 1
-  }
 }

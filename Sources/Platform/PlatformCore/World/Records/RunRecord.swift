@@ -35,6 +35,8 @@ public struct RunRecord: Sendable {
   package var restart: (because: AheadObstacle, at: SimTime)?
   /// What a run of the caches has left out.
   package var omissions: [Omission] = []
+  /// What its shortcuts misjudge, and a more exact way would have taken too long for.
+  package var unplayed: Set<ShortcutLimit> = []
   /// Why a plug-in failed; the counts of the caches then mean nothing.
   package var pluginFailure: PolicyFailure?
   /// The accounts of a cache run; those of a played run follow from its snapshots.

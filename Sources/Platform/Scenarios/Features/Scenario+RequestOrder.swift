@@ -1,31 +1,23 @@
 import BackendModel
 import SimEngine
-import ViewingData
 
-// Where a result depends on which viewer asks first, a sample of the viewers errs. Small audiences then run in exact mode.
+// Where a result depends on which viewer asks first, fast mode errs.
 
 extension Scenario {
-  /// The most simultaneous viewers for whom exact mode takes only minutes.
-  private static let smallAudience = 40_000.0
   /// Live players request one segment after the other, and fall behind if a fetch takes this share of a segment.
   package static let slowLiveFetchShare = 0.5
   /// The backhaul for each ad below which the ads of a break, at about 5 Mbit/s each, take over a tenth of it; in bit/s.
   private static let narrowBackhaulPerAd: Int64 = 50_000_000
-  /// The peak of a day's viewers over their mean.
-  private static let peakFactor = 2.0
 
-  /// Whether the simulated viewers are few enough for exact mode.
-  package var hasSmallAudience: Bool {
-    let sessionsPerSecond =
-      viewers.recording.map { Double($0.count(ofSite: nil, before: .infinity)) / max(1, $0.totals.lastS) }
-      ?? Double(viewers.memberships) * viewers.sessionsPerDay / SimDuration.day.seconds
-    let crowds = premieres.map(\.settings.sessions) + live.map(\.audience.viewers)
-    let all = crowds.reduce(Self.peakFactor * sessionsPerSecond * regularSessionS) { $0 + Double($1) }
-    return all * keptShare(of: Array(0..<cdn.edge.sites)) <= Self.smallAudience
+  /// The setting for which exact mode replaces fast mode if it fits the budget of work.
+  package var settingThatFastModeMisjudges: String? {
+    originOutageOfPremiere.map { "a premiere during failures[\($0)]" }
+      ?? channelBehindSlowOrigin.map { "a slow first byte for live[\($0)]" }
+      ?? channelWithAdsOnNarrowBackhaul.map { "live[\($0)].advertising on a narrow backhaul" }
   }
 
   /// The first failure that cuts off the origin while the viewers of a premiere are still arriving.
-  var originOutageOfPremiere: Int? {
+  package var originOutageOfPremiere: Int? {
     failures.indices.first { number in
       let kind = failures[number].kind
       guard kind is OriginFailure || kind.cutsOffOrigin else { return false }
@@ -40,7 +32,7 @@ extension Scenario {
   }
 
   /// The first channel whose ads may fill a backhaul for a moment, because a site fetches all of them when a break begins.
-  var channelWithAdsOnNarrowBackhaul: Int? {
+  package var channelWithAdsOnNarrowBackhaul: Int? {
     guard let least = (0..<max(1, cdn.edge.listed.count)).compactMap(backhaulBitsPerSecond).min() else { return nil }
     return live.firstIndex { channel in
       guard channel.audience.viewers > 0, let ads = channel.advertising else { return false }
