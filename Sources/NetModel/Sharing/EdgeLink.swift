@@ -10,9 +10,10 @@ import TextFormats
 ///     viewer --(cap of its class)--/
 ///
 /// All flows of a class have one rate min(cap, level), so a class is one `FairGroup`; an arrival, a completion or a
-/// change of capacity costs one water-filling over the classes and one heap step, and touches no other flow. The owner
-/// keeps one pending event: at `nextCompletion`. It calls `popCompleted(at:)` until that returns `nil`, and looks at
-/// `nextCompletion` again after every change.
+/// change of capacity costs one water-filling over the classes and one heap step, and touches no other flow. While the
+/// link has room for every cap, it touches no other class either. The owner keeps one pending event: at
+/// `nextCompletion`. It calls `popCompleted(at:)` until that returns `nil`, and looks at `nextCompletion` again after
+/// every change.
 ///
 /// Times given to the link must not go back, nor pass a completion that has not been popped. Memory: 40 bytes a flow
 /// plus growth slack, at most 60.
@@ -31,7 +32,14 @@ public struct EdgeLink: ~Copyable {
   /// Whether members or capacity have changed since rates were last shared out.
   private var areSharesStale = false
   /// Whether some group's first completion may have changed.
-  private var isStale = false
+  private var isStale: Bool { changed != 0 }
+  /// The classes that this concerns, a bit each; beyond 64, several classes share a bit.
+  private var changed: UInt64 = 0
+  /// The first completion of each class, as it was last settled.
+  private let dues: UnsafeMutablePointer<Int64>
+  /// The sum of the caps of all flows, and whether the last water-filling has left any below its cap.
+  private var demand = 0.0
+  private var isFull = false
   /// The buffer in front of the link; and what senders have put there beyond what the link carried, in quanta, up to a
   /// moment from which on it grows by so much a nanosecond.
   private let queue: StandingQueue
@@ -50,6 +58,9 @@ public struct EdgeLink: ~Copyable {
   /// Bytes that the link could have carried until its capacity last changed, and when that was.
   private var possibleBefore = (bytes: 0.0, time: Int64(0))
 
+  /// Up to this share of the capacity, rounding cannot make the link full.
+  private static var ampleShare: Double { 0.999 }
+
   /// An idle link at time zero.
   ///
   /// - Parameters:
@@ -62,6 +73,8 @@ public struct EdgeLink: ~Copyable {
     flows = GroupedFlows(groupCount: classCount)
     caps = .allocate(capacity: classCount)
     byCap = .allocate(capacity: classCount)
+    dues = .allocate(capacity: classCount)
+    dues.initialize(repeating: FairGroup.never, count: classCount)
     let ascending = classCaps.indices.sortedOutOfLine { (classCaps[$0], $0) < (classCaps[$1], $1) }
     for index in 0..<classCount {
       (caps + index).initialize(to: Quanta.perNanosecond(classCaps[index]))
@@ -75,6 +88,7 @@ public struct EdgeLink: ~Copyable {
     flows.deallocate()
     caps.deallocate()
     byCap.deallocate()
+    dues.deallocate()
   }
 
   // MARK: - Flows
@@ -91,8 +105,7 @@ public struct EdgeLink: ~Copyable {
     precondition(bytes >= 0 && bytes <= Quanta.largestFlow, "a flow has 0...2^40 bytes")
     precondition(capClass >= 0 && capClass < classCount, "no such access class")
     advance(to: time)
-    areSharesStale = true
-    isStale = true
+    noteChange(in: capClass, members: 1)
     return flows.start(quanta: bytes << Quanta.shift, group: capClass, owner: owner, at: now)
   }
 
@@ -104,7 +117,7 @@ public struct EdgeLink: ~Copyable {
   @usableFromInline package mutating func extend(_ flow: FlowID, by bytes: Int64, at time: SimTime) -> Bool {
     guard flows.isActive(flow) else { return false }
     advance(to: time)
-    isStale = true
+    changed |= Self.bit(flows.group(of: flow))
     flows.extend(flow, by: bytes)
     return true
   }
@@ -118,8 +131,7 @@ public struct EdgeLink: ~Copyable {
   public mutating func cancel(_ flow: FlowID, at time: SimTime) -> Int64? {
     guard flows.isActive(flow) else { return nil }
     advance(to: time)
-    areSharesStale = true
-    isStale = true
+    noteChange(in: flows.group(of: flow), members: -1)
     return flows.cancel(flow, at: now)
   }
 
@@ -163,11 +175,10 @@ public struct EdgeLink: ~Copyable {
   public mutating func popCompleted(at time: SimTime) -> CompletedFlow? {
     advance(to: time)
     while earliest <= now || isStale {
-      for index in 0..<classCount {
+      for index in 0..<classCount where dues[index] <= now || changed & Self.bit(index) != 0 {
         guard let (flow, _) = flows.popDue(group: index, at: now) else { continue }
         completedFlows += 1
-        areSharesStale = true
-        isStale = true
+        noteChange(in: index, members: -1)
         return flow
       }
       settle()
@@ -183,8 +194,7 @@ public struct EdgeLink: ~Copyable {
     advance(to: time)
     self.capacity = capacity
     capacityQuanta = Quanta.finite(capacity)
-    areSharesStale = true
-    isStale = true
+    (areSharesStale, changed) = (true, .max)
   }
 
   /// Whole bytes that the link has carried by `time`: sizes of completed flows, and what cancelled and present flows
@@ -235,7 +245,7 @@ public struct EdgeLink: ~Copyable {
   package mutating func setQueuedBytes(_ bytes: Double, at time: SimTime) {
     advance(to: time)
     standing = (bytes * Double(1 << Quanta.shift), now, 0)
-    (areSharesStale, isStale) = (true, true)
+    (areSharesStale, changed) = (true, .max)
   }
 
   /// What stands in the queue: it grows by what accesses would let through and the link does not carry.
@@ -269,13 +279,38 @@ public struct EdgeLink: ~Copyable {
   @inline(__always)
   private mutating func settle() {
     guard isStale else { return }
-    isStale = false
-    if areSharesStale { share() }
-    var least = FairGroup.never
-    for index in 0..<classCount {
-      least = min(least, flows.settle(group: index, at: now))
+    if areSharesStale,
+      isFull || standing.quanta > 0 || standing.growth > 0 || !(demand <= Self.ampleShare * capacityQuanta)
+    {
+      share()
+      changed = .max
     }
-    earliest = least
+    var needsScan = false
+    while changed != 0 {
+      for index in stride(from: changed.trailingZeroBitCount, to: classCount, by: UInt64.bitWidth) {
+        if areSharesStale, flows.groups[index].members > 0 { flows.groups[index].setRate(caps[index], at: now) }
+        let due = flows.settle(group: index, at: now)
+        needsScan = needsScan || dues[index] == earliest && due > earliest
+        dues[index] = due
+        earliest = min(earliest, due)
+      }
+      changed &= changed &- 1
+      if classCount < UInt64.bitWidth { changed &= Self.bit(classCount) &- 1 }
+    }
+    areSharesStale = false
+    guard needsScan else { return }
+    earliest = FairGroup.never
+    for index in 0..<classCount { earliest = min(earliest, dues[index]) }
+  }
+
+  @inline(__always)
+  private static func bit(_ capClass: Int) -> UInt64 { 1 &<< UInt64(truncatingIfNeeded: capClass) }
+
+  @inline(__always)
+  private mutating func noteChange(in capClass: Int, members: Double) {
+    demand += members * caps[capClass]
+    changed |= Self.bit(capClass)
+    areSharesStale = true
   }
 
   /// Water-filling: classes freeze at their cap in ascending order until the rest of the capacity, split evenly, is
@@ -297,7 +332,7 @@ public struct EdgeLink: ~Copyable {
       }
       position += 1
     }
-    let isFull = position < classCount
+    isFull = position < classCount
     let level = left > 0 && isFull ? left / sharing : 0
     while position < classCount {
       let index = byCap[position]
@@ -307,6 +342,8 @@ public struct EdgeLink: ~Copyable {
       }
       position += 1
     }
+    // An unlimited cap leaves the sum undefined until its last flow has gone.
+    if !isFull { demand = capacityQuanta - left }
     if isFull || standing.quanta > 0 || standing.growth > 0 { standing = (standing(at: now), now, -left) }
   }
 }
