@@ -80,6 +80,7 @@ extension Scenario {
       run.cdn.regional?.tier.linkBitsPerSecond = ample
       run.cdn.shield?.linkBitsPerSecond = ample
       run = run.withDefaultCaches
+      run.cdn.edge.live.coalescing = LiveEdgeSettings().coalescing
     }
     run = run.withoutPrices
     run.today = nil

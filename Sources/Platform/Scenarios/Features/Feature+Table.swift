@@ -167,7 +167,7 @@ extension Feature {
       cacheRun: .approximated(warnings: ["not-played", "long-failure"])),
     // The fetches then grow faster than the audience.
     Feature("Live channels without request coalescing", fast: .refused, cacheRun: notModelled) { scenario in
-      guard scenario.hasLiveViewers else { return nil }
+      guard scenario.hasLiveViewers, scenario.cdn.edge.ownsSites else { return nil }
       if !scenario.cdn.edge.cache.coalesces { return "cdn.edge.coalescing=false with live channels" }
       return scenario.cdn.edge.live.coalescing == .none ? "cdn.edge.live.coalescing=none" : nil
     },

@@ -22,7 +22,8 @@ extension Law {
       metric: "startup_mean_s", rise: "start-up time rises", fall: "start-up time falls", clear: (0.2, 0.05),
       none: (0.01, 0)),
     Effect(
-      metric: "mean_bitrate_kbps", rise: "bit rate rises", fall: "(bit rate|video quality) falls", clear: (0.15, 0),
+      metric: "mean_bitrate_kbps", rise: "(bit rate|video quality) rises", fall: "(bit rate|video quality) falls",
+      clear: (0.15, 0),
       none: (0.01, 0)),
     Effect(
       metric: "rebuffer_ratio", rise: "rebuffering rises", fall: "rebuffering falls", clear: (1, 0.002),
@@ -32,6 +33,9 @@ extension Law {
       none: (0.03, 1)),
   ]
 
+  private static let (bitRate, givingUp) = (1, 3)
+  /// In points of 100.
+  private static let leastQualityChange = 0.5
   /// Most keys change nothing that viewers see, so a seed looks at several until one does.
   private static let mostDraws = 12
   /// These say what a run is, and both sides of a question share them.
@@ -43,14 +47,16 @@ extension Law {
 
   private static func answerNamesWhatViewersNotice(_ trial: LawTrial) throws {
     // An evening of equal hours, so that any hour of it is the busiest.
-    let platform = trial.platform.ample.with { ($0.event, $0.hasChannel, $0.hasWeekend) = (nil, false, false) }
+    let platform = trial.platform.ample.with {
+      ($0.event, $0.hasChannel, $0.hasWeekend, $0.audience) = (nil, false, false, 0.4)
+    }
     let evening = [
       "start=20:00", "duration=70min", "warmup=10min", "cdn.history=2d", "viewers.sample_rate=1",
       "viewers.diurnal=[1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,9,9,9,9,1]",
     ]
     func run(_ settings: [String]) throws -> [Double] {
       let results = try trial.simrun("run", platform, days: nil, set: evening + settings)
-      return try effects.map { try results.metric($0.metric) ?? 0 }
+      return try (effects.map(\.metric) + ["picture_quality"]).map { try results.metric($0) ?? 0 }
     }
     let today = try run([])
     let file = try ScenarioFile(path: trial.file(platform), overrides: evening.map(ScenarioOverride.init(setting:)))
@@ -60,7 +66,9 @@ extension Law {
       func differs(_ index: Int, by limit: (share: Double, amount: Double)) -> Bool {
         abs(changed[index] - today[index]) > max(limit.share * min(today[index], changed[index]), limit.amount)
       }
-      let clear = effects.indices.filter { differs($0, by: effects[$0].clear) }
+      // A better codec lowers the bit rate, and viewers see nothing of that.
+      let changesPicture = abs(changed[effects.count] - today[effects.count]) > leastQualityChange
+      let clear = effects.indices.filter { differs($0, by: effects[$0].clear) && ($0 != bitRate || changesPicture) }
       let isEqual = effects.indices.allSatisfy { !differs($0, by: effects[$0].none) }
       guard !clear.isEmpty || isEqual && !hasAskedAboutEqual else { continue }
       let answer = try trial.simrun("what-if", platform, days: nil, set: evening, with: ["--change", change])
@@ -74,8 +82,10 @@ extension Law {
         trial.expect(!named, "\(change) changes nothing for viewers, but the answer is '\(sentence)'")
         continue
       }
-      // A sentence has room for the largest effects only, and leaves out the means of those who stay.
-      let isNamed = try clear.contains { try says(changed[$0] > today[$0] ? effects[$0].rise : effects[$0].fall) }
+      // Where viewers give up, the answer leaves out that those who stay fare better.
+      let losesViewers = clear.contains(givingUp) && changed[givingUp] > today[givingUp]
+      let due = clear.filter { !losesViewers || (changed[$0] > today[$0]) != ($0 == bitRate) }
+      let isNamed = try due.allSatisfy { try says(changed[$0] > today[$0] ? effects[$0].rise : effects[$0].fall) }
       let isReversed = try clear.contains { try says(changed[$0] > today[$0] ? effects[$0].fall : effects[$0].rise) }
       let figures = clear.map { "\(effects[$0].metric) from \(today[$0]) to \(changed[$0])" }.joined(separator: ", ")
       return trial.expect(isNamed && !isReversed, "\(change) takes \(figures), but the answer is '\(sentence)'")
