@@ -140,10 +140,7 @@ extension Feature {
     Feature(
       "Spill-over between servers", keys: inTiers("load_factor"), keepsRequests: true, fast: .approximate,
       cacheRun: playedForBill, omission: .serverLoads
-    ) {
-      $0.cdn.edge.ownsSites && $0.cdn.edge.mostServers > 1 || $0.cdn.tiers.dropFirst().contains { $0.cache.servers > 1 }
-        ? "servers" : nil
-    },
+    ) { $0.cdn.boundsServerLoads ? "servers" : nil },
   ]
 
   private static let routing = [
@@ -164,7 +161,7 @@ extension Feature {
       sampled: .approximate, cacheRun: .omitted("in a cache run, viewers move at once")),
     Feature(
       "Failures", keys: ["failures"], sampled: .approximate,
-      cacheRun: .approximated(warnings: ["not-played", "long-failure"])),
+      cacheRun: playedForBill),
     // The fetches then grow faster than the audience.
     Feature("Live channels without request coalescing", fast: .refused, cacheRun: notModelled) { scenario in
       guard scenario.hasLiveViewers, scenario.cdn.edge.ownsSites else { return nil }

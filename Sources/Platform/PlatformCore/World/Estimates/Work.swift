@@ -31,6 +31,8 @@ package enum Work {
     -> Double
   {
     guard scenario.kind == .platform else { return 0 }
+    var scenario = scenario
+    scenario.limitReplayedHistory()
     let sessions = ViewerSample.expectedSessions(scenario)
     let history = HistoryWork(scenario: scenario)
     let perSession = sessions > 0 ? scenario.regularSessionS / catalog.meanSegmentSeconds : 0
