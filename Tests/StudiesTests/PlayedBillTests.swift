@@ -95,6 +95,14 @@ struct PlayedBillTests {
     #expect(traffic[0] < 0.9 * traffic[1])
   }
 
+  @Test("a link that is too small saves no traffic once it is upgraded")
+  func upgrade() throws {
+    let (small, ample) = try (run(["network.edge_link=600Mbit/s"]), run([]))
+    let upgraded = value("cost_per_month", small) + value("capacity_add_traffic_cost_per_month", small)
+    #expect(value("cost_per_month", small) < 0.95 * value("cost_per_month", ample))
+    #expect(abs(upgraded / value("cost_per_month", ample) - 1) < 0.02)
+  }
+
   @Test("what cannot be played is named in one warning")
   func notPlayed() throws {
     let full = try run(["network.origin_link=100Mbit/s", "cdn.edge.coalescing=false"])

@@ -26,6 +26,11 @@ struct BilledTraffic {
   let topology: Topology
   /// `nil` for stored quantities.
   let run: PlatformResults?
+  /// Whether the month also has the traffic that overloaded links hold back.
+  var hasAmpleLinks = false
+
+  private var monthName: String { hasAmpleLinks ? "ample month" : "month" }
+  private func month(of run: PlatformResults) -> MonthAccounts { hasAmpleLinks ? run.month.onAmpleLinks : run.month }
 
   private func values(_ name: String, count: Int, _ compute: (PlatformResults) -> [Double]) -> [Double] {
     if let values = known.quantities[name], values.count == count { return values }
@@ -102,9 +107,12 @@ struct BilledTraffic {
       })
   }
 
+  var isHeldBack: Bool { value("held back") { $0.month.isHeldBack ? 1 : 0 } > 0 }
+
   func gigabytes(_ flow: TrafficAccounts.Flow, of links: [Int]) -> Double {
-    let all = values("month \(flow)", count: topology.origin) { run in
-      (0..<topology.origin).map { run.month.traffic(flow, of: [$0]).gigabytes }
+    let all = values("\(monthName) \(flow)", count: topology.origin) { run in
+      let month = month(of: run)
+      return (0..<topology.origin).map { month.traffic(flow, of: [$0]).gigabytes }
     }
     return links.reduce(0) { $0 + all[$1] }
   }
@@ -114,11 +122,13 @@ struct BilledTraffic {
     use: ContractBill.Use, requests: (month: Double, measured: Double)
   ) {
     let days = contract.days
-    let all = values("contract \(flow) \(links) \(isPerCircuit) \(days) \(contract.percentile)", count: 4) { run in
-      let circuits = (isPerCircuit ? links.map { [$0] } : [links]).map { run.month.traffic(flow, of: $0, days: days) }
+    let name = "contract \(monthName) \(flow) \(links) \(isPerCircuit) \(days) \(contract.percentile)"
+    let all = values(name, count: 4) { run in
+      let month = month(of: run)
+      let circuits = (isPerCircuit ? links.map { [$0] } : [links]).map { month.traffic(flow, of: $0, days: days) }
       let use = ContractBill.Use(circuits, percentile: contract.percentile)
       return [
-        use.gigabytes, use.mbps, run.month.requests(flow, of: links, days: days),
+        use.gigabytes, use.mbps, month.requests(flow, of: links, days: days),
         run.accounts.requests(flow, of: links).reduce(0, +),
       ]
     }

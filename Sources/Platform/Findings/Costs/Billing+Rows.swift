@@ -67,7 +67,10 @@ extension Billing {
     return ComponentTable(.bill, rows: rows)
   }
 
-  var capacityRows: [MetricRow] { Metrics.capacity.rows(of: capacityPlan, in: .summary) }
+  var capacityRows: [MetricRow] {
+    Metrics.capacity.rows(of: capacityPlan, in: .summary)
+      + Metrics.heldBack.rows(of: costOfHeldBackTraffic, in: .summary)
+  }
 
   /// The bills of all providers together, or of the one with a link.
   func providerRows(_ bill: DeliveryBill, at link: Int?) -> [MetricRow] {

@@ -8,6 +8,14 @@ extension Billing {
 
   var capacityPlan: CapacityPlan { CapacityPlan(peakLoads, of: scenario) }
 
+  /// The monthly cost of the traffic that overloaded links hold back, and that larger ones would carry.
+  var costOfHeldBackTraffic: Double? {
+    guard traffic.isHeldBack else { return nil }
+    var ample = self
+    ample.traffic.hasAmpleLinks = true
+    return max(0, ample.lines.month - lines.month)
+  }
+
   /// The lines that a plan would add to the bill.
   func lines(of plan: CapacityPlan) -> [BillLine] {
     guard !plan.orders.isEmpty else { return [] }

@@ -9,7 +9,7 @@ struct Billing {
   typealias Weights = [(link: Int, bytes: Double)]
 
   let scenario: Scenario
-  let traffic: BilledTraffic
+  var traffic: BilledTraffic
   let media: BilledMedia
   /// The share of the viewers that was simulated.
   let keptShare: Double

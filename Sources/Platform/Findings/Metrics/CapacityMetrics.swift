@@ -54,6 +54,16 @@ package struct CapacityPlanMetrics: MetricGroup {
   ) { $0.investment }
 }
 
+/// Only where the demand overloads a link.
+package struct HeldBackMetrics: MetricGroup {
+  package typealias Subject = Double?
+
+  package let monthly = Measure<Double?>(
+    "capacity_add_traffic_cost_per_month", "monthly cost of the traffic that overloaded links hold back", unit: "$",
+    better: .less, when: { $0 != nil }
+  ) { $0 ?? 0 }
+}
+
 /// The highest values of the windows that no failure affects.
 package struct NormalPeaks: Sendable {
   let originGbps: Double

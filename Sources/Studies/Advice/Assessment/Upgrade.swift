@@ -12,6 +12,9 @@ package struct Upgrade {
   /// The kinds of resources that are over their limit and have no price, such as `edge server`, with their utilisation.
   let unpriced: [String: Double]
 
+  /// The monthly cost of the traffic that the added links would carry; full links keep it out of the bill.
+  private let traffic: (monthly: Double, text: String)
+
   /// A purchase is sized for this utilisation, so it also carries a somewhat higher load.
   private static let plannedUtilisation = 0.8
 
@@ -34,6 +37,9 @@ package struct Upgrade {
     let link = figures.phrase("link at {} of its capacity ({where})", Metrics.cacheRuns.overload)
     limit = (PlatformLimit.exceededRatings(figures) + [link].compactMap(\.self)).joined(separator: ", ")
     purchase = Purchase(for: runs)
+    let heldBack = exceeded.contains { $0.resource == .link } ? figures.mean(Metrics.heldBack.monthly) ?? 0 : 0
+    let isShown = heldBack > Tolerance.bill.amount(at: figures.mean(Metrics.monthlyCost.total) ?? 0)
+    traffic = (heldBack, isShown ? ", and \(figures.currency.text(heldBack)) for the traffic that then fits" : "")
     let costsMoney = hasPrices && purchase?.price != nil
     let overloads = exceeded.flatMap { resource, metric -> [(String, Double)] in
       let kinds = Self.unpricedKinds(of: resource, measuredBy: metric, in: figures)
@@ -61,8 +67,8 @@ package struct Upgrade {
     }
   }
 
-  /// The monthly cost of the parts that have a price.
-  package var monthly: Double { purchase?.monthly ?? 0 }
+  /// The monthly cost of the parts that have a price, and of the traffic that they let through.
+  package var monthly: Double { (purchase?.monthly ?? 0) + traffic.monthly }
 
   /// `2 servers`.
   package var items: String { purchase?.items() ?? "capacity for the \(limit)" }
@@ -70,7 +76,7 @@ package struct Upgrade {
   /// `2 servers for $900 a month`.
   package var order: String {
     guard let price = purchase?.price else { return "\(items) (no price given)" }
-    return "\(items) for \(unpriced.isEmpty ? "" : "at least ")\(price)"
+    return "\(items) for \(unpriced.isEmpty ? "" : "at least ")\(price)\(traffic.text)"
   }
 
   /// The limits, and what to buy.

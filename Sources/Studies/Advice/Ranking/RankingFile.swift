@@ -34,7 +34,8 @@ extension RankedChoices {
         metrics.map { .known(columns.firstIndex(of: $0).map { row.figures[$0] }) }
       }
       let upgrade: [Table.Cell] = [
-        .known(row.upgrade?.purchase?.monthly), .known(bills[row.design] + (row.upgrade?.monthly ?? 0)),
+        .known(row.upgrade.flatMap { $0.purchase == nil ? nil : $0.monthly }),
+        .known(bills[row.design] + (row.upgrade?.monthly ?? 0)),
         .text(row.upgrade?.text ?? ""),
       ]
       let marks: [Table.Cell] = flags.map { .integer($0 ? 1 : 0) }

@@ -180,19 +180,21 @@ struct EventPeriods {
     in indices: [Int], of demand: TrafficAccounts, links: LinkLimits, players: [[LinkTraffic]], viewers: Double
   ) {
     let topology = topology
-    var (missing, wanted, ofAbsent) = ([Double](), LinkTraffic(), 0.0)
+    var (missing, wanted, ofAbsent, isBusy) = ([Double](), LinkTraffic(), 0.0, false)
     for (index, row) in zip(indices, players) {
       let (visits, played) = (topology.total(of: demand.rows[index]), topology.total(of: row))
       let present = visits.watched.live > 0 ? min(1, played.watched.live / visits.watched.live) : 1
       missing.append(visits.live * present - played.live)
       wanted.add(visits, times: 1)
+      // The load that these players would cause at full quality; that of the visits depends on the thresholds.
+      isBusy = isBusy || links.highestUse(in: row) * visits.live * present >= LinkLimits.busy * max(1, played.live)
       if links.highestUse(in: row) >= Self.fullFrom { ofAbsent += visits.live * (1 - present) }
     }
     let net = missing.reduce(0, +)
     // If no link reaches its threshold, a design with a higher one has the same viewers, and was not even played.
     let isLimited =
-      players.contains { links.highestUse(in: $0) >= min(links.ofCrowds, Self.fullFrom) }
-      || indices.contains { links.highestUse(in: demand.rows[$0]) >= LinkLimits.busy }
+      isBusy || players.contains { links.highestUse(in: $0) >= min(links.ofCrowds, Self.fullFrom) }
+      || indices.contains { links.highestUse(in: demand.rows[$0]) >= LinkLimits.full }
     let isThrottled = isLimited && net > (0.02 + 1 / max(1, viewers).squareRoot()) * wanted.live
     for (index, bytes) in zip(indices, missing) {
       topology.hold(back: isThrottled ? max(0, bytes) : 0, of: demand.rows[index], in: &billed.rows[index])

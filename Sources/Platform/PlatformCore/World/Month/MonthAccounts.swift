@@ -44,7 +44,24 @@ package struct MonthAccounts: Sendable {
   private var repeatWeights: [Double] = []
   private var ordinaryWeights: [Double]
   /// What is delivered: on ordinary days, with the effect of `events` on these, and in `repeats`.
-  private var billed: (days: TrafficAccounts, events: TrafficAccounts, repeats: TrafficAccounts)
+  private var billed: (days: Delivery, events: Delivery, repeats: Delivery)
+
+  /// Some periods of the bill, and the demand of those among them that overload a link, by their index.
+  private struct Delivery: Sendable {
+    var accounts: TrafficAccounts
+    var overloads: [(period: Int, demand: [LinkTraffic])] = []
+
+    mutating func append(_ other: Delivery) {
+      overloads += other.overloads.map { ($0.period + accounts.rows.count, $0.demand) }
+      accounts.append(other.accounts)
+    }
+
+    var onAmpleLinks: Delivery {
+      var ample = accounts
+      for (period, demand) in overloads { ample.rows[period] = demand }
+      return Delivery(accounts: ample)
+    }
+  }
 
   init(_ parts: MonthParts, days: PlayedDays, play: EventPeriods.Player) {
     let (scenario, ordinary) = (parts.record.scenario, parts.ordinary)
@@ -68,21 +85,25 @@ package struct MonthAccounts: Sendable {
     events = all[0].billed
     let routing = scenario.failures.isEmpty ? nil : VisitRouting(scenario)
     /// - Parameter periods: those of the accounts if they have events, some of which are played already.
-    func delivered(_ accounts: TrafficAccounts, of periods: EventPeriods? = nil, hasFailures: Bool = false)
-      -> TrafficAccounts
+    func delivered(_ accounts: TrafficAccounts, of periods: EventPeriods? = nil, hasFailures: Bool = false) -> Delivery
     {
-      guard parts.plan.playsEvents, ordinary.basis != .dailyCurve else { return accounts }
-      var result = accounts
+      var result = Delivery(accounts: accounts)
+      guard parts.plan.playsEvents, ordinary.basis != .dailyCurve else { return result }
       let (topology, played) = (accounts.topology, Set(periods?.played ?? []))
       for (index, period) in accounts.periods.enumerated() where !played.contains(index) {
         if let periods, period.upperBound <= periods.playedUntil { continue }
+        let visits = accounts.rows[index]
         let lost = hasFailures ? routing?.lostPlaces(at: period.lowerBound + .seconds(period.seconds / 2)) : nil
-        let row = days.correction?.applied(to: accounts.rows[index], in: period, topology, without: lost ?? [])
-        result.rows[index] = topology.withinCapacity(row ?? accounts.rows[index])
+        let row = days.correction?.applied(to: visits, in: period, topology, without: lost ?? [])
+        result.accounts.rows[index] = topology.withinCapacity(row ?? visits)
+        if visits.contains(where: { $0.utilisation > 1 }) { result.overloads.append((index, visits)) }
       }
       return result
     }
-    billed = (delivered(ordinary.cycle), delivered(parts.onOrdinaryDays(all[0]), of: all[0], hasFailures: true), none)
+    billed = (
+      delivered(ordinary.cycle), delivered(parts.onOrdinaryDays(all[0]), of: all[0], hasFailures: true),
+      Delivery(accounts: none)
+    )
     throttledShare = all.compactMap(\.throttledShare).max()
     (played, repeats) = (none, none)
     loads = Loads(measured: parts.measured, firstEvents: none, laterEvents: none, throttled: none)
@@ -116,6 +137,16 @@ package struct MonthAccounts: Sendable {
   package init(roughly record: RunRecord) {
     let plan = MonthPlan(record.scenario, purpose: RunPurpose(isCutShort: true))
     self.init(MonthParts(record, plan: plan, eventFree: nil, days: nil, events: nil), days: PlayedDays()) { _ in nil }
+  }
+
+  /// Whether the bill lacks traffic because links are too small.
+  package var isHeldBack: Bool { [billed.days, billed.events, billed.repeats].contains { !$0.overloads.isEmpty } }
+
+  /// The same month with that traffic, as after an upgrade of the links.
+  package var onAmpleLinks: MonthAccounts {
+    var month = self
+    month.billed = (billed.days.onAmpleLinks, billed.events.onAmpleLinks, billed.repeats.onAmpleLinks)
+    return month
   }
 
   /// All periods whose traffic the links carry, or would carry if they were large enough.
@@ -158,7 +189,10 @@ package struct MonthAccounts: Sendable {
       let all = periods.reduce(0) { $0 + weights[$1] }
       for index in periods where all > 0 { weights[index] *= max(0, all - Double(30 - days)) / all }
     }
-    return [(billed.days, weights), (billed.events, events.periods.map { _ in 1 }), (billed.repeats, repeatWeights)]
+    return [
+      (billed.days.accounts, weights), (billed.events.accounts, events.periods.map { _ in 1 }),
+      (billed.repeats.accounts, repeatWeights),
+    ]
   }
 }
 
