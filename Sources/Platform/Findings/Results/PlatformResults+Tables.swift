@@ -48,7 +48,7 @@ extension PlatformResults {
     }
     rows += billRows
     if let store = origin?.objectStore { rows += Metrics.objectStore.rows(of: store, in: .summary) }
-    return rows + componentRows + visitLimitRows
+    return rows + componentRows + shortcutRows
   }
 
   /// The time series: one value a window and metric, warm-up included, by time.
@@ -138,7 +138,8 @@ extension PlatformResults {
 
   /// The middle tiers, the back end and cold caches.
   var componentRows: [MetricRow] {
-    components.flatMap(\.summary) + (isComplete ? lives.warningRows(billedGrowth: month.ordinary.cacheGrowth) : [])
+    components.flatMap(\.summary)
+      + (isComplete && scenario.mayStartCold ? lives.warningRows(billedGrowth: month.ordinary.cacheGrowth) : [])
       + (isComplete ? serverRows + placementRows : [])
   }
 

@@ -42,6 +42,9 @@ package struct CompareStudy {
       && Set(configurations.map(\.file.requestSettings)).count == 1
   }
 
+  /// The runs whose mode the budget of work decides: with `--shadow`, only the baseline is played.
+  package var mostExactRuns: [ScenarioFile] { playedBaseline.map { [$0] } ?? configurations.map(\.file) }
+
   var repeatsFinalists: Bool {
     mayRepeat && replications == 1 && configurations.allSatisfy(\.file.scenario.runsCachesOnly)
   }
@@ -89,11 +92,12 @@ package struct CompareStudy {
     return configurations
   }
 
-  /// One sampling rate for all, so that they meet the same segments and play the same viewers.
+  /// One warm-up and one sampling rate for all, so that they meet the same segments and play the same viewers.
   static func sharingRates(_ configurations: [Configuration]) throws -> [Configuration] {
     try Currency.checkSame(configurations.map { ($0.file.path, $0.file.scenario.cdn.prices.currency) })
     let sameSegments = try sharingLowest(
-      "cdn.sample_rate", among: sharingInterval(sharingDuration(configurations)), automatic: \.automaticSampleRate)
+      "cdn.sample_rate", among: sharingInterval(sharingDuration(sharingWarmUp(configurations))),
+      automatic: \.automaticSampleRate)
     return try sharingLowest("viewers.sample_rate", among: sameSegments, automatic: \.automaticViewerSampleRate)
   }
 

@@ -29,7 +29,9 @@ package struct WhatIfStudy {
     let files = try Self.sharingViewers([first, change.file]).map {
       try Self.file($0, over: period, like: today.scenario)
     }
-    sides = try CompareStudy.sharingRates(files.map { Configuration([], file: $0) }).map { side in
+    let choice = ModeChoice(for: files, replications: 1)
+    sides = try CompareStudy.sharingRates(files.map { Configuration([], file: try choice.applied(to: $0)) }).map {
+      side in
       var file = side.file
       // Both have the ordinary days of today's own run, and thus its bill.
       let requested = today.purpose.requestedPeriod ?? today.scenario.period
@@ -169,6 +171,11 @@ package struct WhatIfStudy {
       var root = file.document.root.value
       if name != scenarioNames[0] { root["today"] = nil }
       var text = ScenarioText(bytes: Array((root.text(indented: true) + "\n").utf8))
+      // A plain run would not choose the warm-up that both sides have shared.
+      if let history = file.scenario.cdn.chosenHistory?.needed, history > .zero {
+        text.set("cdn.history", to: .text(Quantity.text(baseUnits: history.nanoseconds, .duration)))
+      }
+      for (key, cache) in file.scenario.cdn.tiers where cache.forgoesPrefill { text.set("\(key).prefill", to: "empty") }
       text.move(file, to: "\(path)/\(name)")
       try folder.write(String(decoding: text.bytes, as: UTF8.self), to: name)
     }

@@ -37,14 +37,33 @@ package struct MonthAccounts: Sendable {
   package private(set) var played: TrafficAccounts
   /// The largest share of an event's demand that full links hold back; `nil` if there is none, or only players were run.
   package let throttledShare: Double?
-  /// The effect of `events` on the ordinary days.
-  private let billedEvents: TrafficAccounts
+  /// What was played for the bill, and what should have been.
+  package private(set) var limits: (played: Set<ShortcutLimit>, unplayed: Set<ShortcutLimit>) = ([], [])
   /// The later occurrences, and how often the month has each of their periods and of the ordinary ones.
   package private(set) var repeats: TrafficAccounts
   private var repeatWeights: [Double] = []
   private var ordinaryWeights: [Double]
+  /// What is delivered: on ordinary days, with the effect of `events` on these, and in `repeats`.
+  private var billed: (days: Delivery, events: Delivery, repeats: Delivery)
 
-  init(_ parts: MonthParts, play: EventPeriods.Player) {
+  /// Some periods of the bill, and the demand of those among them that overload a link, by their index.
+  private struct Delivery: Sendable {
+    var accounts: TrafficAccounts
+    var overloads: [(period: Int, demand: [LinkTraffic])] = []
+
+    mutating func append(_ other: Delivery) {
+      overloads += other.overloads.map { ($0.period + accounts.rows.count, $0.demand) }
+      accounts.append(other.accounts)
+    }
+
+    var onAmpleLinks: Delivery {
+      var ample = accounts
+      for (period, demand) in overloads { ample.rows[period] = demand }
+      return Delivery(accounts: ample)
+    }
+  }
+
+  init(_ parts: MonthParts, days: PlayedDays, play: EventPeriods.Player) {
     let (scenario, ordinary) = (parts.record.scenario, parts.ordinary)
     let none = parts.own.filter { _ in false }
     let first = parts.firstEvents
@@ -57,13 +76,34 @@ package struct MonthAccounts: Sendable {
         time = end
       }
     }
+    MonthPlan.balance(&room)
     var all = [first] + parts.laterEvents(room: &room)
     for index in all.indices where parts.plan.playsEvents {
-      all[index].playCrowds(of: scenario, ordinary: ordinary, with: play)
+      all[index].play(in: scenario, ordinary: ordinary, with: play)
     }
     self.ordinary = ordinary
     events = all[0].billed
-    billedEvents = parts.onOrdinaryDays(all[0])
+    let routing = scenario.failures.isEmpty ? nil : VisitRouting(scenario)
+    /// - Parameter periods: those of the accounts if they have events, some of which are played already.
+    func delivered(_ accounts: TrafficAccounts, of periods: EventPeriods? = nil, hasFailures: Bool = false) -> Delivery
+    {
+      var result = Delivery(accounts: accounts)
+      guard parts.plan.playsEvents, ordinary.basis != .dailyCurve else { return result }
+      let (topology, played) = (accounts.topology, Set(periods?.played ?? []))
+      for (index, period) in accounts.periods.enumerated() where !played.contains(index) {
+        if let periods, period.upperBound <= periods.playedUntil { continue }
+        let visits = accounts.rows[index]
+        let lost = hasFailures ? routing?.lostPlaces(at: period.lowerBound + .seconds(period.seconds / 2)) : nil
+        let row = days.correction?.applied(to: visits, in: period, topology, without: lost ?? [])
+        result.accounts.rows[index] = topology.withinCapacity(row ?? visits)
+        if visits.contains(where: { $0.utilisation > 1 }) { result.overloads.append((index, visits)) }
+      }
+      return result
+    }
+    billed = (
+      delivered(ordinary.cycle), delivered(parts.onOrdinaryDays(all[0]), of: all[0], hasFailures: true),
+      Delivery(accounts: none)
+    )
     throttledShare = all.compactMap(\.throttledShare).max()
     (played, repeats) = (none, none)
     loads = Loads(measured: parts.measured, firstEvents: none, laterEvents: none, throttled: none)
@@ -71,10 +111,13 @@ package struct MonthAccounts: Sendable {
     for (slot, times) in room.enumerated() {
       for (index, share) in ordinary.periods(in: slot) { ordinaryWeights[index] += max(0, times) * share }
     }
+    limits = days.correction == nil ? ([], Set(days.limits)) : (Set(days.limits), [])
     for (number, periods) in all.enumerated() {
       func isObserved(_ period: Range<SimTime>) -> Bool {
         period.lowerBound >= parts.measuredFrom && period.upperBound <= periods.playedUntil
       }
+      limits.played.formUnion(periods.limits.played)
+      limits.unplayed.formUnion(periods.limits.unplayed)
       played.append(periods.billed[periods.played])
       loads.throttled.append(periods.billed[periods.overloaded].filter { !isObserved($0) }.withThrottledAsSent)
       guard var demand = periods.demand else { continue }
@@ -83,6 +126,7 @@ package struct MonthAccounts: Sendable {
         continue
       }
       repeats.append(periods.billed)
+      billed.repeats.append(delivered(periods.billed, of: periods))
       repeatWeights += periods.weights
       demand.periods = periods.simulatedIn
       if ordinary.basis != .dailyCurve { loads.laterEvents.append(demand) }
@@ -92,7 +136,17 @@ package struct MonthAccounts: Sendable {
   /// The month of a run that did not get to simulate it, from that run alone.
   package init(roughly record: RunRecord) {
     let plan = MonthPlan(record.scenario, purpose: RunPurpose(isCutShort: true))
-    self.init(MonthParts(record, plan: plan, eventFree: nil, days: nil, events: nil)) { _, _ in nil }
+    self.init(MonthParts(record, plan: plan, eventFree: nil, days: nil, events: nil), days: PlayedDays()) { _ in nil }
+  }
+
+  /// Whether the bill lacks traffic because links are too small.
+  package var isHeldBack: Bool { [billed.days, billed.events, billed.repeats].contains { !$0.overloads.isEmpty } }
+
+  /// The same month with that traffic, as after an upgrade of the links.
+  package var onAmpleLinks: MonthAccounts {
+    var month = self
+    month.billed = (billed.days.onAmpleLinks, billed.events.onAmpleLinks, billed.repeats.onAmpleLinks)
+    return month
   }
 
   /// All periods whose traffic the links carry, or would carry if they were large enough.
@@ -135,7 +189,10 @@ package struct MonthAccounts: Sendable {
       let all = periods.reduce(0) { $0 + weights[$1] }
       for index in periods where all > 0 { weights[index] *= max(0, all - Double(30 - days)) / all }
     }
-    return [(ordinary.cycle, weights), (billedEvents, events.periods.map { _ in 1 }), (repeats, repeatWeights)]
+    return [
+      (billed.days.accounts, weights), (billed.events.accounts, events.periods.map { _ in 1 }),
+      (billed.repeats.accounts, repeatWeights),
+    ]
   }
 }
 

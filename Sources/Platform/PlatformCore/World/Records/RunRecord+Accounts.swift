@@ -114,7 +114,6 @@ extension RunRecord {
       let place = link < sites.count ? sites[link] : providers[link - sites.count]
       let totals = place.snapshots[index].totals
       live = place.observations[index].live
-      entry.prefillHits = place.observations[index].prefillHits
       if passesPlaylists { entry.passedPlaylists = Double(totals.live.manifests) }
       entry.sent = Double(totals.carriedBytes)
       entry.possible = totals.possibleBytes
@@ -130,7 +129,6 @@ extension RunRecord {
       let results = number < regionals.count ? regionals[number] : number == regionals.count ? shield : nil
       let tier = results?.snapshots
       live = results?.observations[index].live
-      entry.prefillHits = results?.observations[index].prefillHits ?? PrefillHits()
       let egress = tier?[index].totals.link ?? origin.snapshots[index].totals.link
       entry.sent = Double(egress.carriedBytes)
       entry.possible = egress.possibleBytes
@@ -144,19 +142,5 @@ extension RunRecord {
     entry.upstreamRequests.onDemand += Double(cache[.fetched]) - liveFetches + Double(cache[.audioMisses]) * perAudio
     entry.upstreamRequests.live = liveFetches * (passesPlaylists ? 1 : 1 + playlists)
     return entry
-  }
-
-  /// The factor by which unused prefetches raised the fetches of the edge in the measured period.
-  var prefetchFactor: Double {
-    guard scenario.cdn.edge.prefetch > 0 else { return 1 }
-    var edge = CacheTally()
-    for site in sites {
-      edge.add(site.snapshots[site.snapshots.count - 1].totals.cache)
-      if let cut = site.snapshots.map(\.at).endOfWarmup(scenario.warmup) {
-        edge.subtract(site.snapshots[cut].totals.cache)
-      }
-    }
-    let needed = edge[.fetchedBytes] - max(0, edge[.prefetchedBytes] - edge[.prefetchUsedBytes])
-    return needed > 0 ? Double(edge[.fetchedBytes]) / Double(needed) : 1
   }
 }
