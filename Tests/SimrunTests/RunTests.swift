@@ -66,7 +66,7 @@ struct RunTests {
     let scratch = try Scratch()
     let result = try Tool.call(
       smoke, "--set", "network.edge_link=3Gbit/s", "--set", "network.origin_link=2Gbit/s", "--out", "\(scratch.path)/a",
-      "--no-html", "--verbose")
+      "--set", "viewers.earlier=0s", "--set", "cdn.history=0s", "--no-html", "--verbose")
     #expect(result.status == 0, "\(result.errors)")
     // A change of the model moves it: then it is changed here, with the reason in the commit.
     #expect(result.output.contains(/digest +f843f09bb9e721b0/), "\(result.output)")

@@ -7,7 +7,7 @@ struct ShadowTests {
     [Tool.path("scenarios/smoke.json"), "--until", "6min"]
     + [
       "fidelity=fast", "warmup=1min", "scale.viewers=0.3", "network.origin_link=100Gbit/s",
-      "network.edge_link=30Gbit/s",
+      "network.edge_link=30Gbit/s", "viewers.earlier=0s",
       "cdn.edge.prefill=empty", "cdn.history=10min", "failures=[]", "viewers.premiere=null",
     ].flatMap { ["--set", $0] }
 

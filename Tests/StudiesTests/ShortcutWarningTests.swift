@@ -42,7 +42,6 @@ struct ShortcutWarningTests {
         #"network.shared_links=[{"name": "port", "capacity": "9Gbit/s", "sites": ["west"], "contract": {"per_mbps": 1}}]"#,
         "unlike-sites", "contract of port"
       ),
-      (#"cdn.regional={"count": 1}"#, "partial-slice", "cdn.regional"),
       (
         #"failures=[{"at": "20:10", "what": "edge-site", "which": [0], "duration": "1min"}]"#, "partial-slice",
         "failures[0]"
@@ -52,6 +51,14 @@ struct ShortcutWarningTests {
     let found = try warnings(Self.slice + [setting])
     #expect(found.map(\.code) == [code] && found[0].text.contains(words))
     #expect(try warnings(Self.slice + [setting, "scale.fraction=1"]).isEmpty)
+  }
+
+  @Test("a slice cuts through a shared cache only if all its sites are too much work")
+  func sharedCache() throws {
+    let shared = Self.slice + [#"cdn.regional={"count": 1}"#]
+    #expect(try file(shared).scenario.simulatedEdgeSites == 2 && warnings(shared).isEmpty)
+    let found = try warnings(shared + ["viewers.memberships=100000"])
+    #expect(found.map(\.code) == ["partial-slice"] && found[0].text.contains("cdn.regional"))
   }
 
   @Test("a channel with a time of day but no length is reported")

@@ -21,6 +21,7 @@ struct CacheLives: Sendable {
   private let warmup: SimDuration
   /// Whether a premiere or a failure makes the last day unlike the others.
   private let hasEvents: Bool
+  private let mayStartCold: Bool
 
   /// From this occupancy on, a disk counts as full.
   private static let full = 0.95
@@ -39,6 +40,7 @@ struct CacheLives: Sendable {
       }
     }
     (history, warmup) = (scenario.cdn.history, scenario.warmup)
+    mayStartCold = scenario.mayStartCold
     hasEvents = !scenario.failures.isEmpty || scenario.viewers.premiere != nil || !scenario.ownPremieres.isEmpty
   }
 
@@ -60,6 +62,7 @@ struct CacheLives: Sendable {
   /// - Parameter billedGrowth: see `OrdinaryDays.cacheGrowth`.
   func warningRows(billedGrowth: Double) -> [MetricRow] {
     var (all, rows) = (ColdCaches(), [MetricRow]())
+    guard mayStartCold else { return Metrics.coldCaches.rows(of: all, in: .summary) }
     let reactive = caches.filter { $0.settings.reactiveBytes > 0 }
     for life in reactive {
       guard let cold = unfilled(life) else { continue }

@@ -139,7 +139,7 @@ extension PlatformResults {
   /// The middle tiers, the back end and cold caches.
   var componentRows: [MetricRow] {
     components.flatMap(\.summary)
-      + (isComplete && scenario.mayStartCold ? lives.warningRows(billedGrowth: month.ordinary.cacheGrowth) : [])
+      + (isComplete ? lives.warningRows(billedGrowth: month.ordinary.cacheGrowth) : [])
       + (isComplete ? serverRows + placementRows : [])
   }
 
