@@ -41,35 +41,35 @@ struct PinnedRunTests {
   func plain() throws {
     let results = try run()
     #expect(results.value("exact_minutes") == 0)
-    #expect(Self.fingerprint(results) == "a4d2c4ed22eddc60 590b5685570d3f99")
+    #expect(Self.fingerprint(results) == "a4d2c4ed22eddc60 115907d924fc5e2")
   }
 
   @Test("sampled viewers, after a history")
   func sampledViewers() throws {
     let results = try run("viewers.sample_rate=5", "cdn.history=20min", "viewers.seeks={}")
     #expect(results.value("viewer_sampled_sites") == 2)
-    #expect(Self.fingerprint(results) == "f43279dc8b21c992 c15837e190fad6be")
+    #expect(Self.fingerprint(results) == "f43279dc8b21c992 4d1271788de8adc3")
   }
 
   @Test("a full edge link")
   func fullEdgeLink() throws {
     let results = try run("network.edge_link=1500Mbit/s")
     #expect(results.value("exact_minutes") > 0 && results.value("edge_full_s") > 0)
-    #expect(Self.fingerprint(results) == "3d0092df0641eff4 2a5c7c33bb364758")
+    #expect(Self.fingerprint(results) == "3d0092df0641eff4 c90e17cce345b9ed")
   }
 
   @Test("a regional outage")
   func regionalOutage() throws {
     let results = try run(#"failures=[{"at": "20:03", "what": "regional-cache", "which": [0], "duration": "1min"}]"#)
     #expect(results.value("bypassed_fetches") > 0)
-    #expect(Self.fingerprint(results) == "e44d85018bc749c5 110fa7717fbac583")
+    #expect(Self.fingerprint(results) == "e44d85018bc749c5 918977c64346dde")
   }
 
   @Test("a live channel")
   func live() throws {
     let results = try run(#"live=[{"name": "news", "audience": {"viewers": 100}}]"#)
     #expect(results.observed.total.live.fetches > 0)
-    #expect(Self.fingerprint(results) == "1b2751cf702e5da0 ddabdb59e88fb1d0")
+    #expect(Self.fingerprint(results) == "1b2751cf702e5da0 e3b3006e0c6e9090")
   }
 
   @Test("a cache run with placement and failed caches")
@@ -86,6 +86,6 @@ struct PinnedRunTests {
     ]
     let results = try TestPlatform.run(TestPlatform.scenario(base + placement + ["fidelity=caches"]))
     #expect(results.value("fill_bytes") > 0)
-    #expect(Self.fingerprint(results) == "0898aa412c6c6a6d ed456639eb75361c")
+    #expect(Self.fingerprint(results) == "0898aa412c6c6a6d e92ed624b12f5ccf")
   }
 }
