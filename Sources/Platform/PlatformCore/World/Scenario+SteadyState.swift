@@ -24,6 +24,8 @@ package struct SharedWarmUp: Sendable {
 extension Scenario {
   /// The most sessions of a chosen history that exact mode replays, which it does without sampling.
   static let mostUnsampledHistorySessions = 150_000.0
+  /// A session counts so many times if a cache cannot take its requests as one log.
+  private static let costOfSingleRequests = 20.0
   /// From this length on, the warm-up of a cache run takes the place of an omitted history.
   private static let leastCacheWarmup = SimDuration.day / 2
   /// A history has one of these lengths, so that a small change of a scenario seldom draws another.
@@ -54,10 +56,17 @@ extension Scenario {
   /// Shortens a chosen history to what the mode of the run can afford.
   package mutating func limitReplayedHistory() {
     guard var chosen = cdn.chosenHistory else { return }
-    let hourly = sessionsPerDay * PlatformScale(scenario: self).keptShare / scale.viewers / 24
+    let hourly =
+      (replaysRequestByRequest ? Self.costOfSingleRequests : 1) * sessionsPerDay
+      * PlatformScale(scenario: self).keptShare / scale.viewers / 24
     let hours = samplesCaches ? .infinity : (Self.mostUnsampledHistorySessions / hourly).rounded(.down)
     chosen.replayed = hours * 3_600 < chosen.needed.seconds ? .seconds(hours * 3_600) : chosen.needed
     cdn.chosenHistory = chosen
+  }
+
+  private var replaysRequestByRequest: Bool {
+    cdn.edge.listed.contains { $0.servers ?? 1 > 1 }
+      || cdn.tiers.contains { $0.cache.servers > 1 || $0.cache.memoryBytes > 0 || $0.cache.timeToLive > .zero }
   }
 
   /// Whether the caches may still be cold after the warm-up, because simrun was not free to warm them.
