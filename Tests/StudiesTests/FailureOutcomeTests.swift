@@ -62,14 +62,15 @@ struct FailureOutcomeTests {
     #expect(truth > 500 && abs(said / truth - 1) < 0.2, "\(said / 10) against \(truth / 10)")
   }
 
-  @Test("counts within their noise are added too, also those at a vendor", arguments: ["receiving", "third-party"])
-  func sumOfGroups(group: String) throws {
+  @Test("the lost viewers are those of the causes, and of one row of effects.csv", arguments: [false, true])
+  func sumOfCauses(hasVendor: Bool) throws {
     let vendor = [#"cdn.providers=[{"name": "oak"}]"#, #"cdn.overflow={"above": 0.5}"#]
-    let (run, effects) = try run(Self.neighbours + [Self.outage] + (group == "third-party" ? vendor : []))
+    let (run, effects) = try run(Self.neighbours + [Self.outage] + (hasVendor ? vendor : []))
     let counts = Self.records("effects", of: run).filter { $0["metric"] == "left_for_good" }
-    #expect(counts.contains { $0["group"] == group && $0["is_significant"] == "0" })
-    let sum: Double = (counts.mean("observed") - counts.mean("expected")) * Double(counts.count)
-    #expect(abs(try #require(effects.worst).lost - sum) < 0.01)
+    let causes = Self.records("causes", of: run).filter { $0["failure"] == "0" && $0["cause"] != "all" }
+    let lost = try #require(effects.worst).lost
+    #expect(lost > 0 && counts.map { $0.number("observed") } == [lost])
+    #expect(abs(causes.compactMap { $0.number("people_lost") }.reduce(0, +) - lost) <= 2)
   }
 
   @Test("a table that is cut keeps the largest effect, and says that there are more")

@@ -50,10 +50,3 @@ extension Scenario {
   /// Whether sessions call services or a session cluster.
   package var hasBackEnd: Bool { services != nil || cluster != nil }
 }
-
-extension FailureKind {
-  /// The viewers of a lost site go elsewhere, and fetch there as others do.
-  var divertsFetches: Bool {
-    cutsOffOrigin || Self.refusesRequests && !(self is EdgeSiteFailure || self is ProviderFailure)
-  }
-}

@@ -64,16 +64,15 @@ package struct UnusedKeys {
   }
 
   private var hasLiveViewers: Bool { scenario.hasLiveViewers }
-  private var hasOriginFailure: Bool {
-    scenario.failures.contains { $0.kind is OriginFailure || $0.kind.cutsOffOrigin }
-  }
+  private var hasOriginFailure: Bool { scenario.failures.contains(where: \.kind.failsFetches) }
   private var hasRefusedSegments: Bool { scenario.live.contains { $0.tooEarly == .refused } }
-  private var hasDowntime: Bool { scenario.failures.contains { $0.kind.cutsOffSites || $0.kind is ProviderFailure } }
+  private var hasDowntime: Bool { scenario.failures.contains { $0.kind.cutsOffViewers } }
 
   private mutating func addModes() {
     let servesViewers = scenario.originProvider != nil
-    // A live event may be played for the bill, with the delays of steering.
-    for (key, reason) in scenario.omittedKeys where !(scenario.hasLiveEvent && key.hasPrefix("cdn.steering.")) {
+    // A live event may be played for the bill, with the delays of steering and of its viewers' returns.
+    let played = scenario.hasLiveEvent ? ["cdn.steering.", "viewers.patience.return_delay"] : []
+    for (key, reason) in scenario.omittedKeys where !played.contains(where: key.hasPrefix) {
       add([key], reason)
     }
     add(
@@ -85,7 +84,7 @@ package struct UnusedKeys {
     add(["on_error", "retry_after"], in: "cdn.origin", "the origin does not fail", if: !hasOriginFailure)
     add(
       ["cdn.origin.timeout"], "the origin's link does not fail",
-      if: !scenario.failures.contains { $0.kind is OriginLinkFailure })
+      if: !scenario.failures.contains { $0.kind.target == .origin && $0.kind.has(.lessCapacity) })
     add(
       ["cdn.origin.retry_after"], "the edge passes errors on, unless cdn.origin.on_error is retry",
       if: scenario.cdn.origin.onError == .pass && !scenario.cdn.edge.placesFiles)
@@ -278,6 +277,9 @@ package struct UnusedKeys {
       add(
         ["column", "channel", "time_zone"], in: key + ".audience", "the audience has no table",
         if: !channel.audience.hasTable)
+      add(
+        ["drop_out"], in: key + ".audience", "a channel without a length keeps its viewers",
+        if: !hasCurve && !channel.isEvent)
       add(["stay", "kick_off"], in: key + ".audience", "the audience has no curve", if: !hasCurve)
       let readsPlaylists = players.map { $0.readsPlaylists(on: channel.streamProtocol.format) }
       add(
@@ -304,8 +306,8 @@ package struct UnusedKeys {
     add(["player.request_retries"], "no request fails", if: !hasDowntime && !hasOriginFailure && !hasRefusedSegments)
     add(["viewers.services"], "there are no 'services'", if: scenario.services == nil)
     add(
-      ["viewers.patience.return_delay"], "'viewers.patience.return_share' is 0",
-      if: scenario.viewers.patience.returnShare == 0)
+      ["viewers.patience.return_delay"], "'viewers.patience.return_share' is 0, and nobody watches live",
+      if: scenario.viewers.patience.returnShare == 0 && !hasLiveViewers)
     add(
       ["viewers.services.resume_write_interval"], "cluster.resume sets that interval", if: scenario.cluster != nil)
     for number in scenario.viewers.devices.indices {

@@ -27,7 +27,7 @@ extension PlatformResults {
     let judged = scenario.cdn.overflow?.of == .platform ? sites : site..<site + 1
     let outages = scenario.failureSpans.filter {
       let kind = scenario.failures[$0.number].kind
-      return kind.cutsOffSites && hits(kind, number: site)
+      return kind.cutsOffSites && scenario.hits(kind, number: site)
     }.map { $0.during.lowerBound..<$0.during.upperBound + Self.returnTime }
     var most = (rate: 0.0, share: 0.0)
     for accounts in all {

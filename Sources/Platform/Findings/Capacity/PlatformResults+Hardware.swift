@@ -105,9 +105,7 @@ extension PlatformResults {
     demand.throttledShare = month.throttledShare
     let failures = scenario.failureSpans
     if !failures.isEmpty { demand.share = share { month.traffic($0, of: places).gigabytes * 1e9 } }
-    let outages = failures.filter {
-      scenario.failures[$0.number].kind.cutsOffSites || scenario.failures[$0.number].kind is ProviderFailure
-    }
+    let outages = failures.filter { scenario.failures[$0.number].kind.cutsOffViewers }
     if !outages.isEmpty {
       let during = month.events.filter { period in
         outages.contains { period.overlaps($0.during.lowerBound..<$0.during.upperBound) }

@@ -18,6 +18,7 @@ extension TableSchema {
       .number("weekly_demand_gbps", "The same with a recurring event only once on each weekday that always has it."),
       .number("capacity_gbps", "What a site or vendor can carry then; empty if that is unlimited."),
       .number("utilisation", "The load of a single link: above 1 it is overloaded. Empty if it has no capacity then."),
+      .number("server_utilisation", "The same for the busiest server of a single cache, if its throughput is stated."),
     ])
 }
 
@@ -42,6 +43,7 @@ extension PlatformResults {
       (busiest, weekly) = (busiest.filter(day.overlaps), weekly.filter(day.overlaps))
     }
     var table = ComponentTable(.load)
+    let peaks = topology.links.contains { $0.cache?.serverBitsPerSecond != nil } ? peakLoads : []
     for (kind, name, links) in parts {
       let isSite = kind == .edge && name != "all"
       let unit = 1e9 * (name == "all" ? scale.keptShare : topology.links[links[0]].keptShare)
@@ -51,7 +53,9 @@ extension PlatformResults {
       }
       let columns = [busiest, weekly].map { demand(at: links, of: kind, isSite: isSite, in: $0) } + [capacities]
       let uses = name == "all" ? nil : utilisations(of: links[0], in: busiest)
-      let isCoarse = isSite && sites.count > Self.mostDetailedSites && !(uses ?? []).contains { $0 >= ResourceUse.full }
+      let ofServers = name == "all" ? nil : serverUtilisations(of: links[0], in: busiest, peaks: peaks)
+      let isFull = ((uses ?? []) + (ofServers ?? [])).contains { $0 >= ResourceUse.full }
+      let isCoarse = isSite && sites.count > Self.mostDetailedSites && !isFull
       let step = isCoarse ? 6 : 1
       for first in stride(from: 0, to: capacities.count, by: step) {
         let span = first..<min(first + step, capacities.count)
@@ -59,7 +63,7 @@ extension PlatformResults {
         func mean(_ values: [Double]) -> Double {
           step == 1 ? values[first] : values[span].reduce(0, +) / Double(span.count)
         }
-        let rates = columns.map { mean($0) / unit } + [uses.map(mean) ?? .nan]
+        let rates = columns.map { mean($0) / unit } + [uses, ofServers].map { $0.map(mean) ?? .nan }
         let key: [ComponentTable.Field] = [
           .number(times[0].seconds), .number(times[1].seconds), .text(kind?.rawValue ?? "platform"), .text(name),
         ]
@@ -88,6 +92,19 @@ extension PlatformResults {
     return wanted.indices.map { index in
       let possible = month.rows[index][link].possible
       return isLimited && possible > 0 ? wanted[index] / 8 * month.periods[index].seconds / possible : .nan
+    }
+  }
+
+  /// The traffic of a cache's busiest server over its throughput; `nil` where none is stated.
+  private func serverUtilisations(of number: Int, in month: TrafficAccounts, peaks: [PeakLoad]) -> [Double]? {
+    let link = topology.links[number]
+    guard let cache = link.cache, let limit = cache.serverBitsPerSecond,
+      let imbalance = peaks.first(where: { $0.link.isSame(as: link) })?.imbalance
+    else { return nil }
+    let failures = link.kind == .edge ? ServerFailures(at: number, in: scenario) : nil
+    return zip(month.periods, month.rates(.sent, of: [number])).map { period, rate in
+      let working = Double(failures?.workingServers(in: period).filter { $0 > 0 }.min() ?? cache.servers)
+      return rate / link.keptShare * min(imbalance, working) / working / Double(limit)
     }
   }
 

@@ -13,10 +13,11 @@ struct ServerFailures {
   init?(at site: Int, in scenario: Scenario) {
     self.site = site
     servers = scenario.cdn.edge.cache(ofSite: site).servers
-    shares = scenario.faults(of: EdgeCacheFailure.self, at: site)
-    named = scenario.failures(of: EdgeServerFailure.self, at: site).map {
-      let start = scenario.moment(of: $0.span)
-      return (start..<start + $0.span.duration, $0.servers)
+    let health = scenario.health(of: .site, site)
+    shares = health.courses(of: .fewerServers)
+    named = health.faults.compactMap { fault in
+      guard case .serversDown(let servers, _) = fault.effect else { return nil }
+      return (fault.course.period, servers)
     }
     if named.isEmpty, shares.isEmpty { return nil }
   }
@@ -25,11 +26,7 @@ struct ServerFailures {
   func apply(to load: inout PeakLoad, measured: TrafficAccounts, month: MonthAccounts) {
     for accounts in [month.loads.measured, month.loads.firstEvents, month.events] {
       for (period, rate) in zip(accounts.periods, accounts.rates(.sent, of: [site])) {
-        let starts = (named.map(\.during.lowerBound) + shares.map(\.start)).filter(period.contains)
-        for time in [period.lowerBound] + starts {
-          let share = shares.reduce(1) { $0 * $1.factor(at: time) }
-          let working = Int((Double(runningServers(at: time)) * share - 1e-9).rounded(.up))
-          guard (1..<servers).contains(working) else { continue }
+        for working in workingServers(in: period) where (1..<servers).contains(working) {
           let index = servers - working - 1
           load.degradedRates[index] = max(load.degradedRates[index], rate / load.link.keptShare)
         }
@@ -40,6 +37,15 @@ struct ServerFailures {
       $0 + $1.1 * Double(servers) / Double(max(1, runningServers(at: $1.0.lowerBound)))
     }
     if ofSurvivor > 0 { load.imbalance = max(1, load.imbalance * rates.reduce(0, +) / ofSurvivor) }
+  }
+
+  /// The servers that work at the start of a period, and whenever a failure begins within it.
+  func workingServers(in period: Range<SimTime>) -> [Int] {
+    let starts = (named.map(\.during.lowerBound) + shares.map(\.start)).filter(period.contains)
+    return ([period.lowerBound] + starts).map { time in
+      let share = shares.reduce(1) { $0 * $1.factor(at: time) }
+      return Int((Double(runningServers(at: time)) * share - 1e-9).rounded(.up))
+    }
   }
 
   /// Those that no failure names at a time.

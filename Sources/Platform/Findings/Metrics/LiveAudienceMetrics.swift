@@ -29,7 +29,7 @@ package struct LiveAudienceMetrics: MetricGroup {
   ) { $0.counters.watchedS / $0.seconds }
   package let missing = Measure<LiveAudienceSpan>(
     "missing_viewers",
-    "live viewers who gave up in a failure, at the back end or on a full link, and are not replaced yet",
+    "live viewers who gave up because the platform hindered them, and do not watch again yet",
     better: .less, in: .series, .chart(.concurrency, as: "missing"), when: { $0.mostMissing > 0 }
   ) { $0.missingS / $0.seconds }
   package let mostMissing = Measure<LiveAudienceSpan>(

@@ -1,5 +1,6 @@
 import PlatformCore
 package import Scenarios
+import SimEngine
 
 /// The people behind some sessions.
 package struct PeopleSpan: Sendable {
@@ -26,35 +27,31 @@ package struct PeopleMetrics: MetricGroup {
   package let gaveUp = Measure<PeopleSpan>(
     "people_gave_up", "people on the whole platform who gave up at least once", better: .less,
     in: [.summary, .eachSummary], .samplingError
-  ) { $0.ofPlatform($0.totals.people.gaveUp) }
+  ) { $0.ofPlatform($0.totals.people.all.gaveUp) }
   package let returned = Measure<PeopleSpan>(
-    "people_returned", "people on the whole platform who gave up, came back, and are not lost"
-  ) { $0.ofPlatform($0.totals.returnedPeople) }
+    "people_returned", "people on the whole platform who gave up, and whose video plays again"
+  ) { $0.ofPlatform($0.totals.people.all.returned) }
   package let lost = Measure<PeopleSpan>(
     "people_lost", "people on the whole platform who gave up and do not try again", better: .less, .samplingError
-  ) { $0.ofPlatform($0.totals.people.lost) }
+  ) { $0.ofPlatform($0.totals.people.all.lost) }
   package let neverPlayed = Measure<PeopleSpan>(
     "people_never_played", "lost people on the whole platform whose video never started", better: .less,
     .samplingError
   ) { $0.ofPlatform($0.totals.people.neverPlayed) }
 }
 
-extension SiteCounters {
-  var returnedPeople: Int64 { max(0, min(firstReturns, people.gaveUp - people.lost)) }
-}
-
 extension PlatformResults {
-  /// Rows of summary.csv: all people, and those who gave up by their first cause.
+  /// Rows of summary.csv: all people, and those who gave up by cause.
   var peopleRows: [MetricRow] {
     var span = PeopleSpan(totals: observed.everyone, keptShare: scale.keptShare)
     let people = span.totals.people
     var rows = Metrics.people.rows(of: span, in: .summary)
     for cause in PeopleMetrics.Cause.allCases {
-      span.totals.people.gaveUp =
+      span.totals.people.all =
         switch cause {
-        case .failover: people.inFailover
-        case .delivery: people.inDelivery
-        case .backEnd: people.atBackEnd
+        case .failover: people.inFailures
+        case .delivery: people[.edgeLink] + people[.upstream] + people[.other]
+        case .backEnd: people[.backEnd]
         }
       rows += Metrics.people.rows(of: span, entity: cause.rawValue, in: .eachSummary)
     }
@@ -71,6 +68,7 @@ extension Scenario {
     guard let failure, !failure.which.isEmpty, case let victims = type(of: failure).victims,
       let simulated = victims.simulated?(self)
     else { return whole }
-    return failure is RegionalCacheFailure ? whole * Double(simulated) / Double(victims.count(self)) : 1 / scale.viewers
+    return failure.target == .regionalCache
+      ? whole * Double(simulated) / Double(victims.count(self)) : 1 / scale.viewers
   }
 }

@@ -26,7 +26,7 @@ extension PlatformResults {
     let premieres = scenario.occurrences.filter { $0.event.kind == .premiere }.map { premiere in
       lostHitShare(at: Array(sites), in: windows.filter { ($0.from..<$0.to).overlaps(premiere.span) })
     }
-    let failures = incidents.filter { $0.kind is EdgeSiteFailure || $0.kind is EdgeServerFailure }.map {
+    let failures = incidents.filter { $0.kind?.target == .site && $0.kind?.stopsServers == true }.map {
       lostHitShare(at: $0.affected, in: $0.during + $0.after)
     }
     return Metrics.placement.rows(of: (premieres + failures).max() ?? 0, in: .summary)

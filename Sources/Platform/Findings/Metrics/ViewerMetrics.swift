@@ -91,10 +91,10 @@ package struct ViewerMetrics: MetricGroup {
     when: { $0.hasReturns }, value: { Double($0.totals.returns) })
   package let returnedViewers = Measure<SiteSpan>(
     "viewers_returned", "viewers who gave up, came back, and did not leave for good",
-    when: { $0.hasReturns }, value: { Double($0.totals.returnedPeople) })
+    when: { $0.hasReturns }, value: { Double($0.totals.people.all.returned) })
   package let leftForGood = Measure<SiteSpan>(
     "left_for_good", "viewers who gave up and do not try again", better: .less, .comparison, .samplingError,
-    when: { $0.hasReturns }, value: { Double($0.totals.people.lost) })
+    when: { $0.hasReturns }, value: { Double($0.totals.people.all.lost) })
   package let leftAtStartupForGood = Measure<SiteSpan>(
     "left_at_startup_for_good", "viewers who gave up for good, and whose video never started", better: .less,
     when: { $0.hasReturns }, value: { Double($0.totals.people.neverPlayed) })

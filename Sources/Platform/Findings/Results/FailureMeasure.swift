@@ -132,7 +132,7 @@ package struct FailureMeasure: Sendable {
     let stalled = Double($0.totals.stallNs)
     return Sample(sum: stalled, base: stalled + Double($0.totals.playNs), units: $0.playedViewers)
   }
-  static let bitrate = FailureMeasure(
+  package static let bitrate = FailureMeasure(
     name: "mean_bitrate_kbps", unit: "kbit/s", words: "bit rate", concernsViewers: true, better: .more,
     kind: .overViewers { 0.5 * $0 }, least: Tolerance.bitRate.bounds
   ) { Sample(sum: $0.totals.playedKbit, base: Double($0.totals.playNs) / 1e9, units: $0.playedViewers) }
@@ -167,16 +167,16 @@ package struct FailureMeasure: Sendable {
     return Sample(sum: lost, base: $0.totals.sessionNs / 1e9, units: lost / $0.weight)
   }
 
-  package static let finalLosses = people("left_for_good", "viewers left for good") { $0.people.lost }
-  package static let firstLosses = people("left_at_least_once", "viewers gave up") { $0.people.gaveUp }
+  package static let finalLosses = people("left_for_good", "viewers left for good") { $0.all.lost }
+  package static let firstLosses = people("left_at_least_once", "viewers gave up") { $0.all.gaveUp }
 
-  private static func people(_ name: String, _ words: String, _ count: @escaping @Sendable (SiteCounters) -> Int64)
+  static func people(_ name: String = "", _ words: String = "", _ count: @escaping @Sendable (PeopleCounters) -> Int64)
     -> FailureMeasure
   {
     FailureMeasure(
       name: name, unit: "", words: words, concernsViewers: true, better: .less, kind: .count, least: (0, 0.25)
     ) {
-      let people = Double(count($0.totals))
+      let people = Double(count($0.totals.people))
       return Sample(sum: people, base: $0.totals.sessionNs / 1e9, units: people / $0.weight)
     }
   }
@@ -215,16 +215,15 @@ package struct FailureMeasure: Sendable {
   /// What a kind of failure can change at the sites that it hits.
   static func of(_ failure: any FailureKind) -> [FailureMeasure] {
     let playback = [rebuffering, bitrate, startup, exits, abandonment]
-    return switch failure {
-    case _ where failure.cutsOffSites: [traffic, rebuffering, exits, abandonment]
-    case is EdgeLinkFailure: [fullLink] + playback
-    case is EdgeCacheFailure, is EdgeServerFailure: [byteHits] + playback
-    case is RegionalCacheFailure, is ShieldFailure: [originShare, fullOriginLink] + playback
-    case is OriginLinkFailure: [fullOriginLink] + playback
-    case is ProviderFailure: [traffic, fullLink] + playback
-    case is OriginFailure, is EncoderFailure: playback
-    case is WorkersFailure: [startup, exits]
-    default: [startup, backEndWait, exits]
+    return switch failure.target {
+    case .site where failure.stopsResponses: [traffic, rebuffering, exits, abandonment]
+    case .site: (failure.has(.fewerServers) || failure.stopsServers ? [byteHits] : [fullLink]) + playback
+    case .vendor: [traffic, fullLink] + playback
+    case .regionalCache, .shield: [originShare, fullOriginLink] + playback
+    case .origin: (failure.has(.lessCapacity) ? [fullOriginLink] : []) + playback
+    case .encoder: playback
+    case .workers: [startup, exits]
+    case .gateway, .relationalPrimary, .storeNode, .searchShard: [startup, backEndWait, exits]
     }
   }
 

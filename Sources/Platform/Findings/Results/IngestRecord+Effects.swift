@@ -11,7 +11,7 @@ extension IngestRecord {
   /// A title counts for the last failure that began before it would have been published.
   func effectRows(of scenario: Scenario) -> [[ComponentTable.Field]] {
     guard let undisturbedTitles else { return [] }
-    let numbers = scenario.failures.indices.filter { scenario.failures[$0].kind is WorkersFailure }
+    let numbers = scenario.failures.indices.filter { scenario.failures[$0].kind.target == .workers }
     let starts = numbers.map { scenario.moment(of: scenario.failures[$0].kind.span) }
     let pairs: [Pair] = zip(titles, undisturbedTitles).map { (title: $0, usual: $1) }
     return zip(numbers, starts).filter { $0.1 < end }.flatMap { number, start -> [[ComponentTable.Field]] in
@@ -19,7 +19,7 @@ extension IngestRecord {
       let next = starts.filter { $0 > start && $0 < end }.min() ?? .distantFuture
       let own = pairs.filter { (start..<next).contains($0.usual.published ?? end) }
       let failure: [ComponentTable.Field] = [
-        .integer(Int64(number)), .text(WorkersFailure.name), .number(start.seconds),
+        .integer(Int64(number)), .text(type(of: kind).name), .number(start.seconds),
         .number((start + kind.span.duration + kind.loss.ramp).seconds), .text("affected"), .text("during"),
       ]
       return effects(on: own).map { failure + $0 }

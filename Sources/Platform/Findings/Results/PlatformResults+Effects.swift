@@ -15,24 +15,29 @@ extension PlatformResults {
   private static let rising = 1.2
 
   /// effects.csv: what each failure changed, and whether that exceeds the noise.
-  func effectTable(_ incidents: [Incident]) -> ComponentTable {
-    let rows = incidents.flatMap { incident in
-      (effectRows(of: incident, among: incidents) + unservedRows(of: incident, among: incidents)).map {
+  func effectTable(_ incidents: [Incident], harms: [IncidentHarm]) -> ComponentTable {
+    let rows = zip(incidents, harms).flatMap { incident, harm -> [[ComponentTable.Field]] in
+      let own = effectRows(of: incident, among: incidents) + unservedRows(of: incident, among: incidents)
+      return (own + peopleRows(of: incident, harm)).map {
         $0 + [.number(scenario.platformFactor(of: incident.kind))]
       }
     }
     return ComponentTable(.effects, rows: rows + ingestEffects.map { $0 + [.number(1)] })
   }
 
+  /// The viewers that a played one at some sites stands for; the mean over the viewers gives the variance of a weighted sum.
+  func weight(ofSites members: [Int]) -> Double {
+    let own = playedSites.filter { members.contains($0.index) }.map {
+      (rate: Double($0.sampling.rate), viewers: topology.shares[$0.index] + 1e-9)
+    }
+    return own.isEmpty ? 1 : own.reduce(0) { $0 + $1.rate * $1.viewers } / own.reduce(0) { $0 + $1.viewers }
+  }
+
   /// Some sites in some windows, and the vendors with them or in their place.
   func sampled(_ windows: [ObservedWindow], _ members: [Int], withProviders: Bool, withSites: Bool = true)
     -> [FailureMeasure.Window]
   {
-    // The mean over the viewers gives the variance of a weighted sum.
-    let own = playedSites.filter { members.contains($0.index) }.map {
-      (rate: Double($0.sampling.rate), viewers: topology.shares[$0.index] + 1e-9)
-    }
-    let weight = own.isEmpty ? 1 : own.reduce(0) { $0 + $1.rate * $1.viewers } / own.reduce(0) { $0 + $1.viewers }
+    let weight = weight(ofSites: members)
     return windows.map { window in
       let each = withSites ? members.map { window.sites[$0] } : []
       return FailureMeasure.Window(
@@ -48,17 +53,15 @@ extension PlatformResults {
     let end = incident.span.upperBound
     let following = windows.filter { $0.seconds > 0 && $0.from >= end && $0.from < end + Self.patience }
     let hasReturns = scenario.viewers.patience.returnShare > 0 && !isCachesOnly
-    let people: [FailureMeasure] = hasReturns || scenario.hasLiveViewers ? FailureMeasure.ofPeople : [.finalLosses]
-    let includesVendors = incident.kind is ProviderFailure || incident.affected.count == sites.count
+    let includesVendors = incident.kind?.target == .vendor || incident.affected.count == sites.count
     func rows(
       _ group: String, _ members: [Int], _ phase: String, _ phaseWindows: [ObservedWindow], _ measures: [FailureMeasure]
     ) -> [[ComponentTable.Field]] {
       guard !members.isEmpty, !phaseWindows.isEmpty else { return [] }
       // Vendors may have had no viewers before, so their reference includes the sites that the viewers come from.
       let isVendors = group == "third-party"
-      let isEveryone = group == "all"
-      let withProviders = isVendors || isEveryone || includesVendors && group == "affected"
-      let phases = [reference, phaseWindows, isEveryone ? [] : following]
+      let withProviders = isVendors || includesVendors && group == "affected"
+      let phases = [reference, phaseWindows, following]
       let own = phases.enumerated().map {
         sampled($1, members, withProviders: withProviders, withSites: !isVendors || $0 == 0)
       }
@@ -66,7 +69,6 @@ extension PlatformResults {
       let watching = viewers(at: isVendors ? [] : members, withProviders: withProviders, before: incident)
       let arrivals = own[1].reduce(0) { $0 + Double(max(0, $1.totals.arrivals - $1.totals.furtherAttempts)) }
       let windowS: Double = phaseWindows.reduce(0) { max($0, $1.seconds) }
-      let measures = measures + (measures.contains(where: \.isLoss) ? people : [])
       return measures.filter { !isCachesOnly || !$0.concernsViewers }.compactMap { measure in
         func windows(_ parts: [[FailureMeasure.Window]]) -> FailureEffect.Windows {
           var before = parts[0]
@@ -83,7 +85,7 @@ extension PlatformResults {
           return .init(before: before, during: parts[1] + (measure.isCount ? parts[2] : []))
         }
         let hasControl =
-          !incident.others.isEmpty && !isEveryone && !measure.name.hasPrefix("origin_")
+          !incident.others.isEmpty && !measure.name.hasPrefix("origin_")
           && !measure.isOne(of: FailureMeasure.ofRecovery)
         return FailureEffect(measure, of: windows(own), control: hasControl ? windows(others) : nil).map { effect in
           incident.fields + [group, phase, measure.name, measure.unit].map { .text($0) }
@@ -94,7 +96,7 @@ extension PlatformResults {
         }
       }
     }
-    let coldReturn = incident.kind is EdgeSiteFailure ? incident.after : []
+    let coldReturn = incident.kind?.cutsOffSites == true && incident.kind?.stopsServers == true ? incident.after : []
     let overlaps = all.contains { $0.kind != nil && $0.span.overlaps(incident.span) }
     let measures = incident.kind.map(FailureMeasure.of) ?? FailureMeasure.ofCluster(duringOtherFailure: overlaps)
     let movesToVendors = !includesVendors && incident.during.contains { $0.providers.contains { $0.steeredHere > 0 } }
@@ -105,22 +107,19 @@ extension PlatformResults {
       + rows("receiving", incident.receiving, "during", incident.during, FailureMeasure.ofReceivers)
       + rows("third-party", incident.affected, "during", movesToVendors ? incident.during : [], FailureMeasure.losses)
       + rows("affected", incident.affected, "after", coldReturn, [.byteHits]) + peaks
-      + rows("all", Array(sites), "after", isCachesOnly ? [] : overloadedWindows(after: incident, among: all), people)
   }
 
-  /// The windows in which links stay full after a failure, as when empty caches refill; they end at the next failure.
-  ///
-  /// The first minute counts with the failure itself.
-  private func overloadedWindows(after incident: Incident, among all: [Incident]) -> [ObservedWindow] {
-    let (start, end) = (incident.span.lowerBound, incident.span.upperBound)
-    guard incident.kind?.changesDelivery == true else { return [] }
-    let before = wholeRun.periods.lastIndex { $0.upperBound <= start }.map { wholeRun.rows[$0] }
-    let links = topology.links.indices.filter { before?[$0].utilisation ?? 0 < ResourceUse.full }
-    let later = zip(wholeRun.periods, wholeRun.rows).drop { $0.0.lowerBound < end }
-    let full = later.prefix { _, row in links.contains { row[$0].utilisation >= ResourceUse.full } }
-    guard let last = full.map(\.0.upperBound).max() else { return [] }
-    let stop = all.filter { $0.span.upperBound > end && $0.kind != nil }.map(\.span.lowerBound).reduce(last, min)
-    return windows.filter { $0.seconds > 0 && $0.from >= end + Self.patience && $0.to <= stop }
+  /// The people of the whole incident, of whom none would have given up without it.
+  private func peopleRows(of incident: Incident, _ harm: IncidentHarm) -> [[ComponentTable.Field]] {
+    guard !isCachesOnly else { return [] }
+    return [(FailureMeasure.finalLosses, harm.people.lost), (.firstLosses, harm.people.gaveUp)].map { measure, count in
+      let names: [ComponentTable.Field] = ["all", "whole", measure.name, measure.unit].map { .text($0) }
+      let numbers: [ComponentTable.Field] = [
+        .number(0), .number(count), .number(0), .integer(count > 0 ? 1 : 0), .number(nil), .number(nil),
+        .number(harm.samplingHalfWidth(of: count)),
+      ]
+      return incident.fields + names + numbers
+    }
   }
 
   /// The demand that went unserved during a failure: its share of that of all simulated viewers, and its rate.
@@ -133,9 +132,9 @@ extension PlatformResults {
     }
     func cutsOff(_ incident: Incident, _ place: Int) -> Bool {
       guard let kind = incident.kind else { return false }
-      if kind is OriginFailure || kind is OriginLinkFailure { return kind.loss.remaining == 0 }
-      if kind is ProviderFailure, !sites.contains(place) { return true }
-      return (kind.cutsOffSites || kind is ProviderFailure) && incident.affected.contains(place)
+      if kind.target == .origin { return kind.failsFetches && kind.loss.remaining == 0 }
+      return kind.cutsOffViewers
+        && (incident.affected.contains(place) || kind.target == .vendor && !sites.contains(place))
     }
     let cutOff = topology.places.filter { cutsOff(incident, $0) }
     var (unserved, demand, total) = (0.0, 0.0, 0.0)
@@ -165,9 +164,9 @@ extension PlatformResults {
   private func viewers(at members: [Int], withProviders: Bool, before incident: Incident) -> Double {
     let window = incident.before.last ?? incident.during[0]
     var places = members.map { window.sites[$0] } + (withProviders ? window.providers : [])
-    if let kind = incident.kind as? ProviderFailure, members == incident.affected {
+    if let kind = incident.kind, kind.target == .vendor, members == incident.affected {
       places = zip(scenario.providerPoints, window.providers)
-        .filter { !$0.0.isOrigin && hits(kind, number: $0.0.number) }.map(\.1)
+        .filter { !$0.0.isOrigin && scenario.hits(kind, number: $0.0.number) }.map(\.1)
     }
     return places.reduce(0) { $0 + $1.sessionNs } / 1e9 / window.seconds
   }
@@ -175,7 +174,7 @@ extension PlatformResults {
   /// The last windows before a failure, or those after it where nobody has watched before.
   ///
   /// The warm-up and other failures are left out if three windows remain.
-  private func referenceWindows(of incident: Incident, among all: [Incident]) -> [ObservedWindow] {
+  func referenceWindows(of incident: Incident, among all: [Incident]) -> [ObservedWindow] {
     let known = windows.filter { $0.seconds > 0 && $0.everyone.carriedBytes > 0 }
     let count = max(Self.referenceWindows, incident.during.count)
     let before = known.filter { $0.to <= incident.span.lowerBound }

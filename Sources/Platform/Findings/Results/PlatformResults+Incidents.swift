@@ -7,6 +7,8 @@ extension PlatformResults {
 
   /// A failure that the run has simulated, with the sites and windows that it concerns.
   struct Incident {
+    /// Its position in `failures`, and then in `cluster.events`.
+    let number: Int
     /// `nil` for a fault of the session cluster.
     let kind: (any FailureKind)?
     let span: ClosedRange<SimTime>
@@ -25,13 +27,12 @@ extension PlatformResults {
       let (start, end, length) = (span.lowerBound, span.upperBound, span.upperBound - span.lowerBound)
       let during = known.filter { $0.to > start && $0.from < end }
       // A run of the caches has no back end.
-      let isOfCaches = ["edge-", "regional-", "shield", "provider", "origin"].contains(where: name.hasPrefix)
-      guard !sites.isEmpty, !during.isEmpty, isOfCaches || !isCachesOnly else { return nil }
+      guard !sites.isEmpty, !during.isEmpty, kind?.target.delivers == true || !isCachesOnly else { return nil }
       let hit = Set(kind.map(sitesHit) ?? Array(sites))
       let receivers = Set(
         sites.indices.filter { site in !hit.contains(site) && during.contains { $0.sites[site].steeredHere > 0 } })
       return Incident(
-        kind: kind, span: span,
+        number: number, kind: kind, span: span,
         fields: [.integer(Int64(number)), .text(name), .number(start.seconds), .number(end.seconds)],
         before: known.filter { $0.to <= start && $0.to > start - length }, during: during,
         after: known.filter { $0.from >= end && $0.from < end + length }, affected: hit.sorted(),
@@ -44,7 +45,7 @@ extension PlatformResults {
     return failures + scenario.clusterFaults.compactMap { incident($0.number, $0.action.failureName, nil, $0.during) }
   }
 
-  /// incidents.csv, with the affected sites and the others before, during and after each failure; and effects.csv.
+  /// incidents.csv, with the affected sites and the others before, during and after each failure; effects.csv; and causes.csv.
   var incidentTables: [ComponentTable] {
     let incidents = incidents
     let rows = incidents.flatMap { incident -> [[ComponentTable.Field]] in
@@ -68,20 +69,24 @@ extension PlatformResults {
       }
       return rows
     }
-    guard !rows.isEmpty else { return ingestEffects.isEmpty ? [] : [effectTable([])] }
-    return [ComponentTable(.incidents, rows: rows), effectTable(incidents)]
-  }
-
-  /// Whether a failure hits the site, cache or provider with a number.
-  func hits(_ kind: any FailureKind, number: Int) -> Bool {
-    kind.which.isEmpty || kind.which.contains { type(of: kind).victims.isMeant(number, by: $0, in: scenario) }
+    var judge = IncidentJudge(self)
+    let harms = judge.harms(of: incidents)
+    let ofFailures = zip(incidents, harms).flatMap {
+      $1.rows(failure: $0.number, factor: scenario.platformFactor(of: $0.kind), in: topology)
+    }
+    let ofRun = judge.harmOfRun()?.rows(failure: nil, factor: scenario.platformFactor(of: nil), in: topology) ?? []
+    let tables = [
+      ComponentTable(.incidents, rows: rows), effectTable(incidents, harms: harms),
+      ComponentTable(.causes, rows: ofFailures + ofRun),
+    ]
+    return tables.filter { !$0.rows.isEmpty }
   }
 
   /// The sites that fail, or that lie behind what fails.
   private func sitesHit(by kind: any FailureKind) -> [Int] {
-    func isMeant(_ number: Int) -> Bool { hits(kind, number: number) }
-    if type(of: kind).name.hasPrefix("edge-") { return sites.indices.filter(isMeant) }
-    if kind is ProviderFailure {
+    func isMeant(_ number: Int) -> Bool { scenario.hits(kind, number: number) }
+    if kind.target == .site { return sites.indices.filter(isMeant) }
+    if kind.target == .vendor {
       let points = scenario.providerPoints
       if points.contains(where: {
         !$0.isOrigin && isMeant($0.number) && scenario.titleRouting?.uses($0.provider.name) == true
@@ -91,7 +96,7 @@ extension PlatformResults {
       return sites.indices.filter { scenario.usedProviderPoints(ofSite: $0).contains { isMeant(points[$0].number) } }
     }
     let map = RegionalMap(scenario: scenario)
-    return sites.indices.filter { !(kind is RegionalCacheFailure) || isMeant(map.regional(of: $0)) }
+    return sites.indices.filter { kind.target != .regionalCache || isMeant(map.regional(of: $0)) }
   }
 
   private static func fields(

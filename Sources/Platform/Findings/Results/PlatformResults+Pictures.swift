@@ -59,7 +59,7 @@ extension PlatformResults {
         return [
           incident.fields[0], .number(window.to.seconds), .number(totals.sessionNs / 1e9 / window.seconds),
           .integer(totals.lostAtStartup), .integer(totals.lostInStall), .integer(totals.lostAfterJump),
-          .number(stalled),
+          .number(stalled), .number(totals.playedKbit / Double(totals.playNs) * 1e9),
         ]
       }
     }

@@ -44,6 +44,7 @@ extension TableSchema {
       .integer("left_in_stall", "Those abandoned while rebuffering."),
       .integer("left_after_jump", "Those abandoned after a seek."),
       .number("rebuffer_ratio", "The share of the viewing time that was spent rebuffering."),
+      .number("mean_bitrate_kbps", "The mean bit rate that was played."),
     ])
 
   package static let clusterSlots = TableSchema(

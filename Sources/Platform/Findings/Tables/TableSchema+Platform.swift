@@ -72,7 +72,10 @@ extension TableSchema {
     fields: failure + ofIncident + ViewerColumn.all.map(\.field))
 
   private static let ofEffect: [Field] = [
-    .text("phase", "during, or after: for a site that returns with an empty disk, and while links stay full."),
+    .text(
+      "phase",
+      "during; after, for a site that returns with an empty disk and for the peaks of a recovery; or whole, for the people of the incident."
+    ),
     .text("metric", "What is tested for an effect."),
     .text("unit", "The unit of expected, observed and noise."),
     .number(

@@ -32,7 +32,7 @@ struct PartitionFactory {
             scenario: scenario, publications: plan.publications, scale: plan.scale, directory: directory, site: index,
             board: board,
             run: identity),
-          steering: plan.steering,
+          steering: plan.steering, health: PlaceHealth(ofPlace: index, in: topology, of: scenario),
           capacitySchedule: CapacitySchedule(scenario: scenario, site: index, trace: plan.edgeTrace, run: identity),
           replays: FrameReplays(scenario: scenario, pattern: plan.pattern.frames), run: identity))
       site.state.backhaul = plan.backhaul(ofSite: index).map {
@@ -49,7 +49,7 @@ struct PartitionFactory {
     var plain = scenario
     // The settings that are removed here may be what keeps the run in exact mode.
     if !scenario.runsFast { plain.fidelity = .exact }
-    // What fails is ours, and so are the tables.
+    // The failures come with the health of each place, and the tables are those of the own sites.
     plain.failures = []
     (plain.cdn.edge, plain.cdn.regional) = (EdgeSettings(), nil)
     var sites: [EdgeSite] = []
@@ -72,7 +72,7 @@ struct PartitionFactory {
             sessionSetup: SessionSetup(
               scenario: scenario, publications: nil, scale: plan.scale, directory: directory, site: index, board: board,
               run: identity),
-            steering: plan.steering,
+            steering: plan.steering, health: PlaceHealth(ofPlace: index, in: topology, of: scenario),
             capacitySchedule: link,
             replays: FrameReplays(scenario: scenario, pattern: plan.pattern.frames), run: identity)))
     }
@@ -131,7 +131,7 @@ struct PartitionFactory {
       beyond: beyond.map { (PartitionIndex($0), plan.latency(above: link) + plan.latency(above: parent)) })
     if let beyond, beyond != topology.origin {
       upstream.lastResort = (
-        directory.origin, scenario.outages(of: ShieldFailure.self, at: 0).map { $0.start..<$0.end }
+        directory.origin, scenario.health(of: .shield).outages
       )
     }
     return upstream

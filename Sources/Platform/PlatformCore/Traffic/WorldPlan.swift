@@ -115,7 +115,7 @@ final class WorldPlan {
   /// `scale.viewers` shrinks it with the traffic that grows with the audience. A live stream or a premiere crosses it
   /// once for each cache below, however few watch, and keeps its room.
   func upstreamLink(_ number: Int) -> CapacitySchedule {
-    let faults = number == topology.origin ? scenario.faults(of: OriginLinkFailure.self) : []
+    let faults = scenario.health(ofLink: number, in: topology).courses(of: .lessCapacity)
     let caches = topology.links.count { $0.parent == number }
     return CapacitySchedule(.constant(capacity(of: number, cachesBelow: caches)), faults: faults)
   }

@@ -11,6 +11,7 @@ extension FailureVictims {
 /// The link that the viewers of an edge site share.
 package struct EdgeLinkFailure: FailureKind {
   package static let name = "edge-link"
+  package static let target = Fault.Target.site
   package static let victims = FailureVictims.edgeSites
   package var span = FailureSpan()
   package var loss = CapacityLoss()
@@ -24,20 +25,18 @@ package struct EdgeLinkFailure: FailureKind {
   .including(\.span).which(\.which).including(\.loss)
 }
 
-extension FailureKind {
-  /// Whether edge sites stop responding: they fail whole, or their links lose all capacity.
-  package var cutsOffSites: Bool { self is EdgeSiteFailure || self is EdgeLinkFailure && loss.remaining == 0 }
-}
-
 /// A share of an edge site's cache servers, whichever: what lies on them comes from the next tier.
 package struct EdgeCacheFailure: FailureKind {
   package static let name = "edge-cache"
+  package static let target = Fault.Target.site
   package static let victims = FailureVictims.edgeSites
   package var span = FailureSpan()
   package var loss = CapacityLoss()
   package var which: [NumberOrName] = []
 
   package init() {}
+
+  package var effects: [(effect: Fault.Effect, loss: CapacityLoss)] { [(.fewerServers, loss)] }
 
   package static let settings = SettingsTable<EdgeCacheFailure>(
     "A share of an edge site's cache servers fails; their content is fetched upstream."
@@ -48,8 +47,8 @@ package struct EdgeCacheFailure: FailureKind {
 /// Cache servers of an edge site by number: their requests go to the others.
 package struct EdgeServerFailure: OutageKind {
   package static let name = "edge-server"
+  package static let target = Fault.Target.site
   package static let victims = FailureVictims.edgeSites
-  package static let refusesRequests = true
   package var span = FailureSpan()
   package var which: [NumberOrName] = []
   /// Numbers of the servers that fail at each site; all of them if empty.
@@ -58,6 +57,10 @@ package struct EdgeServerFailure: OutageKind {
   package var keepsContent = false
 
   package init() {}
+
+  package var effects: [(effect: Fault.Effect, loss: CapacityLoss)] {
+    [(.serversDown(servers, losesContent: !keepsContent), loss)]
+  }
 
   package static let settings = SettingsTable<EdgeServerFailure>(
     "Cache servers of an edge site fail, by number; their requests go to the others."
@@ -82,14 +85,18 @@ package struct EdgeServerFailure: OutageKind {
 /// Whole edge sites: servers, disks and link.
 package struct EdgeSiteFailure: OutageKind {
   package static let name = "edge-site"
+  package static let target = Fault.Target.site
   package static let victims = FailureVictims.edgeSites
-  package static let refusesRequests = true
   package var span = FailureSpan()
   package var which: [NumberOrName] = []
   /// Whether they have what they stored when they come back.
   package var keepsContent = false
 
   package init() {}
+
+  package var effects: [(effect: Fault.Effect, loss: CapacityLoss)] {
+    [(.down(losesContent: !keepsContent), loss), (.lessCapacity, loss)]
+  }
 
   package static let settings = SettingsTable<EdgeSiteFailure>("Whole edge sites fail: servers, disks and link.")
     .including(\.span).which(\.which).keepsContent(\.keepsContent)

@@ -3,21 +3,22 @@ package import TextFormats
 
 /// One kind of failure, with its own settings.
 ///
-/// A new kind is a type of its own in this folder and a line in `FailureSettings.kinds`; the component that it hits
-/// asks the scenario for `failures(of:)`.
+/// A new kind is a type of its own in this folder and a line in `FailureSettings.kinds`. The simulation sees only its
+/// target and its effects, as `Fault`s.
 package protocol FailureKind: SettingsGroup, Equatable {
   /// What follows `what` in a scenario.
   static var name: String { get }
   /// The things that fail this way.
   static var victims: FailureVictims { get }
+  static var target: Fault.Target { get }
+  /// What happens to them, and how much of them is spared.
+  var effects: [(effect: Fault.Effect, loss: CapacityLoss)] { get }
   /// When it happens.
   var span: FailureSpan { get set }
   /// How much fails.
   var loss: CapacityLoss { get }
   /// Those that fail; all if empty.
   var which: [NumberOrName] { get }
-  /// Whether requests to what failed are refused, so that others have to answer them.
-  static var refusesRequests: Bool { get }
   /// What speaks against it in a scenario, beside what is checked of every kind.
   func contradictions(in scenario: Scenario) -> [FailureContradiction]
 }
@@ -27,8 +28,8 @@ extension FailureKind {
   package var loss: CapacityLoss { CapacityLoss() }
   /// All.
   package var which: [NumberOrName] { [] }
-  /// Most failures only make things slower.
-  package static var refusesRequests: Bool { false }
+  /// A loss of capacity.
+  package var effects: [(effect: Fault.Effect, loss: CapacityLoss)] { [(.lessCapacity, loss)] }
   /// Nothing.
   package func contradictions(in scenario: Scenario) -> [FailureContradiction] { [] }
 }

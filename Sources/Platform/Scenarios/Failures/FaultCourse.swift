@@ -12,8 +12,8 @@ package import SimEngine
 package struct FaultCourse: Sendable {
   package let start: SimTime
   package let end: SimTime
-  private let ramp: SimDuration
-  private let remaining: Double
+  package let ramp: SimDuration
+  package let remaining: Double
   private static let steps: Int64 = 10
 
   package init(_ loss: CapacityLoss, from start: SimTime, for duration: SimDuration) {
@@ -22,6 +22,9 @@ package struct FaultCourse: Sendable {
     ramp = loss.ramp
     remaining = loss.remaining
   }
+
+  /// From its start to the end of the ramp that follows it.
+  package var period: Range<SimTime> { start..<end + ramp }
 
   /// Share of the capacity that is left at a time: 1 when nothing is wrong.
   package func factor(at time: SimTime) -> Double {

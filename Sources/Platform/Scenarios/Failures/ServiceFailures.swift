@@ -29,7 +29,7 @@ extension FailureKind {
   /// One thing cannot be dead or slow twice at once.
   fileprivate func overlaps(in scenario: Scenario) -> [FailureContradiction] {
     let start = scenario.moment(of: span)
-    let other = scenario.failures(of: Self.self).first { other in
+    let other = scenario.failures.compactMap { $0.kind as? Self }.first { other in
       let begins = scenario.moment(of: other.span)
       return other != self && begins <= start && start < begins + other.span.duration
         && (which.isEmpty || other.which.isEmpty || which.contains(where: other.which.contains))
@@ -48,6 +48,7 @@ extension FailureKind {
 /// The API gateway.
 package struct GatewayFailure: FailureKind {
   package static let name = "gateway"
+  package static let target = Fault.Target.gateway
   package static let victims = FailureVictims.services("gateway")
   package var span = FailureSpan()
   package var loss = CapacityLoss()
@@ -67,6 +68,7 @@ package struct GatewayFailure: FailureKind {
 /// The primary of the relational store.
 package struct RelationalPrimaryFailure: FailureKind {
   package static let name = "relational-primary"
+  package static let target = Fault.Target.relationalPrimary
   package static let victims = FailureVictims.services("relational primary")
   package var span = FailureSpan()
   package var loss = CapacityLoss()
@@ -86,6 +88,7 @@ package struct RelationalPrimaryFailure: FailureKind {
 /// Nodes of the history store.
 package struct StoreNodeFailure: FailureKind {
   package static let name = "store-node"
+  package static let target = Fault.Target.storeNode
   package static let victims = FailureVictims.services("store node") { $0.history.nodes }
   package var span = FailureSpan()
   package var loss = CapacityLoss()
@@ -104,6 +107,7 @@ package struct StoreNodeFailure: FailureKind {
 /// All replicas of shards of the search cluster.
 package struct SearchShardFailure: FailureKind {
   package static let name = "search-shard"
+  package static let target = Fault.Target.searchShard
   package static let victims = FailureVictims.services("search shard") { $0.search.shards }
   package var span = FailureSpan()
   package var loss = CapacityLoss()

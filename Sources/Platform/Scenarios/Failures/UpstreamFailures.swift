@@ -7,16 +7,18 @@ package import TextFormats
 /// Regional caches: edge sites ask the tier above instead.
 package struct RegionalCacheFailure: OutageKind {
   package static let name = "regional-cache"
+  package static let target = Fault.Target.regionalCache
   package static let victims = FailureVictims(
     one: "regional cache", key: "cdn.regional", count: { $0.regionalCount }, name: { $0.name(ofRegional: $1) },
     simulated: { RegionalMap(scenario: $0).kept }, needOwnSites: true)
-  package static let refusesRequests = true
   package var span = FailureSpan()
   package var which: [NumberOrName] = []
   /// Whether they have what they stored when they come back.
   package var keepsContent = false
 
   package init() {}
+
+  package var effects: [(effect: Fault.Effect, loss: CapacityLoss)] { [(.down(losesContent: !keepsContent), loss)] }
 
   package static let settings = SettingsTable<RegionalCacheFailure>(
     "Regional caches fail; edge sites bypass them."
@@ -27,13 +29,15 @@ package struct RegionalCacheFailure: OutageKind {
 /// The origin shield: the caches and providers behind it ask the origin instead.
 package struct ShieldFailure: OutageKind {
   package static let name = "shield"
+  package static let target = Fault.Target.shield
   package static let victims = FailureVictims(
     one: "origin shield", key: "cdn.shield", count: { $0.cdn.shield == nil ? 0 : 1 })
-  package static let refusesRequests = true
   package var span = FailureSpan()
   package var keepsContent = false
 
   package init() {}
+
+  package var effects: [(effect: Fault.Effect, loss: CapacityLoss)] { [(.down(losesContent: !keepsContent), loss)] }
 
   package static let settings = SettingsTable<ShieldFailure>("The origin shield fails; caches and vendors bypass it.")
     .including(\.span).keepsContent(\.keepsContent)
@@ -42,12 +46,14 @@ package struct ShieldFailure: OutageKind {
 /// The origin: the share of requests that is not `remaining` fails and is asked again.
 package struct OriginFailure: FailureKind {
   package static let name = "origin"
+  package static let target = Fault.Target.origin
   package static let victims = FailureVictims(one: "origin", key: "cdn.origin") { _ in 1 }
-  package static let refusesRequests = true
   package var span = FailureSpan()
   package var loss = CapacityLoss()
 
   package init() {}
+
+  package var effects: [(effect: Fault.Effect, loss: CapacityLoss)] { [(.errors, loss)] }
 
   package static let settings = SettingsTable<OriginFailure>(
     "The origin fails a share of its requests, which are retried."
@@ -58,6 +64,7 @@ package struct OriginFailure: FailureKind {
 /// The origin's egress.
 package struct OriginLinkFailure: FailureKind {
   package static let name = "origin-link"
+  package static let target = Fault.Target.origin
   package static let victims = FailureVictims(one: "origin link", key: "network.origin_link") { _ in 1 }
   package var span = FailureSpan()
   package var loss = CapacityLoss()
@@ -68,20 +75,18 @@ package struct OriginLinkFailure: FailureKind {
     .including(\.span).including(\.loss)
 }
 
-extension FailureKind {
-  /// Whether the origin's link loses all capacity.
-  var cutsOffOrigin: Bool { self is OriginLinkFailure && loss.remaining == 0 }
-}
-
 /// The encoder of a live channel, or what it depends on: the feed before it, the packager behind it.
 package struct EncoderFailure: FailureKind {
   package static let name = "encoder"
+  package static let target = Fault.Target.encoder
   package static let victims = FailureVictims(
     one: "live channel", key: "live", count: { $0.live.count }, name: { $0.live[$1].name })
   package var span = FailureSpan()
   package var which: [NumberOrName] = []
 
   package init() {}
+
+  package var effects: [(effect: Fault.Effect, loss: CapacityLoss)] { [(.down(losesContent: false), loss)] }
 
   package static let settings = SettingsTable<EncoderFailure>(
     "The feed, encoder or packager of a live channel stops, leaving a permanent gap."
@@ -110,6 +115,7 @@ package struct EncoderFailure: FailureKind {
 /// Machines that encode.
 package struct WorkersFailure: FailureKind {
   package static let name = "workers"
+  package static let target = Fault.Target.workers
   package static let victims = FailureVictims(one: "worker", key: "ingest") { $0.ingest?.workers.count ?? 0 }
   package var span = FailureSpan()
   /// Share of the workers that fail.
@@ -118,6 +124,8 @@ package struct WorkersFailure: FailureKind {
   package var ramp = SimDuration.zero
 
   package init() {}
+
+  package var effects: [(effect: Fault.Effect, loss: CapacityLoss)] { [(.fewerWorkers(share: share), loss)] }
 
   package static let settings = SettingsTable<WorkersFailure>("Encoding workers fail.")
     .including(\.span)

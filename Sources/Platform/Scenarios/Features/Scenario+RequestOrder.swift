@@ -20,7 +20,7 @@ extension Scenario {
   package var originOutageOfPremiere: Int? {
     failures.indices.first { number in
       let kind = failures[number].kind
-      guard kind is OriginFailure || kind.cutsOffOrigin else { return false }
+      guard kind.failsFetches else { return false }
       let start = moment(of: kind.span)
       return start < .zero + duration
         && premieres.contains { premiere in

@@ -309,7 +309,7 @@ package struct LiveAudienceSettings: SettingsGroup, Equatable {
       .duration(
         "fall", \.fall.nanoseconds, 1_000_000_000...86_400_000_000_000, "Time from the peak arrival rate to zero."
       )
-      .fraction("drop_out", \.dropOut, "Share of them who leave before the end, at any time.")
+      .fraction("drop_out", \.dropOut, "Share of them who leave before the end of an event, at any time.")
       .optionalGroup("half_time", \.halfTime, "A break in which some viewers leave; optional.")
       .fraction(
         "from_beginning", \.fromBeginning,
@@ -402,7 +402,7 @@ extension Scenario {
       // An event with a day of its own may lie beyond the run.
       let end = channel.day == nil ? SimTime.zero + duration : .distantFuture
       let (begins, ends) = timeOnAir(of: channel)
-      let failures = failures(of: EncoderFailure.self, at: number).count
+      let failures = health(of: .encoder, number).faults.count
       if failures > TimelineGaps.most {
         object(key, "its encoder fails \(failures) times; the limit is \(TimelineGaps.most)", nil)
       }

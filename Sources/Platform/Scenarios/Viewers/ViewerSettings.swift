@@ -203,7 +203,7 @@ package struct PatienceSettings: SettingsGroup, Equatable {
       )
       .duration(
         "return_delay", \.returnDelay.nanoseconds, 1_000_000_000...86_400_000_000_000,
-        "Mean time until such a viewer tries again (exponential).")
+        "Mean time until such a viewer, or a live viewer whom the platform has hindered, tries again (exponential).")
   }
 }
 

@@ -19,7 +19,7 @@ extension DifferenceAnswer {
   /// Whether the words for the change leave no room for the overload and the viewers who give up.
   var isSubjectTooLong: Bool { !Self.fits(first(subject, items.prefix(leastItems))) }
 
-  private var leastItems: Int { overload == nil || loss != nil ? 1 : 0 }
+  private var leastItems: Int { min(items.count, overload == nil || loss != nil ? 1 : 0) }
 
   private static func fits(_ sentence: String) -> Bool { sentence.split(separator: " ").count <= mostWords }
 
@@ -35,6 +35,10 @@ extension DifferenceAnswer {
     {
       effects = ["viewers see no difference" + (alsoPlayed == nil ? played.scope : "")]
     }
+    if let played, played.sharesFailure, loss == nil, played.keptViewers == nil, !played.changes.isEmpty {
+      effects.insert("about as many viewers give up in the failure", at: 0)
+    }
+    if omitsBill, doubt.isEmpty, !effects.isEmpty || overload != nil { return effects }
     return effects + [month.priceSheet.clause + doubt]
   }
 

@@ -3,7 +3,7 @@ package import Reporting
 package import Runs
 import ScenarioFiles
 import Scenarios
-package import SimEngine
+import SimEngine
 package import TextFormats
 
 /// An assessment as the answer to a what-if question: a sentence, the table "today, with it", what to buy and what was assumed.
@@ -11,12 +11,12 @@ package struct DifferenceAnswer {
   package let month: RunDifference
   /// The overloads of links that the change causes or adds to, the highest first.
   package private(set) var overloads: [Overload] = []
+  /// The same for servers, whose throughput players do not feel.
+  private var serverOverloads: [Overload] = []
   package var played: PlayedDifference? { didSet { loss = played.flatMap(ViewerLoss.init) } }
   private(set) var loss: ViewerLoss?
   /// A second period with players, in which they notice less.
   package var alsoPlayed: PlayedDifference?
-  /// When the played trouble was over, in the time of the cache runs; or else when the players stopped.
-  package var playedRecovery: (at: SimTime, isOver: Bool)?
   /// The command that simulates players, if that would have taken too long.
   package var playCommand: String?
   package var remarks: [String] = []
@@ -42,8 +42,10 @@ package struct DifferenceAnswer {
       remarks.append(Recommendation.oracleDoubt(of: sides[0].isOracle ? "Today's design" : "The new design"))
     }
     remarks += [BillText.doubts(month.today)].compactMap(\.self)
-    if overloadsLink {
-      overloads = MonthLoad(sides[1].replications[0]).overloads(beyond: MonthLoad(sides[0].replications[0]))
+    if assessment.overloads.contains(where: \.isWorse) {
+      let loads = sides.map { MonthLoad($0.replications[0]) }
+      if overloadsLink { overloads = loads[1].overloads(beyond: loads[0]) }
+      serverOverloads = loads[1].overloads(beyond: loads[0], ofServers: true)
     }
   }
 
@@ -60,25 +62,38 @@ package struct DifferenceAnswer {
   /// That of the resource which the sentence names.
   var namedOverload: Overload? {
     guard let (load, isWorse) = assessment.overloads.first, isWorse else { return nil }
-    return overloads.first { $0.isOf(load) }
+    return (overloads + serverOverloads).first { $0.isOf(load) }
+  }
+
+  /// The worst incident that the players of the changed side meet.
+  package var incident: Incident? { played?.incidents.changed.worst }
+
+  /// Whether the bill is beside the point, because the question is about a failure that leaves it as it is.
+  var omitsBill: Bool {
+    let meetsFailure = incident.map { !$0.failure.isEmpty && $0.gaveUp >= 1 } ?? false
+    return (addsOutage || meetsFailure) && month.priceSheet.isUnchanged
   }
 
   /// When the platform is normal again; `nil` unless a link is overloaded or viewers give up.
   private var recovery: String? {
-    let named = namedOverload?.span
-    let ends = overloads.filter { named?.overlaps($0.span) == true }.map(\.span.upperBound)
-    let ofPlayers = loss != nil || named != nil ? playedRecovery : nil
-    guard let calendar = sides[1].calendar, let end = (ends + [ofPlayers?.at].compactMap(\.self)).max() else {
-      return nil
+    guard loss != nil || namedOverload != nil, let calendar = sides[1].calendar else { return nil }
+    func clock(_ time: SimTime) -> Substring { calendar.dayAndTime(atSeconds: time.seconds).time.prefix(5) }
+    var end = namedOverload?.span.upperBound
+    if let played, let incident, namedOverload?.isOfServers != true {
+      guard let seconds = incident.recoveredS else {
+        return "not yet at \(clock(played.extent.measured.upperBound)), when the players stop"
+      }
+      // A slow origin makes viewers give up all the time, and has no recovery.
+      if played.extent.start + .seconds(seconds) > played.extent.measured.lowerBound {
+        end = played.extent.start + .seconds(seconds)
+      }
     }
-    let clock = calendar.dayAndTime(atSeconds: end.seconds).time.prefix(5)
-    if let ofPlayers, !ofPlayers.isOver, ofPlayers.at == end { return "not yet at \(clock), when the players stop" }
-    return "normal again at \(clock) on \(calendar.weekday(at: end).rawValue.capitalisedFirst)"
+    return end.map { "normal again at \(clock($0)) on \(calendar.weekday(at: $0).rawValue.capitalisedFirst)" }
   }
 
   /// - Parameter limit: the rows to keep, besides essential ones.
   package func table(limit: Int = .max) -> MarkedTable {
-    var rows = (played?.rows ?? []) + month.monthRows
+    var rows = (played?.rows ?? []) + (played?.incidentRows ?? []) + month.monthRows
     func weight(_ row: RunDifference.Row) -> (RunDifference.Row.Importance, Double) {
       (row.importance, Double.minimum(1, abs(row.changed - row.today) / (row.changed + row.today)))
     }
@@ -103,14 +118,12 @@ package struct DifferenceAnswer {
     let payback = new.paybackMonths(from: old).map { "; paid back in \(Recommendation.months($0))" } ?? ""
     let harms = assessment.harms.filter { !namedHarms.contains($0.harm.metric) }.map(\.text)
     let purchases = purchases
-    let isFull =
-      month.changed.loads.contains(where: \.isFull) || played?.runs.changed.loads.contains(where: \.isFull) == true
-    let advice = loss?.advice(
-      isStranded: assessment.isHarmed(in: Metrics.unserved.share), isFull: isFull, hasPurchase: purchases != nil)
+    let advice = loss?.advice(hasPurchase: purchases != nil)
     let facts: [(String, String?)] = [
-      ("Changes", isSubjectTooLong ? subject : nil), ("Cause", loss?.text(isFull: isFull)), ("Advice", advice),
+      ("Changes", isSubjectTooLong ? subject : nil), ("Cause", loss?.text), ("Advice", advice),
       ("Recovery", recovery),
-      (bill.label, bill.differs() ? nil : bill.text(bill.today)), ("Harm", harms.isEmpty ? nil : Purchase.list(harms)),
+      (bill.label, bill.differs() || omitsBill ? nil : bill.text(bill.today)),
+      ("Harm", harms.isEmpty ? nil : Purchase.list(harms)),
       ("Investment", investment > 0 ? "\(bill.text(investment)), written off in the bill\(payback)" : nil),
       ("To buy", purchases),
     ]

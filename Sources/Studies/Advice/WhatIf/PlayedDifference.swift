@@ -1,5 +1,6 @@
 import Findings
-import Runs
+package import Runs
+package import SimEngine
 
 /// What simulated players see of a change in one period.
 package struct PlayedDifference {
@@ -15,8 +16,9 @@ package struct PlayedDifference {
     package var growthOnDemand = 1.0
     /// Below 1 for the failure of a named site in a slice, which the other slices do not have.
     package var shareOfPlatform = 1.0
-    /// Whether a site or a vendor fails, so that viewers could go elsewhere.
-    package var failsOver = false
+    /// When the changed side starts, and the period that both measure, in the time of the cache runs.
+    package var start = SimTime.zero
+    package var measured = SimTime.zero..<SimTime.zero
     /// Whether the runs model all that has changed.
     package var hasWholeChange = true
 
@@ -25,10 +27,13 @@ package struct PlayedDifference {
 
   package let runs: RunDifference
   let extent: Extent
+  package let incidents: (today: [Incident], changed: [Incident])
 
   package init(_ runs: RunDifference, extent: Extent) {
     self.runs = runs
     self.extent = extent
+    let sides = runs.assessment.runs
+    incidents = (Incident.all(of: sides.today[0]), Incident.all(of: sides.design[0]))
   }
 
   /// Follows a result that covers only a part of the change; otherwise empty.
@@ -50,6 +55,18 @@ package struct PlayedDifference {
   private var notability: (lost: Double, kept: Double, harm: Double, change: Double) {
     let sizes = (worse: changes.filter(\.isWorse).map(\.size), all: changes.map(\.size))
     return (ViewerLoss(self)?.gaveUp ?? 0, keptViewers ?? 0, sizes.worse.max() ?? 0, sizes.all.max() ?? 0)
+  }
+
+  /// Whether people give up in a failure that both sides have.
+  var sharesFailure: Bool {
+    [incidents.today, incidents.changed].allSatisfy { $0.contains { !$0.failure.isEmpty && $0.gaveUp >= 1 } }
+  }
+
+  /// What such a failure does on each side.
+  var incidentRows: [RunDifference.Row] {
+    guard sharesFailure else { return [] }
+    let retries = runs.row("Retried calls to the back end", Metrics.serviceUse.retries, .essential)
+    return [runs.row("Viewers who give up", Metrics.people.gaveUp, .essential)] + (retries.differs() ? [retries] : [])
   }
 
   /// The changes, or for unlike audiences what the viewers of the changed side get.

@@ -22,12 +22,18 @@ package struct PriceSheet: Sendable {
 
   /// The difference of the bills for the first sentence of the page, in which the script replaces it.
   package var clause: String {
+    "the month costs \(amounts[0])" + (amounts[1] == amounts[0] ? "" : ", or \(amounts[1]) after upgrades")
+  }
+
+  package var isUnchanged: Bool { amounts.allSatisfy { $0 == "the same" } }
+
+  /// The difference of the bills in words, without the upgrades and with them.
+  private var amounts: [String] {
     let least = negligibleShare * lines.map(\.today).reduce(0, +)
     let extra = lines.map { $0.changed - $0.today }.reduce(0, +)
-    let amounts = [extra, lines.map(\.upgrades).reduce(extra, +)].map {
+    return [extra, lines.map(\.upgrades).reduce(extra, +)].map {
       abs($0) > least ? "\(currency.text(abs($0))) \($0 > 0 ? "more" : "less")" : "the same"
     }
-    return "the month costs \(amounts[0])" + (amounts[1] == amounts[0] ? "" : ", or \(amounts[1]) after upgrades")
   }
 
   var html: String {

@@ -18,6 +18,7 @@ package struct MonthLoad {
     case weeklyDemand = "weekly_demand_gbps"
     case capacity = "capacity_gbps"
     case utilisation
+    case serverUtilisation = "server_utilisation"
   }
 
   package private(set) var parts: [Part] = []

@@ -64,7 +64,7 @@ package struct ScenarioTimeline {
       let begins = calendar.moment(kind.span.at, on: kind.span.day).seconds
       let stated = json?["failures"]?.listItems[number]
       let name = Self.title(
-        kind is ProviderFailure ? "vendor" : type(of: kind).name, stated?["which"]?.listItems.map(\.plainText) ?? [])
+        kind.target == .vendor ? "vendor" : type(of: kind).name, stated?["which"]?.listItems.map(\.plainText) ?? [])
       let span = LineChart.Span(name, begins...begins + kind.span.duration.seconds).of(kind: .failure)
       failureTimes.append(span.range)
       if missing?.contains(number) ?? (type(of: kind).victims.needOwnSites && json?["cdn"]?["edge"]?["owned"] == false)

@@ -28,7 +28,7 @@ package struct DataPackage: Sendable {
     ]
     let ofRuns: [TableSchema] = [
       .summary, .timeseries, .bill, .clusterEvents, .ingest, CacheTable.schema, SessionTables.sessions, .audience,
-      .incidents, .effects, .popularity, .sites, .hotTitles, SessionTables.requests, .frames, .frameStages,
+      .incidents, .effects, .causes, .popularity, .sites, .hotTitles, SessionTables.requests, .frames, .frameStages,
       .serviceEvents, .subsamples, .load, .clusterSlots, .clusterReplies, .sessionTrace, .incidentSeries,
     ]
     let others: [TableSchema] = [

@@ -13,10 +13,15 @@ struct FailureEffects {
   /// - Parameter table: the rows of one configuration in a table, by the table's name.
   init(_ timeline: ScenarioTimeline, figures: MetricSummary, table: (String) throws -> [TableRecord]) rethrows {
     let incidents = try table(PlatformResults.incidentTableName)
+    let harms = Incident.all(in: try table(TableSchema.causes.name))
     leftOut = timeline.failuresLeftOut.map(\.name)
     hasSites = figures.mean(Metrics.edgeLinks.use) != nil
     failures = try table(PlatformResults.effectTableName).grouped(by: "failure")
-      .map { FailureOutcome($0, incidents: incidents, timeline, figures: figures) }
+      .map { rows in
+        FailureOutcome(
+          rows, incidents: incidents, harm: harms.first { $0.failure == rows[0]["failure"] }, timeline, figures: figures
+        )
+      }
       .sorted { $0.period.lowerBound < $1.period.lowerBound }
   }
 
@@ -25,7 +30,7 @@ struct FailureEffects {
     func size(_ failure: FailureOutcome) -> (Int, Double, Double, Double, Double) {
       let unserved = (failure.unserved?.traffic.observed ?? 0) * (failure.period.upperBound - failure.period.lowerBound)
       let kind = failure.isNoticed ? 2 : failure.lateTitles == nil ? 0 : 1
-      return (kind, failure.lost + failure.returned, unserved, failure.affected ?? 0, -failure.period.lowerBound)
+      return (kind, failure.gaveUp, unserved, failure.affected ?? 0, -failure.period.lowerBound)
     }
     return failures.filter(\.hasEffect).sorted { size($0) > size($1) }
   }
@@ -36,7 +41,7 @@ struct FailureEffects {
 
   /// When and what, and what it meant for titles and viewers.
   func headline(of failure: FailureOutcome) -> String {
-    let scope = failure.isScaled && failure.lost + failure.returned >= 0.5 ? "on the whole platform, " : ""
+    let scope = failure.isScaled && failure.gaveUp >= 0.5 ? "on the whole platform, " : ""
     let size = failure.size.map { scope + $0 } ?? (failure.isUnnoticed ? "viewers did not notice" : nil)
     let clauses = [failure.lateTitles, size].compactMap(\.self).joined(separator: "; ")
     return "At \(failure.start), \(failure.event)" + (clauses.isEmpty ? "" : ": \(clauses)")
@@ -54,7 +59,7 @@ struct FailureEffects {
       let changes = failure.changes.filter { limit == .max || $0.measure.concernsViewers == failure.isNoticed }
       let words = changes.prefix(limit == .max ? .max : 1).map(\.words).joined(separator: ", ")
       // Where nobody was lost, what got worse says more than how many it concerned.
-      if failure.isNoticed, failure.lost + failure.returned < 0.5, failure.unserved == nil, failure.lateTitles == nil,
+      if failure.isNoticed, failure.gaveUp < 0.5, failure.unserved == nil, failure.lateTitles == nil,
         !words.isEmpty,
         !failure.effects.contains(where: \.measure.isCount)
       {

@@ -1,6 +1,8 @@
+import Advice
 import Findings
 import Reporting
 import Runs
+import ScenarioFiles
 import Scenarios
 import TextFormats
 
@@ -9,8 +11,6 @@ struct FailureOutcome {
   struct Effect {
     let measure: FailureMeasure
     let isAtReceivers: Bool
-    /// Whether it is that of all viewers while links stay full after the failure.
-    let isOfRecovery: Bool
     /// Whether it was measured after the failure.
     let isAfter: Bool
     let expected: Double
@@ -60,8 +60,10 @@ struct FailureOutcome {
   private let losses: [Effect]
   /// The same for those who gave up at least once; empty unless viewers come back.
   private let firstLosses: [Effect]
-  /// The viewers who gave up but are not lost, beyond the usual ones, and the peaks of the recovery if there were any.
-  let returned: Double
+  /// `nil` in the results of earlier releases.
+  let harm: Incident?
+  /// The viewers who gave up and are not lost, and the peaks of the recovery if there were any.
+  private let notLost: Double
   private let recovery: [Effect]
   /// `nil` if the run can show what viewers notice.
   let obstacle: Obstacle?
@@ -70,15 +72,18 @@ struct FailureOutcome {
   let receivers: Sites?
   /// Whether its counts were scaled from a slice to the whole platform.
   let isScaled: Bool
-  /// Whether providers carried viewers meanwhile.
-  let hasProviders: Bool
   /// The share of the capacity that it left; `nil` for none.
   private let remaining: Double?
   /// An outage of the workers loses plays when a title is due, which may be long after its end.
   private let lostToLatePublication: Double
+  private let figures: MetricSummary
 
   /// - Parameter incidents: the rows of incidents.csv.
-  init(_ rows: [TableRecord], incidents: [TableRecord], _ timeline: ScenarioTimeline, figures: MetricSummary) {
+  init(
+    _ rows: [TableRecord], incidents: [TableRecord], harm: Incident?, _ timeline: ScenarioTimeline,
+    figures: MetricSummary
+  ) {
+    (self.harm, self.figures) = (harm, figures)
     let groups = incidents.filter { $0["failure"] == rows[0]["failure"] }
     func sites(_ group: String) -> Sites? {
       groups.first { $0["group"] == group }.map {
@@ -104,8 +109,8 @@ struct FailureOutcome {
     self.losses = losses
     firstLosses = Self.beyondNoise(rowsOf([.firstLosses]), besides: attempts)
     let gaveUp: Double = firstLosses.reduce(0) { $0 + $1.excess }
-    returned = max(0, losses.reduce(gaveUp) { $0 - $1.excess })
-    recovery = returned > 0 ? rowsOf(FailureMeasure.ofRecovery) : []
+    notLost = max(0, losses.reduce(gaveUp) { $0 - $1.excess })
+    recovery = notLost > 0 ? rowsOf(FailureMeasure.ofRecovery) : []
     // Workers reach the viewers only through their titles, which are compared in every mode.
     let isOfIngestAlone = groups.isEmpty && rows.contains { $0["metric"] == FailureMeasure.lateTitles.name }
     let isCacheRun = figures.mean(Metrics.cacheRuns.cachesOnly) != nil
@@ -113,14 +118,15 @@ struct FailureOutcome {
     isScaled = Self.platformFactor(rows) > 1.001
     self.sites = sites("affected")
     receivers = sites("receiving")
-    hasProviders = sites("third-party") != nil
     remaining = declared?.remaining.flatMap { $0 > 0 ? $0 : nil }
     lostToLatePublication = kind == "workers" ? figures.mean(Metrics.earlyPlays.lost) ?? 0 : 0
   }
 
   /// The default windows of a minute show a shorter failure, because stalls and departures outlast it.
   private static func obstacle(in rows: [TableRecord], _ period: ClosedRange<Double>) -> Obstacle? {
-    let names = FailureMeasure.all.filter { $0.concernsViewers && !$0.isExact }.map(\.name)
+    let names = FailureMeasure.all.filter {
+      $0.concernsViewers && !$0.isExact && !$0.isOne(of: FailureMeasure.ofPeople)
+    }.map(\.name)
     let tested = rows.filter { names.contains($0["metric"]) }
     if tested.isEmpty { return .noReference }
     return tested.mean("window_s") > max(60, period.upperBound - period.lowerBound) ? .longWindows : nil
@@ -133,7 +139,7 @@ struct FailureOutcome {
       FailureMeasure.all.first { $0.name == rows[0]["metric"] }.map {
         let (whole, factor) = (platformFactor(rows), $0.isCount ? platformFactor(rows) : 1)
         return Effect(
-          measure: $0, isAtReceivers: rows[0]["group"] != "affected", isOfRecovery: rows[0]["group"] == "all",
+          measure: $0, isAtReceivers: rows[0]["group"] != "affected",
           isAfter: rows[0]["phase"] == "after",
           expected: factor * rows.mean("expected"), observed: factor * rows.mean("observed"),
           viewers: whole * Double.maximum(0, rows.mean("viewers")),
@@ -143,7 +149,7 @@ struct FailureOutcome {
     }
   }
 
-  /// All counts are added up before they are tested, so that a noisy one does not count as zero.
+  /// The counts of an earlier release have noise, and are added up before they are tested, so that a noisy one does not count as zero.
   ///
   /// A loss that one group, or one kind of attempt, shows beyond doubt is not hidden by the noise of the others.
   private static func beyondNoise(_ counts: [Effect], besides attempts: [Effect]) -> [Effect] {
@@ -162,7 +168,7 @@ struct FailureOutcome {
   }
 
   var hasEffect: Bool { !effects.isEmpty || isNoticed }
-  var isNoticed: Bool { effects.contains(where: \.measure.concernsViewers) || lost + returned > 0 }
+  var isNoticed: Bool { effects.contains(where: \.measure.concernsViewers) || gaveUp > 0 }
 
   /// Whether the run shows that viewers noticed nothing.
   var isUnnoticed: Bool { !isNoticed && obstacle == nil }
@@ -178,8 +184,10 @@ struct FailureOutcome {
   /// The viewers who left or never played, beyond the usual ones.
   var lost: Double { losses.reduce(lostToLatePublication) { $0 + $1.excess } }
 
-  /// Whether most of them were lost after the failure, on links that stayed full.
-  var losesMostInRecovery: Bool { losses.filter(\.isOfRecovery).reduce(0) { $0 + $1.excess } > lost / 2 }
+  var gaveUp: Double { lost + notLost }
+
+  /// Those whose video plays again; earlier releases took everyone for that who was not lost.
+  var returned: Double { min(notLost, harm?.returned ?? notLost) }
 
   /// The viewers at the places where playback got worse; `nil` where the results do not say.
   var affected: Double? {
@@ -192,7 +200,7 @@ struct FailureOutcome {
       turnedAway = min(turnedAway, starts.map(\.viewers).max() ?? 0)
       return sum + (watching > 0 ? watching + turnedAway : starts.map(\.viewers).max() ?? 0)
     }
-    return sum > 0 ? max(sum, lost + returned) : nil
+    return sum > 0 ? max(sum, gaveUp) : nil
   }
 
   // MARK: - Words
@@ -214,15 +222,24 @@ struct FailureOutcome {
       let text = DisplayNumber.count(number.rounded(toDigits: 3))
       return text + (noun.isEmpty ? "" : " \(noun)\(text == "1" ? "" : "s")") + (text == "1" ? " was" : " were")
     }
-    let comeback = returned >= 0.5 ? DisplayNumber.count(returned.rounded(toDigits: 3)) + " returned" : nil
+    func number(_ value: Double) -> String { DisplayNumber.count(value.rounded(toDigits: 3)) }
+    // The table of the causes has whole people.
+    let away = notLost - returned >= 1 ? notLost - returned : 0
+    let outcomes = [
+      returned >= 0.5 ? "\(number(returned)) returned" : nil, away > 0 ? "\(count(away)) still away at the end" : nil,
+    ].compactMap(\.self)
     func interval(of counts: [Effect], at total: Double) -> String {
       let percent = (100 * counts.reduce(0) { $0 + $1.halfWidth * $1.halfWidth }.squareRoot() / total).rounded()
       return percent >= 1 ? " (+- \(DisplayNumber.count(percent)) %)" : ""
     }
-    if lost < 0.5, comeback != nil {
-      let number = DisplayNumber.count(returned.rounded(toDigits: 3))
+    if lost < 0.5, !outcomes.isEmpty {
+      let rest =
+        away == 0
+        ? " but returned"
+        : returned < 0.5
+          ? " and did not return before the run ended" : ", of whom \(number(returned)) returned before the run ended"
       return
-        "\(number) viewer\(number == "1" ? "" : "s") gave up\(interval(of: firstLosses, at: returned)) but returned"
+        "\(number(notLost)) viewer\(number(notLost) == "1" ? "" : "s") gave up\(interval(of: firstLosses, at: notLost))\(rest)"
         + (affected.map { ", and \(count($0)) affected" } ?? "")
     }
     if losses.isEmpty, !effects.contains(where: \.measure.concernsViewers) {
@@ -237,7 +254,7 @@ struct FailureOutcome {
     if lost < 0.5, !positions.isEmpty { return positions.joined(separator: ", and ") }
     guard lost >= 0.5 else { return affected.map { "\(count($0, "viewer")) affected" } ?? "viewers noticed it" }
     let rest = positions.isEmpty ? affected.map { ["\(count($0)) affected"] } ?? [] : positions
-    let people = "\(count(lost, "viewer")) lost\(interval(of: losses, at: lost))" + (comeback.map { ", \($0)" } ?? "")
+    let people = "\(count(lost, "viewer")) lost\(interval(of: losses, at: lost))" + outcomes.map { ", \($0)" }.joined()
     return ([people] + rest).joined(separator: ", and ")
   }
 
@@ -254,6 +271,19 @@ struct FailureOutcome {
     ]
     return clauses.compactMap(\.self).joined(separator: ", ")
   }
+
+  /// What would have lessened it, the largest cause first; a sentence each.
+  var advice: [String] {
+    guard isNoticed, let harm else { return [] }
+    // A full link also harms those who stay, and a cache run counts no people.
+    let silent = harm.causes.filter { $0.kind == .capacity || $0.kind == .stranded && unserved != nil }
+    let causes = harm.causes.filter { $0.gaveUp > 0 }.named + silent
+    return causes.map(\.kind).withoutRepeats.prefix(Self.mostAdvice).compactMap { kind in
+      causes.first { $0.kind == kind }.map { $0.advice(figures).capitalisedFirst + "." }
+    }
+  }
+
+  private static let mostAdvice = 2
 
   /// The effects that `size` does not give.
   var changes: [Effect] { effects.filter { !$0.measure.isCount && !$0.measure.isExact } + recovery }

@@ -3,12 +3,12 @@ import Reporting
 import Runs
 import TextFormats
 
-/// A failure or an event until its recovery ends: viewers against normal, departures by cause, the fullest link, and rebuffering.
+/// A failure or an event until its recovery ends: viewers against normal, departures, its links, bit rate and rebuffering.
 struct IncidentPicture {
   private typealias Series = LineChart.Series
 
   private struct Link {
-    let name: String
+    let load: Incident.Link
     /// In percent.
     let use: Series
     var normal: Series?
@@ -25,12 +25,18 @@ struct IncidentPicture {
   private let departures: [Series]
   private let rebuffering: Series?
   private var normalRebuffering: Series?
-  private let link: Link?
+  /// In Mbit/s.
+  private let bitRate: Series?
+  private var normalBitRate: Series?
+  /// `nil` in the results of earlier releases, and for an event that does no harm.
+  private let incident: Incident?
+  private let links: [Link]
   private var notes: [String] = []
   private let dataFiles: [String]
 
-  /// Viewers have recovered once they are within this share of normal, for so many windows in a row.
-  private static let (tolerance, steadyWindows) = (0.02, 3)
+  /// Viewers are missing, and the bit rate has suffered, if they are these shares below normal.
+  private static let (tolerance, bitRateTolerance) = (0.02, 0.05)
+  private static let mostLinks = 2
   /// The level before a failure is the mean of so many windows, and at least so many are shown on both sides.
   private static let (referenceWindows, marginWindows) = (3, 5.0)
   /// The other sites show what is normal if they have this share of the viewers.
@@ -67,7 +73,9 @@ struct IncidentPicture {
     if !windows.isEmpty {
       notes = ["Only the \(concerned.count) sites that were hit or took over viewers are counted."]
     }
-    link = Self.fullestLink(in: folder, runs: runs, sites: windows.isEmpty ? nil : concerned, during: failure.period)
+    incident = failure.harm
+    links = Self.links(of: failure.harm, in: folder, runs: runs)
+    bitRate = series(Metrics.playback.meanBitrate)?.scaled(by: 1e-3)
 
     let (ends, start) = (viewers.points.map(\.x), failure.period.lowerBound)
     let earlier = ends.indices.filter { ends[$0] <= start }.suffix(Self.referenceWindows)
@@ -75,6 +83,10 @@ struct IncidentPicture {
       earlier.isEmpty ? values[0] : earlier.reduce(0) { $0 + values[$1] } / Double(earlier.count)
     }
     let before = level(viewers.points.map(\.y))
+    normalBitRate = bitRate.map { rate in
+      let usual = level(ends.map { rate.value(at: $0 - 0.5) })
+      return Series("before", windows: ends.map { ChartPoint($0, usual) })
+    }
     let metric = Metrics.viewers.concurrency
     let sites = SiteCurves(folder, component: metric.component, metric: metric.name, runs: runs, times: ends)
     let control =
@@ -94,7 +106,7 @@ struct IncidentPicture {
   /// What a change adds, from the played runs of both sides; `nil` if they have the same events.
   ///
   /// - Parameter timelines: today's, and that of the change.
-  init?(played folder: ResultFolder, timelines: [ScenarioTimeline], dataFile: String) {
+  init?(played folder: ResultFolder, incident: Incident?, timelines: [ScenarioTimeline], dataFile: String) {
     // The runs may start at different times of the day.
     let shift = (timelines[0].startSeconds - timelines[1].startSeconds).remainder(dividingBy: 86_400)
     func today(_ series: Series?) -> Series? {
@@ -119,12 +131,15 @@ struct IncidentPicture {
     departures = Self.departures { folder.mean(of: $0, runs: new) }
     rebuffering = folder.mean(of: Metrics.playback.rebufferRatio, runs: new)?.scaled(by: 100)
     normalRebuffering = today(folder.mean(of: Metrics.playback.rebufferRatio, runs: old)?.scaled(by: 100))
-    link = Self.fullestLink(in: folder, runs: new, sites: nil, during: start...end, normalRuns: old).map {
-      Link(name: $0.name, use: $0.use, normal: today($0.normal))
+    bitRate = folder.mean(of: Metrics.playback.meanBitrate, runs: new)?.scaled(by: 1e-3)
+    normalBitRate = today(folder.mean(of: Metrics.playback.meanBitrate, runs: old)?.scaled(by: 1e-3))
+    self.incident = incident
+    links = Self.links(of: incident, in: folder, runs: new, normalRuns: old).map {
+      Link(load: $0.load, use: $0.use, normal: today($0.normal))
     }
   }
 
-  /// The live viewers who gave up and are not replaced yet; `nil` unless most of an audience follows a stated curve.
+  /// The live viewers who gave up and do not watch again yet; `nil` unless most of an audience follows a stated curve.
   private static func missingLive(in folder: ResultFolder, runs: [Int], ofAudience audience: Double, at time: Double)
     -> Series?
   {
@@ -142,34 +157,15 @@ struct IncidentPicture {
     }
   }
 
-  /// The link that was full longest from the start of a period until as long after it, or else came closest.
-  ///
-  /// - Parameter sites: those whose links count; `nil` for all.
-  private static func fullestLink(
-    in folder: ResultFolder, runs: [Int], sites: [String]?, during period: ClosedRange<Double>, normalRuns: [Int] = []
-  ) -> Link? {
-    let kinds: [(metric: Metric, name: (String) -> String?)] = [
-      (Metrics.originLink.use, { _ in "the origin link" }),
-      (Metrics.shield.use, { $0 == "all" ? "the shield's link" : nil }),
-      (Metrics.regional.use, { $0 == "all" ? nil : "the link of \($0)" }),
-      (Metrics.sharedLinks.use, { "the shared link \($0)" }),
-      (Metrics.providers.use, { "the capacity at \($0)" }),
-      (Metrics.edgeLinks.use, { $0 != "all" && sites?.contains($0) != false ? "the link of \($0)" : nil }),
-    ]
-    var best: (metric: Metric, entity: String, name: String, rank: (Int, Double))?
-    for (metric, words) in kinds {
-      for row in folder.series where row.key.metric == metric.name && row.key.component == metric.component {
-        guard let name = words(row.key.entity) else { continue }
-        let uses = runs.flatMap { row.points[$0] }.filter {
-          $0.x > period.lowerBound && $0.x <= period.upperBound + max(period.length, 600) && $0.y.isFinite
-        }.map(\.y)
-        let rank = (uses.count { $0 >= ResourceUse.full }, uses.max() ?? 0)
-        if rank > best?.rank ?? (0, 0) { best = (metric, row.key.entity, name, rank) }
+  private static func links(of incident: Incident?, in folder: ResultFolder, runs: [Int], normalRuns: [Int] = [])
+    -> [Link]
+  {
+    (incident?.links ?? []).prefix(mostLinks).compactMap { link in
+      func use(_ runs: [Int]) -> Series? {
+        folder.mean(of: link.series.metric, entity: link.series.entity, runs: runs)?.scaled(by: 100)
       }
+      return use(runs).map { Link(load: link, use: $0, normal: use(normalRuns)) }
     }
-    guard let best, let use = folder.mean(of: best.metric, entity: best.entity, runs: runs) else { return nil }
-    let normal = folder.mean(of: best.metric, entity: best.entity, runs: normalRuns)
-    return Link(name: best.name, use: use.scaled(by: 100), normal: normal?.scaled(by: 100))
   }
 
   // MARK: - The course
@@ -177,17 +173,14 @@ struct IncidentPicture {
   private func middle(_ index: Int) -> Double { viewers.points[index].x - viewers.extent(index).length / 2 }
   private func missing(_ index: Int) -> Double { normal.value(at: middle(index)) - viewers.points[index].y }
   private func isLow(_ index: Int) -> Bool { missing(index) > Self.tolerance * normal.value(at: middle(index)) }
-  private func isFull(_ index: Int) -> Bool { link?.use.value(at: middle(index)) ?? 0 >= 100 * ResourceUse.full }
+  /// Not before the end of the period; `nil` if the run ends earlier, or does not say.
+  private var recovery: Double? { incident?.recoveredS.map { max($0, period.upperBound) } }
 
-  /// When viewers and link are normal again, not before the end of the period; `nil` if the run ends earlier.
-  private var recovery: Double? {
-    let windows = viewers.points.indices
-    // A link that is full anyway says nothing about the recovery.
-    let wasFull = windows.last { viewers.points[$0].x <= period.lowerBound }.map(isFull) ?? false
-    return windows.first { first in
-      viewers.extent(first).lowerBound >= period.upperBound
-        && windows[first...].prefix(Self.steadyWindows).allSatisfy { !isLow($0) && (wasFull || !isFull($0)) }
-    }.map { viewers.extent($0).lowerBound }
+  /// The bit rate in the window in which it lies furthest below normal; `nil` if it never suffers.
+  private func lowestBitRate(in windows: [Int]) -> (normal: Double, low: Double)? {
+    guard let bitRate, let normalBitRate else { return nil }
+    return windows.map { (normal: normalBitRate.value(at: middle($0)), low: bitRate.value(at: middle($0))) }
+      .filter { $0.low < (1 - Self.bitRateTolerance) * $0.normal }.min { $0.low / $0.normal < $1.low / $1.normal }
   }
 
   /// The periods of consecutive windows that have a property.
@@ -205,16 +198,25 @@ struct IncidentPicture {
     let start = max(first, min(period.lowerBound, last) - margin)
     let range = start...max(start + 1, min(last, end + margin))
     let windows = viewers.points.indices.filter { middle($0) > period.lowerBound && middle($0) < end }
-    let (full, low) = (periods(of: windows, where: isFull), periods(of: windows, where: isLow))
-    let limits = full.map { LineChart.Span("full for \(DisplayNumber.duration($0.length))", $0, kind: .limit) }
+    let low = periods(of: windows, where: isLow)
+    let limits = links.map { link in
+      periods(of: windows) { link.use.value(at: middle($0)) >= 100 * ResourceUse.full }.map {
+        LineChart.Span("full", $0, kind: .limit)
+      }
+    }
     // Other events have only their lane, because overlapping bands cannot be told apart.
-    let bands = [LineChart.Span(noun, period, kind: isFailure ? .failure : .event)] + limits
+    let bands =
+      [LineChart.Span(noun, period, kind: isFailure ? .failure : .event)] + (limits.first { !$0.isEmpty } ?? [])
+    // An event that is on all the time explains nothing.
+    let shown = spans.filter {
+      $0.kind != .event || $0.range == period || $0.range.lowerBound > range.lowerBound
+        || $0.range.upperBound < range.upperBound
+    }
     let lanes =
-      LaneChart(events: spans).lanes + [
-        .init("link", limits.map { .init($0.name, $0.range, .orange) }),
+      LaneChart(events: shown).lanes + limits.map { .init("link", $0.map { .init($0.name, $0.range, .orange) }) } + [
         .init(
           "viewers", low.map { .init("over \(DisplayNumber.percent(Self.tolerance)) below \(reference)", $0, .midBlue) }
-        ),
+        )
       ]
     func strip(_ title: String, unit: String = "", _ series: [Series], height: Double = 80) -> LineChart {
       LineChart(title, x: timeline.axis, y: ChartAxis("", unit: unit), series: series, spans: bands, height: height)
@@ -240,13 +242,17 @@ struct IncidentPicture {
       (left.isStacked, left.legend) = (true, causes.map { .init($0.name, $0.tone ?? .red) })
       charts.append(left)
     }
-    if let link {
+    for link in links {
       let lines = [link.normal?.drawn(in: .grey, as: .dashedLine), named(link.use, own).drawn(in: .blue)].compactMap(
         \.self)
-      var use = strip("Utilisation of \(link.name)", unit: "%", lines)
+      var use = strip("Utilisation of \(link.load.words)", unit: "%", lines)
       use.limits = [Series("capacity", level: 100, over: range).drawn(in: .ink, as: .thinLine)]
       if windows.allSatisfy({ !(link.use.value(at: middle($0)) > 100.5) }) { use.yAxis.range = 0...100 }
       charts.append(use)
+    }
+    if let bitRate, lowestBitRate(in: windows) != nil {
+      let lines = [normalBitRate?.drawn(in: .grey, as: .dashedLine), named(bitRate, own).drawn(in: .blue)]
+      charts.append(strip("Bit rate", unit: "Mbit/s", lines.compactMap(\.self)))
     }
     if let rebuffering {
       let lines = [
@@ -259,51 +265,84 @@ struct IncidentPicture {
     let chart = TimelineChart(
       "The incident", axis: axis, strips: [.lanes(LaneChart("", lanes))] + charts.map { .lines($0) })
     return Picture(
-      "incident", finding(recovery: recovery, end: last), caption: caption(windows, full: full), chart, data: dataFiles)
+      "incident", harm(in: windows), caption: caption(windows, end: last), chart, data: dataFiles)
   }
 
   // MARK: - Words
 
   private var noun: String { isFailure ? "failure" : "event" }
 
-  private func finding(recovery: Double?, end: Double) -> String {
+  /// The two largest harms that the charts show.
+  private func harm(in windows: [Int]) -> String {
+    let clauses = [audienceClause(windows), bitRateClause(windows)].compactMap(\.self) + linkClauses(areFull: true)
+    let stalls = [rebufferingClause(windows)].compactMap(\.self)
+    let fallback =
+      incident?.gaveUp ?? 0 >= 1
+      ? "few viewers gave up, and the audience stayed within \(DisplayNumber.percent(Self.tolerance)) of \(reference)"
+      : "the audience and its bit rate stayed at \(reference)"
+    let shown = (clauses + stalls).prefix(2)
+    return (shown.isEmpty ? fallback : shown.joined(separator: ", and ")).capitalisedFirst + "."
+  }
+
+  /// What the title has no room for, and the recovery.
+  private func caption(_ windows: [Int], end: Double) -> String {
+    let title = harm(in: windows).lowercased()
+    // Players soon request less than a link carries, although the demand stays above its capacity.
+    let relief = lowestBitRate(in: windows) == nil ? "" : "; for the rest of the time, players chose lower bit rates"
+    let isBrief = links.filter { $0.load.fullS > 0 }.map { $0.load.fullS < period.length / 2 }
+    let full = zip(linkClauses(areFull: true), isBrief).map {
+      $1 && !title.contains($0.lowercased()) ? $0 + relief : $0
+    }
+    let rest = full + linkClauses(areFull: false) + [rebufferingClause(windows)].compactMap(\.self)
+    let sentences = rest.filter { !title.contains($0.lowercased()) }.map { $0.capitalisedFirst + "." }
+    return (sentences + [recoverySentence(end: end)].compactMap(\.self) + notes).joined(separator: " ")
+  }
+
+  private func audienceClause(_ windows: [Int]) -> String? {
+    guard let share = windows.filter(isLow).map({ missing($0) / normal.value(at: middle($0)) }).max() else {
+      return nil
+    }
+    let percent = DisplayNumber.percent(share, digits: 2)
+    // The audience may have shrunk for other reasons, so those below an earlier level are not called missing.
+    let length = DisplayNumber.duration(viewers.extent(windows[0]).length)
+    return reference == Self.levelBefore
+      ? "there were up to \(percent) fewer viewers than before"
+      : "\(percent) of the viewers were missing in the worst \(length)"
+  }
+
+  private func bitRateClause(_ windows: [Int]) -> String? {
+    lowestBitRate(in: windows).map { normal, low in
+      let rates = [normal, low].map { DisplayNumber.significant($0, digits: 2) }
+      return "the bit rate fell from \(rates[0]) to \(rates[1]) Mbit/s at worst"
+    }
+  }
+
+  private func linkClauses(areFull: Bool) -> [String] {
+    links.map(\.load).filter { ($0.fullS > 0) == areFull }.map {
+      areFull
+        ? "\($0.words) was full for \(DisplayNumber.duration($0.fullS))"
+        : "\($0.words) was at most \(DisplayNumber.percent($0.peakUse, digits: 2)) full"
+    }
+  }
+
+  private func rebufferingClause(_ windows: [Int]) -> String? {
+    let stalled = windows.map { (at: viewers.extent($0).lowerBound, share: rebuffering?.value(at: middle($0)) ?? .nan) }
+    return stalled.filter { $0.share >= 0.01 }.max { $0.share < $1.share }.map {
+      "rebuffering peaked at \(DisplayNumber.percent($0.share / 100, digits: 2)) from \(timeline.text($0.at))"
+    }
+  }
+
+  private func recoverySentence(end: Double) -> String? {
     guard end > period.upperBound else { return "The run ends during the \(noun), so the recovery is not shown." }
+    guard incident != nil else { return nil }
     guard let recovery else {
       return
         "The run ends \(DisplayNumber.duration(end - period.upperBound)) after the \(noun), before the recovery is over."
     }
     let wait = recovery - period.upperBound
-    let window = (end - (viewers.start ?? 0)) / Double(viewers.points.count)
-    return wait < window
-      ? "Viewers and links were normal as soon as the \(noun) was over."
-      : "After the \(noun), the recovery took another \(DisplayNumber.duration(wait))."
-  }
-
-  private func caption(_ windows: [Int], full: [ClosedRange<Double>]) -> String {
-    var sentences: [String] = []
-    if let worst = windows.filter(isLow).max(by: { missing($0) < missing($1) }) {
-      let share = DisplayNumber.percent(missing(worst) / normal.value(at: middle(worst)), digits: 2)
-      let count = DisplayNumber.count(missing(worst).rounded(toDigits: 3))
-      // The audience may have shrunk for other reasons, so those below an earlier level are not called missing.
-      sentences.append(
-        reference == Self.levelBefore
-          ? "At worst there were \(count) viewers fewer than before (\(share))."
-          : "At worst \(count) viewers were missing (\(share)).")
-    }
-    if let link, let peak = windows.map({ link.use.value(at: middle($0)) }).filter(\.isFinite).max() {
-      let seconds = full.reduce(0) { $0 + $1.length }
-      sentences.append(
-        seconds > 0
-          ? "\(link.name.capitalisedFirst) was full for \(DisplayNumber.duration(seconds))."
-          : "The fullest link reached \(DisplayNumber.percent(peak / 100, digits: 2)).")
-    }
-    let stalled = windows.map { (at: viewers.extent($0).lowerBound, share: rebuffering?.value(at: middle($0)) ?? .nan) }
-    if let worst = stalled.filter({ $0.share >= 0.01 }).max(by: { $0.share < $1.share }) {
-      sentences.append(
-        "Rebuffering peaked at \(DisplayNumber.percent(worst.share / 100, digits: 2)), from \(timeline.text(worst.at))."
-      )
-    }
-    return (sentences + notes).joined(separator: " ")
+    return wait > 0
+      ? "After the \(noun), the recovery took another \(DisplayNumber.duration(wait))."
+      : "The harm ended with the \(noun)."
   }
 }
 

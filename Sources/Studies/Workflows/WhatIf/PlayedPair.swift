@@ -48,8 +48,6 @@ struct PlayedPair {
   private static let leastSampledRate = 2
   /// Of caches that start empty.
   private static let leastHistory = SimDuration.week
-  /// Viewers have recovered once their losses are below this share of the peak.
-  private static let recoveredShare = 0.05
 
   /// The work that all played runs of two designs may take.
   static func budget(for sides: [ScenarioFile]) -> Double {
@@ -140,22 +138,9 @@ struct PlayedPair {
     extent.hasLikeAudiences = abs(liveShares[0] - liveShares[1]) <= Self.likeLiveShares
     extent.growthOnDemand = onDemand[0] > 0 ? onDemand[1] / onDemand[0] : 1
     extent.shareOfPlatform = kinds.map(changed.platformFactor).max().map { $0 / changed.platformFactor(of: nil) } ?? 1
-    extent.failsOver = played[1].failures.contains { $0.kind.cutsOffSites || $0.kind is ProviderFailure }
+    (extent.start, extent.measured) = (start, period.measured)
     extent.hasWholeChange = sides[0].ingest == sides[1].ingest
     return PlayedDifference(RunDifference(results), extent: extent)
-  }
-
-  /// The end of the failures, or of the time in which live viewers are missing or the back end turns viewers away.
-  func recovery(in runs: [Replication]) -> (at: SimTime, isOver: Bool)? {
-    let ends = [Metrics.liveAudience.missing, Metrics.serviceUse.lost].compactMap { metric -> SimTime? in
-      let series = runs.map { $0.timeseries.filter { $0.metric == metric.name && $0.entity == "all" } }
-      let peaks = series.map { $0.map(\.value).max() ?? 0 }
-      return series[1].last { $0.value > max(1, peaks[0], Self.recoveredShare * peaks[1]) }?.timeS.map {
-        start + .seconds($0)
-      }
-    }
-    let isStillLosing = ends.contains { $0 >= period.measured.upperBound }
-    return (ends + [period.endOfFailures].compactMap(\.self)).max().map { ($0, !isStillLosing) }
   }
 
   private static func overloadsUpstream(_ run: Replication) -> Bool {

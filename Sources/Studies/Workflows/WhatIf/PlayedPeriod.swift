@@ -89,11 +89,6 @@ struct PlayedPeriod {
       + (isCutShort ? ["The played run was cut short at \(clock(measured.upperBound)), before the overload ends."] : [])
   }
 
-  /// The end of the failures that are played; `nil` without any.
-  var endOfFailures: SimTime? {
-    trouble.filter { $0.event.kind == .failure && $0.span.overlaps(measured) }.map(\.span.upperBound).max()
-  }
-
   private static func peak(of demand: RateSeries, in span: Range<SimTime>) -> Double {
     zip(demand.periods, demand.rates).reduce(0) { $1.0.overlaps(span) ? max($0, $1.1) : $0 }
   }

@@ -62,7 +62,6 @@ extension WhatIfStudy {
     guard let main = all.first else { return nil }
     answer.played = main.difference
     answer.alsoPlayed = all.dropFirst().first?.difference
-    answer.playedRecovery = main.pair.recovery(in: main.results.map(\.replications[0]))
     answer.remarks += main.pair.period.remarks
     return main
   }

@@ -149,7 +149,7 @@ package struct WhatIfStudy {
         try DataPackage.simulation.write(to: subfolder, in: Currency(of: scenario))
         if writer.hasPage, !events.isEmpty {
           incident = IncidentPicture(
-            played: try ResultFolder(subfolder, title: path, holding: played.results),
+            played: try ResultFolder(subfolder, title: path, holding: played.results), incident: answer.incident,
             timelines: played.pair.files.map { ScenarioTimeline(scenario: Scenario.settings.resolved($0.scenario)) },
             dataFile: "\(Self.playedFolder)/\(TableSchema.timeseries.fileName)")
         }

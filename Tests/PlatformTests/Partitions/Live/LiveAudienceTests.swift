@@ -71,17 +71,25 @@ struct LiveAudienceTests {
     #expect(results.value("sessions") > 5_000 && abs((watching.last ?? 0) / 4_000 - 1) < 0.06, "\(watching)")
   }
 
-  @Test("who gives up in an outage is missing until it has ended", arguments: [1, 5])
+  @Test("a channel without a length keeps its stated viewers")
+  func steadyAudience() throws {
+    let results = try TestPlatform.run(
+      Self.platform + ["fidelity=caches", "duration=2h", #"live=[{"name": "tv", "audience": {"viewers": 4000}}]"#])
+    #expect(abs((series("live_concurrency", of: results).last ?? 0) / 4_000 - 1) < 0.01)
+  }
+
+  @Test(
+    "who gives up in an outage with nowhere to go is missing until they try again after its end", arguments: [1, 5])
   func gap(rate: Int) throws {
     let results = try TestPlatform.run(
       Self.platform + [
-        "fidelity=fast", "duration=15min", "output.interval=1min", "viewers.sample_rate=\(rate)",
+        "fidelity=fast", "duration=15min", "output.interval=1min", "viewers.patience.return_delay=20s",
+        "viewers.sample_rate=\(rate)",
         Self.event("1h", #"{"viewers": 1000, "rise": "10s", "fall": "10s", "drop_out": 0}"#),
         #"failures=[{"at": "20:02", "what": "edge-site", "which": [0], "duration": "9min"}]"#,
       ])
     let (watching, missing) = (series("concurrency", of: results), series("missing_viewers", of: results))
-    // Of the 500 viewers of the failed site, about 15 % reach the other one before they give up.
-    #expect(abs(missing[10] / 425 - 1) < 0.12)
+    #expect(abs(missing[10] / 500 - 1) < 0.12)
     #expect(abs((watching[10] + missing[10]) / watching[1] - 1) < 0.03)
     #expect(missing[14] == 0 && abs(watching[14] / watching[1] - 1) < 0.02, "\(watching)")
     #expect(abs(results.value("missing_viewers_peak") / missing[10] - 1) < 0.02)

@@ -37,11 +37,11 @@ struct ViewerHandleTests {
   func changesSurviveGrowth() throws {
     var table = ViewerTable()
     let first = table.insert(try newViewer(1))
-    first.timeouts = 3
+    first.seeks = 3
     let other = try newViewer(2)
     for _ in 0..<200 { _ = table.insert(other) }
     let found = try #require(table[first.ref])
-    #expect(found.timeouts == 3 && found.name.number == 1)
+    #expect(found.seeks == 3 && found.name.number == 1)
     #expect(table.present.count == 201)
   }
 
@@ -63,7 +63,7 @@ struct ViewerHandleTests {
         var table = ViewerTable()
         let first = table.insert(try newViewer(1))
         _ = table.insert(try newViewer(2))
-        first.timeouts += 1
+        first.seeks += 1
       }
       let message = String(decoding: result?.standardErrorContent ?? [], as: UTF8.self)
       #expect(message.contains("stale handle"))
@@ -75,7 +75,7 @@ struct ViewerHandleTests {
         var table = ViewerTable()
         let first = table.insert(try newViewer(1))
         table.remove(first)
-        print(first.timeouts)
+        print(first.seeks)
       }
       let message = String(decoding: result?.standardErrorContent ?? [], as: UTF8.self)
       #expect(message.contains("stale handle"))

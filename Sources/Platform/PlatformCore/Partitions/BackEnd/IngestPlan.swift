@@ -29,8 +29,10 @@ struct IngestPlan: Equatable, Sendable {
     weight = scenario.ingestTaskWeight
     seed = run.seed
     replication = run.replication
-    outages = scenario.failures(of: WorkersFailure.self).map {
-      WorkerOutage(at: scenario.moment(of: $0.span), share: $0.share, duration: $0.span.duration, ramp: $0.ramp)
+    outages = scenario.health(of: .workers).faults.compactMap { fault in
+      guard case .fewerWorkers(let share) = fault.effect else { return nil }
+      let course = fault.course
+      return WorkerOutage(at: course.start, share: share, duration: course.end - course.start, ramp: course.ramp)
     }
     schedule = UploadSchedule(settings, start: scenario.start)
     schedule.bursts = settings.bursts.map { scenario.moment($0.at) }

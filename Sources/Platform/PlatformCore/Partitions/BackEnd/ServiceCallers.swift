@@ -89,9 +89,18 @@ final class ServiceCallers {
   }
 
   /// Adds the return of a viewer who has given up for a reason that callers do not know.
-  func add(start plan: SessionPlan, at time: SimTime) {
-    if calls(plan) { schedule(plan, at: time, onlyStarts: true) }
+  ///
+  /// - Parameter viewers: how many it stands for; the others call within the next seconds.
+  func add(start plan: SessionPlan, at time: SimTime, viewers: Int = 1) {
+    for number in 0..<viewers {
+      var sibling = plan
+      if number > 0 { sibling.visit = plan.visit.sibling(number) }
+      guard calls(sibling) else { continue }
+      schedule(sibling, at: time + Self.siblingSpread * Int64(number) / Int64(viewers), onlyStarts: true)
+    }
   }
+
+  private static let siblingSpread = SimDuration.seconds(5)
 
   private func schedule(_ plan: SessionPlan, at time: SimTime, onlyStarts: Bool) {
     queue.schedule(.nextEpisode(episodes.insert(plan), onlyStarts: onlyStarts), at: max(queue.now, time))

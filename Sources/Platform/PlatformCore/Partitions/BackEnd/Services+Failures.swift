@@ -3,19 +3,7 @@ import Scenarios
 package import SimEngine
 import TextFormats
 
-// What breaks in the services during the run.
-
-/// A kind of failure that hits the services.
-///
-/// With something left the part goes on more slowly, with nothing left it dies.
-protocol ServiceFailure: FailureKind {
-  /// The part dies.
-  func kill(in services: inout ServicesState, at now: SimTime)
-  /// What died comes back.
-  func revive(in services: inout ServicesState, at now: SimTime)
-  /// The part takes `factor` times as long for everything.
-  func slowDown(in services: inout ServicesState, to factor: Double, at now: SimTime)
-}
+// What breaks in the services during the run. With some capacity left a part goes on more slowly, and with none it dies.
 
 /// Something that happened to the services: a line of service_events.csv.
 package struct ServiceIncident: Sendable {
@@ -25,34 +13,68 @@ package struct ServiceIncident: Sendable {
 }
 
 extension ServicesState {
-  /// A failure begins.
-  mutating func begin(_ failure: any ServiceFailure, at now: SimTime) {
-    if failure.loss.remaining > 0 {
-      report(now, failure, "becomes slow")
-      failure.slowDown(in: &self, to: 1 / failure.loss.remaining, at: now)
-    } else {
-      report(now, failure, "fails")
-      failure.kill(in: &self, at: now)
+  mutating func begin(_ fault: Fault, at now: SimTime) {
+    let remaining = fault.course.remaining
+    incidents.append(ServiceIncident(at: now, component: fault.name, what: remaining > 0 ? "becomes slow" : "fails"))
+    if remaining > 0 { slowDown(fault, to: 1 / remaining, at: now) } else { kill(fault) }
+  }
+
+  mutating func end(_ fault: Fault, at now: SimTime) {
+    let isSlow = fault.course.remaining > 0
+    incidents.append(ServiceIncident(at: now, component: fault.name, what: isSlow ? "recovers" : "returns"))
+    if isSlow { slowDown(fault, to: 1, at: now) } else { revive(fault, at: now) }
+  }
+
+  private mutating func kill(_ fault: Fault) {
+    switch fault.target {
+    case .gateway:
+      gateway.outages += 1
+      gateway.crash(&timers, &doorReplies)
+    case .relationalPrimary: relational.failPrimary(&timers, &answers)
+    case .storeNode: for node in fault.numbers(of: history.settings.nodes) { history.failNode(node, &timers, &answers) }
+    case .searchShard:
+      for shard in fault.numbers(of: search.settings.shards) {
+        for replica in 0..<search.settings.replicas {
+          search.failReplica(shard: shard, replica: replica, &timers, &answers)
+        }
+      }
+    default: preconditionFailure("\(fault.name) is no service")
     }
   }
 
-  /// A failure ends.
-  mutating func end(_ failure: any ServiceFailure, at now: SimTime) {
-    if failure.loss.remaining > 0 {
-      report(now, failure, "recovers")
-      failure.slowDown(in: &self, to: 1, at: now)
-    } else {
-      report(now, failure, "returns")
-      failure.revive(in: &self, at: now)
+  private mutating func revive(_ fault: Fault, at now: SimTime) {
+    switch fault.target {
+    case .gateway: gateway.outages -= 1
+    case .relationalPrimary: relational.returnNode(at: now)
+    case .storeNode: for node in fault.numbers(of: history.settings.nodes) { history.returnNode(node, &timers) }
+    case .searchShard:
+      for shard in fault.numbers(of: search.settings.shards) {
+        for replica in 0..<search.settings.replicas { search.returnReplica(shard: shard, replica: replica) }
+      }
+    default: preconditionFailure("\(fault.name) is no service")
     }
   }
 
-  private mutating func report(_ now: SimTime, _ failure: any ServiceFailure, _ what: String) {
-    incidents.append(ServiceIncident(at: now, component: type(of: failure).name, what: what))
+  /// The part takes `factor` times as long for everything.
+  private mutating func slowDown(_ fault: Fault, to factor: Double, at now: SimTime) {
+    let ramp = fault.course.ramp
+    switch fault.target {
+    case .gateway: gateway.slowDown(to: factor, at: now, ramp: ramp)
+    case .relationalPrimary: relational.slowDown(to: factor, at: now, ramp: ramp)
+    case .storeNode:
+      for node in fault.numbers(of: history.settings.nodes) {
+        history.slowDown(node: node, to: factor, at: now, ramp: ramp)
+      }
+    case .searchShard:
+      for shard in fault.numbers(of: search.settings.shards) {
+        search.slowDown(shard: shard, to: factor, at: now, ramp: ramp)
+      }
+    default: preconditionFailure("\(fault.name) is no service")
+    }
   }
 }
 
-extension ServiceFailure {
+extension Fault {
   /// The numbers of those that fail, of `count`; a slice with fewer nodes has the failure of node n at node n modulo
   /// their number.
   fileprivate func numbers(of count: Int) -> [Int] {
@@ -62,72 +84,5 @@ extension ServiceFailure {
       numbers.append(number % count)
     }
     return numbers
-  }
-}
-
-extension GatewayFailure: ServiceFailure {
-  func kill(in services: inout ServicesState, at now: SimTime) {
-    services.gateway.outages += 1
-    services.gateway.crash(&services.timers, &services.doorReplies)
-  }
-
-  func revive(in services: inout ServicesState, at now: SimTime) { services.gateway.outages -= 1 }
-
-  func slowDown(in services: inout ServicesState, to factor: Double, at now: SimTime) {
-    services.gateway.slowDown(to: factor, at: now, ramp: loss.ramp)
-  }
-}
-
-extension RelationalPrimaryFailure: ServiceFailure {
-  func kill(in services: inout ServicesState, at now: SimTime) {
-    services.relational.failPrimary(&services.timers, &services.answers)
-  }
-
-  func revive(in services: inout ServicesState, at now: SimTime) { services.relational.returnNode(at: now) }
-
-  func slowDown(in services: inout ServicesState, to factor: Double, at now: SimTime) {
-    services.relational.slowDown(to: factor, at: now, ramp: loss.ramp)
-  }
-}
-
-extension StoreNodeFailure: ServiceFailure {
-  func kill(in services: inout ServicesState, at now: SimTime) {
-    for node in numbers(of: services.history.settings.nodes) {
-      services.history.failNode(node, &services.timers, &services.answers)
-    }
-  }
-
-  func revive(in services: inout ServicesState, at now: SimTime) {
-    for node in numbers(of: services.history.settings.nodes) { services.history.returnNode(node, &services.timers) }
-  }
-
-  func slowDown(in services: inout ServicesState, to factor: Double, at now: SimTime) {
-    for node in numbers(of: services.history.settings.nodes) {
-      services.history.slowDown(node: node, to: factor, at: now, ramp: loss.ramp)
-    }
-  }
-}
-
-extension SearchShardFailure: ServiceFailure {
-  func kill(in services: inout ServicesState, at now: SimTime) {
-    for shard in numbers(of: services.search.settings.shards) {
-      for replica in 0..<services.search.settings.replicas {
-        services.search.failReplica(shard: shard, replica: replica, &services.timers, &services.answers)
-      }
-    }
-  }
-
-  func revive(in services: inout ServicesState, at now: SimTime) {
-    for shard in numbers(of: services.search.settings.shards) {
-      for replica in 0..<services.search.settings.replicas {
-        services.search.returnReplica(shard: shard, replica: replica)
-      }
-    }
-  }
-
-  func slowDown(in services: inout ServicesState, to factor: Double, at now: SimTime) {
-    for shard in numbers(of: services.search.settings.shards) {
-      services.search.slowDown(shard: shard, to: factor, at: now, ramp: loss.ramp)
-    }
   }
 }

@@ -77,7 +77,7 @@ struct ServicesState: PartitionState, ~Copyable {
   let cluster: PartitionIndex?
   let clients: DownstreamClients
   var outbox: Outbox
-  let failures: [any ServiceFailure]
+  let failures: [Fault]
   let observation: ObservationSchedule
   var counters = ServiceCounters()
   var snapshots: [ServiceSnapshot] = []
@@ -100,14 +100,13 @@ struct ServicesState: PartitionState, ~Copyable {
     outbox = Outbox(of: address)
     self.cluster = cluster
     self.clients = clients
-    failures = scenario.failures.compactMap { $0.kind as? any ServiceFailure }
+    failures = scenario.faults.filter(\.target.isService)
     observation = ObservationSchedule(scenario: scenario)
     record = EventRecord("services", named: "services", at: address, run: run)
     steps.schedule(.snapshot, at: observation.next(after: .zero))
     for (index, failure) in failures.enumerated() {
-      let start = scenario.moment(of: failure.span)
-      steps.schedule(.fails(Int32(index)), at: start)
-      steps.schedule(.recovers(Int32(index)), at: start + failure.span.duration)
+      steps.schedule(.fails(Int32(index)), at: failure.course.start)
+      steps.schedule(.recovers(Int32(index)), at: failure.course.end)
     }
   }
 

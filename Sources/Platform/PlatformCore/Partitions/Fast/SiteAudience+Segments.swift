@@ -121,6 +121,7 @@ extension SiteAudience {
     if run.segments > 0 {
       viewer.download.rest()
       viewer.download.forecast = forecast
+      viewer.download.hindrance = .none
       if let request { send(quality: request.quality, for: viewer, at: request.sentAt) }
       viewer.patience.cancelTimer()
       scheduleTimer(for: viewer, at: viewer.counted.at)

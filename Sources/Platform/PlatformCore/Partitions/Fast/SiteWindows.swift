@@ -23,6 +23,8 @@ struct SiteWindows {
   /// Viewers who go to other sites, and those who come from there.
   var leaving: [Passage] = []
   var coming: [Passage] = []
+  /// The next attempts of live viewers who gave up here, and start again at their own site.
+  var goingHome: [NextEpisode] = []
   /// Events of exact fetches, which wait for the next exact window.
   var awaited: [(event: SiteEvent, at: SimTime)] = []
   /// Simulated time that ran exactly.

@@ -99,6 +99,7 @@ final class WindowScheduler {
       case .predicted: predict(window)
       case .exact: runExactly(window)
       }
+      visits?.followLivePlayers(in: window, mode: mode)
       options.phases.begin(.caches)
       let atOrigin = mode == .predicted ? sendFetches(window) : nil
       commit(window)
@@ -145,9 +146,18 @@ final class WindowScheduler {
     let longest = visits?.upstream.longestWindow(at: start) ?? longestWindow
     return min(
       minute, platform.steering.nextChange(after: start),
-      start + min(longest, mode == .exact ? Self.longestExactWindow : longestWindow), observation.next(after: start),
+      start + min(longest, mode == .exact || losesLiveViewers(at: start) ? Self.longestExactWindow : longestWindow),
+      observation.next(after: start),
       gathering.next(after: start),
       periods.nextBoundary(after: start), platform.handover?.nextPlan ?? .distantFuture, fault)
+  }
+
+  /// Whether live viewers may be missing because a place has failed; their attempts begin in the next window at the earliest.
+  private func losesLiveViewers(at time: SimTime) -> Bool {
+    platform.scenario.hasLiveViewers
+      && platform.steering.outages.joined().contains {
+        $0.lowerBound <= time && time < $0.upperBound + platform.scenario.liveRecoveryTime
+      }
   }
 
   /// Runs the services with the calls of the sites, whose viewers then copy these start-ups.
@@ -262,7 +272,6 @@ final class WindowScheduler {
     platform.origin.state.endExactWindow(at: end)
     for backhaul in backhauls { backhaul.egress.endExactWindow(at: end) }
     for cache in platform.middle { cache.state.tier.predictedLiveCache?.segments.reach(end) }
-    visits?.followLivePlayers(in: window)
     platform.handover?.handOver()
     platform.handover?.settle(at: end)
   }

@@ -8,18 +8,15 @@ package import SimEngine
 package struct LiveTrouble {
   let periods: [Range<SimTime>]
 
-  /// After a failure that stalls viewers, until the last of those who gave up has been replaced.
-  private static let recovery = Replacements.pause + Replacements.meanDelay * 2
-
   package init(_ scenario: Scenario, pattern: SegmentPattern) {
     let watched = scenario.live.filter { $0.audience.viewers > 0 }
     let leftOut = scenario.failuresLeftOut
     let ofCaches = scenario.failureSpans.filter { number, _ in
       let kind = scenario.failures[number].kind
-      return (kind is EdgeCacheFailure || kind is EncoderFailure) && !leftOut.contains(number)
+      return (kind.has(.fewerServers) || kind.target == .encoder) && !leftOut.contains(number)
     }
     let failures = (scenario.detours + ofCaches.map { $0.during.lowerBound..<$0.during.upperBound }).map {
-      $0.lowerBound..<$0.upperBound + Self.recovery
+      $0.lowerBound..<$0.upperBound + scenario.liveRecoveryTime
     }
     let topRate = watched.isEmpty ? 0 : pattern.meanRates(in: scenario.catalog).max() ?? 0
     periods = watched.flatMap { channel -> [Range<SimTime>] in

@@ -115,8 +115,9 @@ package struct LiveCounters: RunningTotals {
   var abandoned: Int64 = 0
   /// The bytes of the completed ones.
   var segmentBytes: Int64 = 0
-  /// Viewers who gave up, for any reason.
+  /// Viewers who gave up, for any reason, and those who went to another place.
   var gaveUp: Int64 = 0
+  var steeredAway: Int64 = 0
   /// The full size of the segments whose downloads were given up.
   var abandonedSegmentBytes: Int64 = 0
   /// Manifests and playlists that players loaded, and those of them for which the edge asked the tier above.

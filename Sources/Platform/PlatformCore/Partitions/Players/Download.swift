@@ -31,6 +31,10 @@ struct Download: BitwiseCopyable {
 
   private(set) var phase = Phase.idle
   var errors = HTTPErrorState()
+  /// Requests in a row that have timed out.
+  var timeouts: UInt8 = 0
+  /// What has hindered a request since playback was last undisturbed.
+  var hindrance = LossCause.none
   /// Number of the request within the session; events that name an earlier one are void.
   private(set) var number: UInt32 = 0
   var quality: Int8 = 0
@@ -40,6 +44,8 @@ struct Download: BitwiseCopyable {
   var isWatched = false
   private(set) var fetch = Fetch.known
   var smallFiles = SmallFiles()
+  /// Seconds for which the player waits for a download in the middle of which the site fell silent; 0 for its usual timeout.
+  var cutOffWaitS: UInt8 = 0
   /// How long answers of the edge to the present request have stood in the queue of its link, in nanoseconds.
   private var queuedNs: UInt32 = 0
   /// Bytes of the segment.
@@ -99,7 +105,7 @@ struct Download: BitwiseCopyable {
   /// An answer stands in the queue of the edge link for so long.
   mutating func queue(for wait: SimDuration) { queuedNs = UInt32(clamping: wait.nanoseconds) }
 
-  private var queued: SimDuration { .nanoseconds(Int64(queuedNs)) }
+  var queued: SimDuration { .nanoseconds(Int64(queuedNs)) }
 
   /// Whether the request was put off.
   var isPutOff: Bool { queuedNs > 0 }

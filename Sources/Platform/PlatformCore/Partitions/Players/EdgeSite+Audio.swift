@@ -4,6 +4,7 @@
 
 import CDNModel
 import PlayerModel
+import Scenarios
 import SimEngine
 
 /// The responses for the video and the audio of the segment that a viewer loads.
@@ -45,7 +46,7 @@ extension EdgeSiteState {
   mutating func awaitsAudio(_ viewer: ViewerHandle, isFetched: Bool, hasVideo: Bool, at now: SimTime) -> Bool {
     let earlier = audience.tracks.removeValue(forKey: viewer.slot)
     var tracks = earlier ?? TrackResponses(segment: viewer.player.segment)
-    let mayFail = earlier != nil || originFaults.contains { $0.contains(now) }
+    let mayFail = earlier != nil || audience.health.upstream.hinders(during: now...now)
     guard isFetched, mayFail, tracks.audio != .arrived, let key = audioKey(of: viewer) else {
       // Audio that has arrived cannot fail in a retry of the video.
       if earlier != nil, !hasVideo {

@@ -7,9 +7,10 @@ struct NextEpisode {
   let name: RequestRecord.Session
   var at: SimTime
   var displacedFrom = Viewer.stays
-  /// For a replacement that waits for a failure to end: when the wait is over.
-  var waitsUntil = SimTime.zero
-  /// Whether it is a return that `ServiceCallers` cannot foresee, because the delivery has caused it.
+  /// For a further attempt: the place at which the last one was given up, and the cause under which the person counts.
+  var leftAt = Viewer.stays
+  var counted = LossCause.none
+  /// Whether it is an attempt that `ServiceCallers` cannot foresee, because the delivery has caused it.
   var isUnforeseen = false
 }
 
@@ -29,35 +30,43 @@ extension EdgeSiteState {
   ///
   /// - Parameter part: the part of the start-up that they waited for, if it has parts.
   mutating func givesUp(_ viewer: ViewerHandle, waitingFor part: StartupPart?, at now: SimTime) {
-    let cause = causeOfLoss(of: viewer, waitingFor: part, at: now)
-    let comesBack =
-      planReplacement(of: viewer, isMissing: cause != .ordinary, at: now) || planReturn(of: viewer, at: now)
-    let attempt = viewer.streams
-    let hasPlayed = attempt.hasPlayed || viewer.player.buffer.hasStarted
-    let isLive = audience.isLive(viewer)
-    audience.observer.count(for: attempt) {
-      $0.people.count(attempt, cause, isLive: isLive, hasPlayed: hasPlayed, comesBack: comesBack)
+    let (attempt, isLive, hadStarted) = (viewer.streams, audience.isLive(viewer), viewer.player.buffer.hasStarted)
+    let found = audience.cause(ofLeaving: viewer, waitingFor: part, at: now)
+    let cause = isLive && found == .other ? .none : found
+    let earlier = viewer.state.countedCause
+    let isNewCause =
+      cause != .none
+      && (earlier == .none
+        || hadStarted && (cause != earlier || !cause.isFailure)
+          && audience.health.hasNewFailure(during: viewer.arrivedAt...now))
+    let counted = isNewCause ? cause : earlier
+    var next = isLive ? replacement(of: viewer, wasHindered: cause != .none, at: now) : comeback(of: viewer, at: now)
+    next?.counted = counted
+    let comesBack = next != nil
+    audience.observer.count(for: attempt) { totals in
+      totals.people.giveUp(attempt, hadStarted: hadStarted, counted: counted, isNewCause: isNewCause)
+      if cause == .backEnd, isLive ? !attempt.isReplacement : !comesBack { totals.people.lostAtBackEnd += 1 }
+      if !comesBack { totals.people.lose(counted: counted, hasPlayed: attempt.hasPlayed || hadStarted) }
     }
+    countUnserved(viewer, until: isLive ? next?.at : nil, at: now)
+    guard let next else { return audience.endAbsence(of: viewer, at: now) }
+    // Until a viewer is admitted, its events are on the site's own clock, which never rolls back.
+    if audience.mode == .exact || viewer.stage != .watching { schedule(next) } else { unscheduledEpisodes.append(next) }
   }
 
-  private func causeOfLoss(of viewer: ViewerHandle, waitingFor part: StartupPart?, at now: SimTime) -> LossCause {
-    if part.map({ $0.rawValue <= StartupPart.resume.rawValue }) ?? (viewer.stage == .arriving) { return .backEnd }
-    let wasCutOff = viewer.displacedFrom != Viewer.stays && viewer.timeouts > 0
-    if isLost || wasCutOff || viewer.isRetrying && endOfOutage(at: now) != nil { return .failover }
-    guard let live = audience.live, live.holds(viewer.choice) else {
-      return originFaults.contains { $0.contains(now) } && viewer.download.phase == .atCache ? .failover : .delivery
-    }
-    let title = Int(viewer.choice.title)
-    if live.programme.replacements.isSourceDown(of: title, at: now) { return .failover }
-    // No site sees the upstream links, but they are too slow if a fetch takes longer than its segment lasts.
-    let awaitsFetch = viewer.download.phase == .atCache || viewer.download.isStreamed
-    let isOverdue = now - viewer.download.sentAt > live.programme.stream(ofTitle: title).segmentDuration
-    return vacancies.isLinkFull || viewer.isRetrying || awaitsFetch && isOverdue ? .delivery : .ordinary
+  /// Counts the demand of a viewer who gives up in an outage: to its end, or for a live viewer to their next attempt.
+  private mutating func countUnserved(_ viewer: ViewerHandle, until attempt: SimTime?, at now: SimTime) {
+    // A viewer on demand who has come back was counted at the first attempt.
+    guard viewer.streams.returns == 0 || viewer.player.buffer.hasStarted, let end = endOfOutage(at: now),
+      isLost || viewer.isRetrying || viewer.streams.isMissing
+    else { return }
+    audience.observer.leavesUnserved(
+      viewer.state, from: viewer.streams.isMissing ? viewer.arrivedAt : now, until: min(end, attempt ?? end))
   }
 
-  /// Plans the next attempt of a viewer on demand who gives up; returns whether they make one.
-  private mutating func planReturn(of viewer: ViewerHandle, at now: SimTime) -> Bool {
-    guard let returns = audience.profile.returns else { return false }
+  /// The next attempt of a viewer on demand who gives up, if they make one.
+  private func comeback(of viewer: ViewerHandle, at now: SimTime) -> NextEpisode? {
+    guard let returns = audience.profile.returns else { return nil }
     let buffer = viewer.player.buffer
     let playhead = buffer.playhead(at: viewer.clock(now))
     let unwatched = playhead..<max(playhead, viewer.patience.departsAt)
@@ -66,58 +75,30 @@ extension EdgeSiteState {
       plan.qualities = viewer.choice.qualities
     }
     if buffer.hasStarted { plan.visit.hasPlayed = true }
-    guard let next = returns.next(after: plan, unwatched: unwatched, at: now) else { return false }
-    let episode = NextEpisode(
+    guard let next = returns.next(after: plan, unwatched: unwatched, at: now) else { return nil }
+    return NextEpisode(
       plan: next.plan, name: viewer.name.continued(by: next.plan), at: next.at, displacedFrom: viewer.displacedFrom,
+      leftAt: UInt16(index),
       isUnforeseen: viewer.stage == .watching && (isLost || !audience.isPredicting || viewer.download.isMiss))
-    enqueue(episode, after: viewer)
-    return true
   }
 
-  private mutating func enqueue(_ episode: NextEpisode, after viewer: ViewerHandle) {
-    // Until a viewer is admitted, its events are on the site's own clock, which never rolls back.
-    let isFinal = audience.mode == .exact || viewer.stage != .watching
-    if isFinal { schedule(episode) } else { unscheduledEpisodes.append(episode) }
-  }
-
-  /// Plans the replacement of a live viewer who gives up; returns whether there is one.
-  private mutating func planReplacement(of viewer: ViewerHandle, isMissing: Bool, at now: SimTime) -> Bool {
-    guard let live = audience.live, live.holds(viewer.choice) else { return false }
+  /// The same for a live viewer, who is missing meanwhile if the platform has hindered them.
+  private mutating func replacement(of viewer: ViewerHandle, wasHindered: Bool, at now: SimTime) -> NextEpisode? {
     var plan = SessionPlan(finishedBy: viewer.state)
     if viewer.player.buffer.hasStarted { plan.visit.hasPlayed = true }
     plan.watch = viewer.patience.departsAt
-    let (old, left) = (viewer.name, viewer.displacedFrom)
-    let wasCutOff = left != Viewer.stays && viewer.timeouts > 0
-    let outage = steering.outage(of: index, at: now) ?? (wasCutOff ? steering.outage(of: Int(left), at: now) : nil)
-    guard
-      var next = live.programme.replacements.next(
-        after: plan, at: now, hasStarted: viewer.player.buffer.hasStarted, outageEnd: outage?.upperBound)
-    else { return false }
-    if isMissing || next.waits { audience.observer.setMissing(true, &next.plan.visit, home: old.home, at: now) }
-    // The replacement ends the absence now.
-    viewer.state.streams.isMissing = false
-    let episode = NextEpisode(
-      plan: next.plan, name: old.continued(by: next.plan), at: now + Replacements.pause, displacedFrom: left,
-      waitsUntil: next.waits ? next.at : .zero)
-    enqueue(episode, after: viewer)
-    return true
+    guard var next = audience.live?.programme.replacements.next(after: plan, at: now, wasHindered: wasHindered) else {
+      return nil
+    }
+    if wasHindered { audience.observer.setMissing(true, &next.plan.visit, home: viewer.name.home, at: now) }
+    return NextEpisode(
+      plan: next.plan, name: viewer.name.continued(by: next.plan), at: next.at, displacedFrom: viewer.displacedFrom,
+      leftAt: UInt16(index), isUnforeseen: next.plan.visit.isMissing && viewer.stage == .watching)
   }
 
-  /// Whether a replacement begins now; otherwise it is put off, or dropped if nobody wants it any more.
-  private mutating func admits(_ replacement: NextEpisode, _ replacements: Replacements, at now: SimTime) -> Bool {
-    let (isWanted, waitsUntil) = (replacements.isWanted(replacement.plan, at: now), replacement.waitsUntil)
-    guard !isWanted || now < waitsUntil || isLost || vacancies.isLinkFull else { return true }
-    var later = replacement
-    audience.observer.setMissing(isWanted, &later.plan.visit, home: later.name.home, at: now)
-    guard isWanted else {
-      audience.observer.count(for: replacement.plan.visit) {
-        $0.people.lose(hasPlayed: replacement.plan.visit.hasPlayed)
-      }
-      return false
-    }
-    later.at = min(now + Replacements.meanDelay, now < waitsUntil ? waitsUntil : .distantFuture)
-    audience.clock.queue.schedule(.nextEpisode(scheduledEpisodes.insert(later)), at: later.at)
-    return false
+  /// The sessions that are planned here, and have not begun.
+  var waitingEpisodes: [NextEpisode] {
+    scheduledEpisodes.occupied.map { scheduledEpisodes[$0] } + unscheduledEpisodes + (windows?.goingHome ?? [])
   }
 
   /// Puts the planned episodes into the site's queue.
@@ -128,22 +109,37 @@ extension EdgeSiteState {
     unscheduledEpisodes.removeAll()
   }
 
-  private mutating func schedule(_ episode: NextEpisode) {
+  mutating func schedule(_ episode: NextEpisode) {
+    var episode = episode
+    let (isMissing, home) = (episode.plan.visit.isMissing, Int(episode.name.home))
+    // In fast mode, only the viewer's own site runs in step with the back end.
+    if isMissing, home != index, windows != nil {
+      episode.plan.roundTrip = episode.plan.roundTrip - steering.extraRoundTrip(from: home, to: index)
+      windows?.goingHome.append(episode)
+      return
+    }
     let boundary = windows?.boundary ?? .zero
     let call = Returns.timeOfCall(episode.at, notBefore: boundary)
-    if episode.isUnforeseen { callers?.add(start: episode.plan, at: call) }
-    let callsItself = episode.plan.visit.returns > 0 && sessionSetup.callsServices
+    if episode.isUnforeseen {
+      // Visits on demand come back by themselves, whereas live visits only follow the players.
+      callers?.add(start: episode.plan, at: call, viewers: isMissing ? visits?.rate ?? 1 : 1)
+    }
+    let isSpread = isMissing || episode.plan.visit.returns > 0 && sessionSetup.callsServices
     audience.clock.queue.schedule(
-      .nextEpisode(scheduledEpisodes.insert(episode)), at: callsItself ? call : max(episode.at, boundary))
+      .nextEpisode(scheduledEpisodes.insert(episode)), at: isSpread ? call : max(episode.at, boundary))
   }
 
   mutating func episodeBegins(_ number: UInt32, at now: SimTime) {
-    let episode = scheduledEpisodes.remove(number)
-    if let programme = audience.live?.programme, episode.plan.title >= programme.firstTitle {
-      guard admits(episode, programme.replacements, at: now) else { return }
+    var episode = scheduledEpisodes.remove(number)
+    if let programme = audience.live?.programme, episode.plan.title >= programme.firstTitle,
+      !programme.replacements.isWanted(episode.plan, at: now)
+    {
+      let (attempt, counted) = (episode.plan.visit, episode.counted)
+      audience.observer.setMissing(false, &episode.plan.visit, home: episode.name.home, at: now)
+      return audience.observer.count(for: attempt) { $0.people.lose(counted: counted, hasPlayed: attempt.hasPlayed) }
     }
     arrivals.count(draws: UInt64(episode.plan.draws))
-    beginSession(episode.plan, named: episode.name, displacedFrom: episode.displacedFrom, at: now)
+    beginSession(episode.plan, named: episode.name, after: episode, at: now)
   }
 }
 

@@ -14,7 +14,7 @@ struct HTTPErrorState: BitwiseCopyable {
 
 extension Viewer {
   /// Whether the last attempt to load a segment has timed out or failed.
-  var isRetrying: Bool { timeouts > 0 || download.errors.action != nil }
+  var isRetrying: Bool { download.timeouts > 0 || download.errors.action != nil }
 }
 
 extension SiteAudience {
@@ -51,6 +51,7 @@ extension EdgeSiteState {
   ///   - hasVideo: whether only the separate audio has failed.
   ///   - audioErrors: its consecutive errors.
   mutating func requestFails(_ viewer: ViewerHandle, hasVideo: Bool = false, audioErrors: Int = 0, at now: SimTime) {
+    audience.noteFault(of: viewer, at: now)
     giveUpRequest(of: viewer, at: now)
     viewer.download.awaitsRetry()
     let receivedAt = now + viewer.halfRoundTrip

@@ -10,6 +10,7 @@
 import CDNModel
 import NetModel
 import PlayerModel
+import Scenarios
 import SimEngine
 
 extension EdgeSiteState {
@@ -26,13 +27,18 @@ extension EdgeSiteState {
     beginSession(plan, named: arrivals.name(number, of: process, site: index), at: now)
   }
 
-  /// - Parameter displacedFrom: for a next episode, the failed place that the viewer has left.
+  /// - Parameter episode: what a viewer brings along from their last session.
   mutating func beginSession(
-    _ plan: SessionPlan, named name: RequestRecord.Session, displacedFrom: UInt16 = Viewer.stays, at now: SimTime
+    _ plan: SessionPlan, named name: RequestRecord.Session, after episode: NextEpisode? = nil, at now: SimTime
   ) {
     let viewer = audience.insert(Viewer(plan, named: name, at: now, profile: audience.profile), at: now)
+    viewer.state.countedCause = episode?.counted ?? .none
     arrivals.count(draws: sessionSetup.meet(&viewer.state))
-    steering.route(newSession: &viewer.state, at: index, displacedFrom: displacedFrom, now)
+    if plan.visit.isMissing, steering.sendsNewcomers {
+      steering.route(newcomer: &viewer.state, at: index, now)
+    } else {
+      steering.route(newSession: &viewer.state, at: index, displacedFrom: episode?.displacedFrom ?? Viewer.stays, now)
+    }
     audience.observer.arrived(viewer.state)
     audience.observer.titles.countPlay(
       of: plan.title, side: steering.titles?.hotSets[Int(name.home)].side(of: plan.title, at: now))
@@ -40,7 +46,7 @@ extension EdgeSiteState {
     // A viewer who was steered here goes on with the next episode directly.
     if Int(name.home) != index {
       audience.profile.providerPaths.connect(&viewer.state, to: index)
-      if plan.visit.returns == 0 { return audience.begin(viewer, at: now) }
+      if !plan.visit.pressesPlayAgain { return audience.begin(viewer, at: now) }
     }
     sessionSetup.arrives(viewer, positionKey: arrivals.positionKey(of: name, at: index), &audience, &outbox, at: now)
   }
@@ -76,13 +82,12 @@ extension EdgeSiteState {
   /// The first frame is shown.
   mutating func playbackStarts(_ viewer: ViewerHandle, after delay: SimDuration) {
     audience.observer.started(viewer, after: delay, delayedAfter: sessionSetup.delayedAfter)
-    endAbsence(of: viewer, at: viewer.arrivedAt + delay)
-    if viewer.streams.isReplacement { audience.observer.totals.firstReturns += 1 }
+    audience.endAbsence(of: viewer, at: viewer.arrivedAt + delay)
+    if viewer.streams.isFurtherAttempt {
+      let counted = viewer.state.countedCause
+      audience.observer.count(for: viewer.streams) { $0.people.comeBack(counted: counted) }
+    }
     keepWatching(viewer, from: viewer.arrivedAt + delay)
-  }
-
-  private mutating func endAbsence(of viewer: ViewerHandle, at now: SimTime) {
-    audience.observer.setMissing(false, &viewer.state.streams, home: viewer.name.home, at: now)
   }
 
   /// Plans what viewers do while they watch.
@@ -94,7 +99,7 @@ extension EdgeSiteState {
   // MARK: - Requests
 
   mutating func requestReachesEdge(_ viewer: ViewerHandle, at now: SimTime) {
-    if steering.movesViewers || isLost || viewer.timeouts > 0, divertsRequest(of: viewer, at: now) { return }
+    if steering.movesViewers || isLost || viewer.download.timeouts > 0, divertsRequest(of: viewer, at: now) { return }
     if let live = audience.live, live.holds(viewer.choice) {
       return liveRequestReachesEdge(viewer, at: now, live)
     }
@@ -107,7 +112,7 @@ extension EdgeSiteState {
     if finding.source == .fetch { audience.noteMiss(of: viewer, at: node.cache, now) }
     audience.observer.reachesCache(viewer, finding, bytes: bytes, at: now)
     let isHeld =
-      !originFaults.isEmpty
+      !audience.health.upstream.faults.isEmpty
       && awaitsAudio(viewer, isFetched: finding.fetchesAudio, hasVideo: finding.readyAfter != nil, at: now)
     if let wait = finding.readyAfter, !isHeld {
       viewer.download.endFetch(at: now + finding.wholeAfter)
@@ -224,13 +229,6 @@ extension EdgeSiteState {
     } else {
       if audience.isLive(viewer) { audience.observer.totals.live.gaveUp += 1 }
       givesUp(viewer, waitingFor: part, at: now)
-    }
-    endAbsence(of: viewer, at: now)
-    // A viewer who has come back was counted as unserved at the first attempt.
-    if ending != .watched, viewer.streams.returns == 0 || viewer.player.buffer.hasStarted,
-      isLost || viewer.isRetrying, let end = endOfOutage(at: now)
-    {
-      audience.observer.leavesUnserved(viewer.state, at: now, until: end)
     }
     sessionSetup.conclude(viewer.state, isAdmitted: false, at: now)
     audience.countLive(of: viewer, to: now)

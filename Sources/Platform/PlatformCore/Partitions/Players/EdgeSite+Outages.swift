@@ -56,7 +56,7 @@ extension EdgeSiteState {
   private mutating func reconnect(_ viewer: ViewerHandle, at now: SimTime) {
     // The servers of a lost site fail before `isLost` is set.
     if viewer.download.phase == .onLink, steering.outage(of: index, at: now) != nil {
-      viewer.cutOffWaitS = cutOffWaitS(of: viewer, at: now)
+      viewer.download.cutOffWaitS = cutOffWaitS(of: viewer, at: now)
     }
     guard giveUpRequest(of: viewer, at: now) else { return }
     audience.observer.totals.brokenDownloads += 1
@@ -79,9 +79,9 @@ extension EdgeSiteState {
   ///
   /// - Returns: `false` for any other request.
   mutating func divertsRequest(of viewer: ViewerHandle, at now: SimTime) -> Bool {
-    let cutOffWaitS = viewer.cutOffWaitS
-    viewer.cutOffWaitS = 0
-    if isLost, steering.playersFailOver, viewer.timeouts > 0, retries(of: viewer).repeatsURL {
+    let cutOffWaitS = viewer.download.cutOffWaitS
+    viewer.download.cutOffWaitS = 0
+    if isLost, steering.playersFailOver, viewer.download.timeouts > 0, retries(of: viewer).repeatsURL {
       awaitTimeout(viewer, at: now)
       return true
     }
@@ -95,6 +95,7 @@ extension EdgeSiteState {
       return true
     }
     guard isLost else { return false }
+    audience.noteFault(of: viewer, at: now)
     if !steering.manifestDrops(index, for: viewer.state, at: now) || !failOver(viewer, at: now) {
       awaitTimeout(viewer, cutOffWaitS: cutOffWaitS, at: now)
     }

@@ -11,7 +11,7 @@ extension EdgeSiteState {
 
   private func hasUsedAllAttempts(_ viewer: ViewerHandle) -> Bool {
     let renditions = audience.profile.title(of: viewer.choice).ladder.top + 1
-    return retries(of: viewer).isExhausted(afterFailures: Int(viewer.timeouts), renditions: renditions)
+    return retries(of: viewer).isExhausted(afterFailures: Int(viewer.download.timeouts), renditions: renditions)
   }
 
   /// How much longer a player can go on without another segment; `nil` while it is paused.
@@ -54,8 +54,8 @@ extension EdgeSiteState {
     var wait = SimDuration.seconds(1)
     while wait < min(recovery, timeout) { wait = wait * 2 + .seconds(1) }
     if wait >= timeout {
-      viewer.timeouts = UInt8(clamping: Int(viewer.timeouts) + 1)
-      wait = timeout + retries.delay(afterFailures: Int(viewer.timeouts))
+      viewer.download.timeouts = UInt8(clamping: Int(viewer.download.timeouts) + 1)
+      wait = timeout + retries.delay(afterFailures: Int(viewer.download.timeouts))
     }
     if retries.exhaustion == .failsWhenStarved, hasUsedAllAttempts(viewer), let left = timeToStarve(viewer, at: now) {
       wait = min(wait, max(earliestError, left))
@@ -84,11 +84,12 @@ extension EdgeSiteState {
 
   /// The player's timeout ends a request that waits at the cache.
   mutating func requestTimesOut(_ viewer: ViewerHandle, at now: SimTime) {
+    audience.noteFault(of: viewer, at: now)
     giveUpRequest(of: viewer, at: now)
     viewer.download.awaitsRetry()
     viewer.download.errors.action = nil
-    viewer.timeouts = UInt8(clamping: Int(viewer.timeouts) + 1)
-    let delay = retries(of: viewer).delay(afterFailures: Int(viewer.timeouts))
+    viewer.download.timeouts = UInt8(clamping: Int(viewer.download.timeouts) + 1)
+    let delay = retries(of: viewer).delay(afterFailures: Int(viewer.download.timeouts))
     scheduleRetry(for: viewer, at: now + viewer.halfRoundTrip + delay)
   }
 
@@ -140,7 +141,7 @@ extension EdgeSiteState {
     case .afterLastAttempt:
       guard givesUp, steering.failover(for: viewer.state, from: index, at: now) != nil else { return false }
       // The request to the next pathway has retries of its own.
-      viewer.timeouts = 0
+      viewer.download.timeouts = 0
       viewer.returnsFromS = UInt16(
         clamping: Int((now + retries.pathwayPenalty - viewer.arrivedAt).seconds))
       return failOver(viewer, at: now)

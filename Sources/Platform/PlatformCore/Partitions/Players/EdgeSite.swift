@@ -43,9 +43,6 @@ struct EdgeSiteState: PartitionState {
   /// Next episodes that are not in the queue yet, and those that are.
   var unscheduledEpisodes: [NextEpisode] = []
   var scheduledEpisodes = Slab<NextEpisode>()
-  var vacancies = Vacancies()
-  /// The interval at which `vacancies` looks at the link.
-  private let observationStep: SimDuration
   /// The way in: services, cluster, and a title that is not there yet.
   var sessionSetup: SessionSetup
   /// How viewers seek; `nil` where nobody does.
@@ -53,8 +50,6 @@ struct EdgeSiteState: PartitionState {
   let steering: Steering
   /// Whether the site does not respond.
   var isLost = false
-  /// When the origin fails some or all requests.
-  let originFaults: [ClosedRange<SimTime>]
   /// `nil` in exact mode.
   var windows: SiteWindows?
   private let observation: ObservationSchedule
@@ -65,7 +60,8 @@ struct EdgeSiteState: PartitionState {
     index: Int, name: String, scenario: Scenario, profile: PlayerProfile, node: CacheFetcher,
     demand: [SiteDemand],
     earlier: EarlierViewers?,
-    sessionSetup: SessionSetup, steering: Steering, capacitySchedule: CapacitySchedule, replays: FrameReplays,
+    sessionSetup: SessionSetup, steering: Steering, health: PlaceHealth, capacitySchedule: CapacitySchedule,
+    replays: FrameReplays,
     run: RunIdentity
   ) {
     self.index = index
@@ -73,12 +69,11 @@ struct EdgeSiteState: PartitionState {
     requests = EdgeRequests(node, scenario: scenario)
     self.sessionSetup = sessionSetup
     self.steering = steering
-    originFaults = scenario.originFaults
     arrivals = Arrivals(demand, earlier: earlier, run: run)
     arrivals.tracedShare = profile.tracedShare
     seekModel = SeekModel(scenario: scenario, site: index, run: run)
     audience = SiteAudience(
-      profile: profile,
+      profile: profile, health: health,
       clock: LinkClock(
         capacitySchedule, caps: profile.linkCaps(at: index), buffer: profile.edgeBuffer, backing: run.queue),
       observer: SiteObserver(
@@ -86,7 +81,6 @@ struct EdgeSiteState: PartitionState {
         isPredicted: scenario.runsFast, titleRouting: steering.titles), mode: scenario.runsFast ? .predicted : .exact)
     if scenario.runsFast { windows = SiteWindows(capacitySchedule, backing: run.queue) }
     observation = ObservationSchedule(scenario: scenario)
-    observationStep = scenario.observationStep
     outbox = Outbox(of: PartitionIndex(index))
     record = EventRecord("edge", named: "site \(index)", at: outbox.address, run: run)
     audience.clock.applyCapacitySchedule(at: .zero, next: .linkChange)
@@ -282,9 +276,6 @@ struct EdgeSiteState: PartitionState {
     audience.observer.totals.bypasses = node.upstream.bypasses + (audience.live?.upstream.bypasses ?? 0)
     audience.observer.totals.staleOnError = node.counters.staleOnError
     audience.observer.totals.fetchesGivenUp = node.counters.fetchesGivenUp
-    if audience.live != nil, now.nanoseconds.isMultiple(of: observationStep.nanoseconds) {
-      vacancies.observe(loadReport(at: now))
-    }
     audience.snapshot(at: now)
     checkInvariants(at: now)
   }

@@ -92,6 +92,11 @@ final class SessionHandover {
       for site in sites + providers { site.state.catchUp(to: border) }
       handOver()
     }
+    for site in sites + providers {
+      for episode in site.state.windows?.goingHome.takeAll() ?? [] {
+        sites[Int(episode.name.home)].state.schedule(episode)
+      }
+    }
     weigh(at: border)
   }
 }

@@ -19,11 +19,14 @@ import SimEngine
 /// handling of a full link, and the viewers who are already watching when the run starts.
 struct SiteAudience {
   let profile: PlayerProfile
+  let health: PlaceHealth
   /// The clock by which events are ordered now.
   private var current: SiteClock
   /// The site's own clock, while the viewers of an exact window have another.
   private var siteClock: SiteClock?
   var viewers = ViewerTable()
+  /// Those among them who are missing from a live audience, and try to start again.
+  private(set) var attempts = 0
   var observer: SiteObserver
   private(set) var mode: SiteMode
   /// What the transfers of a predicted window ask of the edge link.
@@ -43,9 +46,16 @@ struct SiteAudience {
   /// The unfinished segments of the viewers who have waited for audio, by slot.
   var tracks: [UInt32: TrackResponses] = [:]
 
-  init(profile: PlayerProfile, clock: consuming LinkClock<SiteEvent>, observer: SiteObserver, mode: SiteMode) {
+  init(
+    profile: PlayerProfile, health: PlaceHealth = PlaceHealth(), clock: consuming LinkClock<SiteEvent>,
+    observer: SiteObserver, mode: SiteMode
+  ) {
     (self.profile, current, self.observer, self.mode) = (profile, SiteClock(clock), observer, mode)
+    self.health = health
   }
+
+  /// The viewers at the site, without those who count as missing.
+  var concurrency: Int { viewers.count - attempts }
 
   var clock: LinkClock<SiteEvent> {
     @inline(__always) _read { yield current.clock }
@@ -80,13 +90,23 @@ struct SiteAudience {
 
   /// A viewer comes to the site.
   mutating func insert(_ viewer: Viewer, at now: SimTime) -> ViewerHandle {
-    observer.count(viewers: viewers.count, at: now)
+    observer.count(viewers: concurrency, at: now)
+    if viewer.streams.isMissing { attempts += 1 }
     return viewers.insert(viewer)
+  }
+
+  /// A live viewer who was missing sees a frame again.
+  mutating func endAbsence(of viewer: ViewerHandle, at now: SimTime) {
+    guard viewer.streams.isMissing else { return }
+    observer.count(viewers: concurrency, at: now)
+    attempts -= 1
+    observer.setMissing(false, &viewer.state.streams, home: viewer.name.home, at: now)
   }
 
   /// A viewer is no longer at the site.
   mutating func remove(_ viewer: ViewerHandle, at now: SimTime) {
-    observer.count(viewers: viewers.count, at: now)
+    observer.count(viewers: concurrency, at: now)
+    if viewer.streams.isMissing { attempts -= 1 }
     if !tracks.isEmpty { tracks[viewer.slot] = nil }
     viewers.remove(viewer)
   }
@@ -176,7 +196,8 @@ struct SiteAudience {
 
   /// The edge has the segment that a viewer asked for.
   mutating func serve(_ viewer: ViewerHandle, at now: SimTime) {
-    viewer.timeouts = 0
+    noteResponse(to: viewer, at: now)
+    viewer.download.timeouts = 0
     viewer.download.errors.counts = HTTPErrorCounts()
     viewer.download.errors.action = nil
     if let live, live.holds(viewer.choice) { return serveLive(viewer, at: now, live) }
@@ -390,7 +411,7 @@ struct SiteAudience {
   /// Ends a window of the time series; what has been played since the last events is counted on copies of the viewers.
   mutating func snapshot(at now: SimTime) {
     let totals = totals(at: now)
-    observer.snapshot(totals, viewers: viewers.count, at: now)
+    observer.snapshot(totals, viewers: concurrency, at: now)
   }
 
   // Not inlined: while the copy of the observer lives, appending a snapshot would copy all earlier ones.
@@ -407,7 +428,7 @@ struct SiteAudience {
 
   /// Brings the totals of the link, of the time at the site and of live latency up to `now`.
   mutating func observe(at now: SimTime) {
-    observer.count(viewers: viewers.count, at: now)
+    observer.count(viewers: concurrency, at: now)
     if live != nil { for viewer in viewers.present { observeLatency(of: viewer, to: now) } }
     countCarriedBytes(at: now)
   }

@@ -32,8 +32,6 @@ package struct SiteCounters: RunningTotals {
   package var furtherAttempts: Int64 = 0
   /// Sessions of viewers who had given up on their title.
   package var returns: Int64 = 0
-  /// The first of these for each viewer, and the replacements of live viewers that have started to play.
-  package var firstReturns: Int64 = 0
 
   /// Stalls that began.
   package var stalls: Int64 = 0

@@ -80,7 +80,6 @@ struct SiteObserver {
   mutating func arrived(_ viewer: Viewer) {
     totals.arrivals += 1
     if viewer.streams.returns > 0 { totals.returns += 1 }
-    if viewer.streams.returns == 1 { totals.firstReturns += 1 }
     let further = Int64(viewer.streams.isFurtherAttempt.bit)
     totals.furtherAttempts += further
     count(forPlayerOf: viewer.choice) {
@@ -214,15 +213,15 @@ struct SiteObserver {
     forget(viewer)
   }
 
-  /// A viewer gives up in an outage, which ends at a time.
-  mutating func leavesUnserved(_ viewer: Viewer, at now: SimTime, until end: SimTime) {
+  /// A viewer gives up in an outage, and gets nothing between two times.
+  mutating func leavesUnserved(_ viewer: Viewer, from start: SimTime, until end: SimTime) {
     let (choice, rest) = (viewer.choice, viewer.patience.departsAt - viewer.player.buffer.downloaded)
-    guard rest > .zero, end > now else { return }
+    guard rest > .zero, end > start else { return }
     let kbps = profile.weight(
       title: Int(choice.title), codec: Int(choice.codec), qualities: Int(choice.qualities),
       access: Int(choice.accessClass))
     unserved.append(
-      UnservedViewer(home: Int(viewer.name.home), period: now..<now + min(rest, end - now), bytesPerSecond: kbps * 125))
+      UnservedViewer(home: Int(viewer.name.home), period: start..<min(start + rest, end), bytesPerSecond: kbps * 125))
   }
 
   /// The run is over for a viewer who still watches.
@@ -303,6 +302,7 @@ struct SiteObserver {
     _ viewer: ViewerHandle, _ outcome: RequestRecord.Outcome, at now: SimTime
   ) {
     if outcome == .steered { totals.steeredAway += 1 } else { totals.unanswered += 1 }
+    if outcome == .steered, viewer.title >= profile.catalog.firstLiveTitle { totals.live.steeredAway += 1 }
     if outcome == .steered, viewer.samples.contains(.trace) { traces.add(.steered, of: viewer.state, at: now) }
     guard viewer.samples.contains(.requests) else { return }
     viewer.state.reportedStalls = requests.reaches(

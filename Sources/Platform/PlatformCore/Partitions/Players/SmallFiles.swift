@@ -7,14 +7,14 @@ import SimEngine
 /// lacks the start of its file too. Each of them then waits as long as the first byte of that segment, which takes the
 /// same way. The segment is fetched at once, and its response is held back for their time.
 struct SmallFiles: BitwiseCopyable {
-  /// The files that miss before the present request.
-  private var misses: UInt8 = 0
   /// The renditions whose files the player has, a bit each.
   private var loaded: UInt32 = 0
   /// Before the response, the longest wait of one file; then the time of all of them.
   ///
   /// In milliseconds.
   private var milliseconds: Float = 0
+  /// The files that miss before the present request.
+  private var misses: UInt8 = 0
 
   init() {}
 

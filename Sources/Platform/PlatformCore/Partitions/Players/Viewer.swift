@@ -61,10 +61,8 @@ package struct Viewer: BitwiseCopyable {
   var goesTo = Viewer.stays
   /// The failed place that the viewer has left, and returns to when it recovers; `stays` if there is none.
   var displacedFrom = Viewer.stays
-  /// Requests in a row that have timed out.
-  var timeouts: UInt8 = 0
-  /// Seconds for which the player waits for a download in the middle of which the site fell silent; 0 for its usual timeout.
-  var cutOffWaitS: UInt8 = 0
+  /// The cause under which the person counts since they last gave up.
+  var countedCause = LossCause.none
   /// Seconds into the session before which the player does not return to the place that it has left.
   var returnsFromS: UInt16 = 0
   /// Stalls that were reported to the edge, where cmcd.csv lists the viewer's requests.

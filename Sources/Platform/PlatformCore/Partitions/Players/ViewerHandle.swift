@@ -80,14 +80,6 @@ struct ViewerHandle {
     @inline(__always) get { state.displacedFrom }
     @inline(__always) nonmutating _modify { yield &state.displacedFrom }
   }
-  var timeouts: UInt8 {
-    @inline(__always) get { state.timeouts }
-    @inline(__always) nonmutating _modify { yield &state.timeouts }
-  }
-  var cutOffWaitS: UInt8 {
-    @inline(__always) get { state.cutOffWaitS }
-    @inline(__always) nonmutating _modify { yield &state.cutOffWaitS }
-  }
   var returnsFromS: UInt16 {
     @inline(__always) get { state.returnsFromS }
     @inline(__always) nonmutating _modify { yield &state.returnsFromS }

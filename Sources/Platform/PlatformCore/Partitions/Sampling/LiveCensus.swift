@@ -60,7 +60,6 @@ struct LiveCensus {
   }
 
   private(set) var seats = 0.0
-  private var vacantSeats = 0.0
   private var traffic = SIMD8<Double>.zero
 
   private var requests = SegmentTable<Requests>()
@@ -69,16 +68,14 @@ struct LiveCensus {
 
   init() {}
 
-  init(watching: Int, vacant: Int, _ traffic: Traffic, requests: SegmentTable<Requests>) {
+  init(seats: Int, _ traffic: Traffic, requests: SegmentTable<Requests>) {
     self.requests = requests
-    seats = Double(watching + vacant)
-    vacantSeats = Double(vacant)
+    self.seats = Double(seats)
     self.traffic = traffic.values
   }
 
   mutating func add(_ other: LiveCensus, times weight: Double) {
     seats += other.seats * weight
-    vacantSeats += other.vacantSeats * weight
     traffic += other.traffic * weight
     other.requests.forEachEntry { file, own in
       var sum = requests[file] ?? Requests()
@@ -95,8 +92,6 @@ struct LiveCensus {
     pooled.add(all, times: Self.evenlyWeightedSeats / all.seats)
     return pooled
   }
-
-  var vacantShare: Double { vacantSeats / seats }
 
   /// The requests of a seat for a file of a channel, and for the higher renditions in its codec.
   func requestsPerSeat(from file: SegmentKey, _ catalog: Catalog) -> Double {
@@ -132,12 +127,11 @@ extension EdgeSiteState {
   }
 
   /// The live players at the end of a window, with their traffic since some totals.
-  func liveCensus(since earlier: LiveCensus.Traffic) -> LiveCensus {
-    let waiting = scheduledEpisodes.occupied.map { scheduledEpisodes[$0] } + unscheduledEpisodes
-    let firstLiveTitle = audience.profile.catalog.firstLiveTitle
-    return LiveCensus(
-      watching: audience.viewers.present.count { audience.isLive($0) },
-      vacant: waiting.count { $0.plan.title >= firstLiveTitle }, liveTraffic - earlier,
+  ///
+  /// - Parameter waiting: those who gave up here, and have not begun their next attempt.
+  func liveCensus(since earlier: LiveCensus.Traffic, waiting: Int) -> LiveCensus {
+    LiveCensus(
+      seats: audience.viewers.present.count { audience.isLive($0) } + waiting, liveTraffic - earlier,
       requests: audience.live?.playedRequests ?? SegmentTable())
   }
 }

@@ -9,7 +9,10 @@ final class PlatformVisits {
   private let options: RunOptions
   /// Edge sites, then providers.
   private let sites: [EdgeSite]
+  private let sample: ViewerSample
   private(set) var places: [PlaceState]
+  /// At the end of the last window; `nil` without live viewers.
+  private var missing: MissingPlayers?
   let upstream: UpstreamTiers
   /// Whether the visits of all sites have been drawn at the start of this window.
   private var isDrawn = false
@@ -34,7 +37,7 @@ final class PlatformVisits {
     sites = platform.sites + platform.providers
     guard sites.contains(where: { $0.state.visits != nil }) else { return nil }
     self.platform = platform
-    self.options = options
+    (self.options, self.sample) = (options, sample)
     places = sites.map { _ in PlaceState() }
     upstream = UpstreamTiers(
       platform.plan, caches: platform.caches, sites: sites, middle: platform.middle, origin: platform.origin,
@@ -46,7 +49,7 @@ final class PlatformVisits {
     atOrigin = zip(platform.providers, platform.scenario.providerPoints).filter(\.1.isOrigin).map(\.0)
     // Otherwise windows, routes or start-ups may depend on the players.
     guard sample.sampledSites == platform.sites.count, platform.handover == nil, platform.scenario.detours.isEmpty,
-      platform.scenario.faults(of: OriginLinkFailure.self).isEmpty,
+      platform.scenario.health(of: .origin).courses(of: .lessCapacity).isEmpty,
       LiveTrouble(platform.scenario, pattern: platform.plan.pattern).periods.isEmpty,
       let shared = platform.sharedVisits
     else { return }
@@ -77,8 +80,9 @@ final class PlatformVisits {
     let (steering, now) = (platform.steering, window.lowerBound)
     upstream.watch(window)
     let followsLivePlayers = mode == .exact && platform.scenario.hasLiveViewers
-    if upstream.isActive && now > .zero || followsLivePlayers {
-      for (place, site) in sites.enumerated() where upstream.watches(place) || followsLivePlayers {
+    let needsOwnVisits = followsLivePlayers || sites.indices.contains { missing?.share(of: $0) ?? 0 > 0 }
+    if upstream.isActive && now > .zero || needsOwnVisits {
+      for (place, site) in sites.enumerated() where upstream.watches(place) || needsOwnVisits {
         guard site.state.visits?.replayed == nil else { return platform.needsOwnVisits = true }
         site.state.visits?.stopSharing()
       }
@@ -90,10 +94,10 @@ final class PlatformVisits {
       let capacity = mayBeCalm ? schedule?.leastCapacity(in: window) ?? 0 : 0
       let course = steering.board?.course(ofSite: place, madeAt: now)
       return PlaceState(
-        isLost: steering.isLost(place, at: now), isLinkFull: sites[place].state.vacancies.isLinkFull,
+        isLost: steering.isLost(place, at: now),
         isCalm: sites[place].state.visits?.link.hasHeadroom(at: capacity) == true,
         leavingShare: sites[place].state.visits?.link.leavingShare ?? 0,
-        missingLiveShare: steering.isLost(place, at: now) ? nil : sites[place].state.visits?.missingLiveShare,
+        missingLiveShare: missing?.share(of: place) ?? 0,
         course: course?.movingShare ?? 0 > 0 ? course : nil)
     }
     isDrawn = steering.movesViewers || upstream.isActive
@@ -136,12 +140,17 @@ final class PlatformVisits {
     }
   }
 
-  /// Lets the live visits of an exact window follow the players, whose fetches were not predicted.
-  func followLivePlayers(in window: Range<SimTime>) {
+  /// Lets the live visits follow the players: in who is missing, and after an exact window in their traffic.
+  func followLivePlayers(in window: Range<SimTime>, mode: WindowMode) {
     guard platform.scenario.hasLiveViewers else { return }
+    let missing = MissingPlayers(at: sites, playing: sample)
+    self.missing = missing
+    guard mode == .exact else { return }
     var all = LiveCensus()
     let working = zip(sites, places).filter { !$1.isLost }.compactMap { site, _ in
-      site.state.visits.map { (visits: $0, players: $0.liveCensus(at: site.state)) }
+      site.state.visits.map {
+        (visits: $0, players: $0.liveCensus(at: site.state, waiting: missing.waiting[site.state.index]))
+      }
     }
     for (visits, players) in working { all.add(players, times: visits.weights.current) }
     let areMany = working.reduce(0) { $0 + $1.players.seats } >= Double(ViewerSample.leastPlayers)

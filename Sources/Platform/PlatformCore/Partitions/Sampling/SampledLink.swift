@@ -40,6 +40,7 @@ struct SampledLink {
     var deliveredBytes: Int64 = 0
     var onDemand = Downloads()
     var live = Downloads()
+    /// Of the players on demand.
     var gaveUp: Int64 = 0
     var steeredAway: Int64 = 0
   }
@@ -58,7 +59,7 @@ struct SampledLink {
 
   /// The players' part of the link in this window; `nil` while it cannot fill.
   private(set) var playersPart: Double?
-  /// The share of the visits that gives up at the start of the next window.
+  /// The share of the visits on demand that gives up at the start of the next window.
   private(set) var leavingShare = 0.0
   /// The highest load of any window, relative to the capacity.
   private(set) var peakLoad = 0.0
@@ -161,7 +162,7 @@ struct SampledLink {
 
   /// Ends the window, when the players have reached its end.
   ///
-  /// - Parameter present: the players who are still there.
+  /// - Parameter present: the players on demand who are still there.
   mutating func end(_ totals: Players, present: Int, isLost: Bool) {
     guard let demand else { return }
     defer { players = totals }
@@ -186,8 +187,9 @@ struct SampledLink {
     let hazard = exposed > 0 ? gaveUp / exposed : isLost ? 1 : 0
     let visits = demand.visits
     let due =
-      hazard * Double(visits.active + visits.gaveUp + visits.displaced) - Double(visits.gaveUp) - excessDepartures
-    leavingShare = max(0, due) / Double(max(1, visits.active + visits.displaced))
+      hazard * Double(visits.activeOnDemand + visits.gaveUp + visits.displaced) - Double(visits.gaveUp)
+      - excessDepartures
+    leavingShare = max(0, due) / Double(max(1, visits.activeOnDemand + visits.displaced))
     excessDepartures = max(0, -due)
   }
 }

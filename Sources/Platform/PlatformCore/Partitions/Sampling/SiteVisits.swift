@@ -23,6 +23,8 @@ final class SiteVisits {
     var carriedBytes: Int64 = 0
   }
 
+  /// The sampling rate of the sessions that arrive here.
+  let rate: Int
   private(set) var weights: PlayerWeights
   /// The bytes of abandoned downloads by the end of the last window: of the players, and estimated for the visits.
   private var abandoned = (players: Int64(0), visits: Int64(0))
@@ -47,11 +49,8 @@ final class SiteVisits {
   private var fetchedLive = SegmentRanges()
   /// If the last window was exact: its live players, whether they were many, and its length and its live visits.
   private var followed: (players: LiveCensus, areMany: Bool, length: SimDuration, seats: Int)?
-  var missingLiveShare: Double? { followed?.players.vacantShare }
   /// The present window if it is exact: what the live visits were counted for, and the totals at its start.
   private var exactWindow: (logged: LoggedVisits, players: LiveCensus.Traffic, fetched: Transfers)?
-  /// The live players who have given up, and those among them whom only the live visits have followed.
-  private var liveDepartures = (all: Int64(0), followed: Int64(0))
   private var totals: Totals
   /// The totals at each snapshot of the site.
   private var snapshots: [Totals] = []
@@ -60,7 +59,7 @@ final class SiteVisits {
 
   /// - Parameter siteRates: as `ViewerSample.mixedRates`.
   init(_ sessions: VisitSessions, playedOneIn rate: Int, siteRates: [Int], model: VisitModel) {
-    self.sessions = sessions
+    (self.sessions, self.rate) = (sessions, rate)
     weights = PlayerWeights(rate: rate, siteRates: siteRates)
     profile = model.profile
     live = model.live
@@ -176,8 +175,8 @@ final class SiteVisits {
   }
 
   /// The live players of the exact window that ends.
-  func liveCensus(at site: borrowing EdgeSiteState) -> LiveCensus {
-    exactWindow.map { site.liveCensus(since: $0.players) } ?? LiveCensus()
+  func liveCensus(at site: borrowing EdgeSiteState, waiting: Int) -> LiveCensus {
+    exactWindow.map { site.liveCensus(since: $0.players, waiting: waiting) } ?? LiveCensus()
   }
 
   /// Replaces the traffic that the live visits would have had in a calm window by that of the players.
@@ -224,8 +223,6 @@ final class SiteVisits {
     abandoned = (own.abandonedBytes, abandonedByVisits(besides: own.abandonedBytes))
     weights.observe(homes: players.homes)
     link.rate = weights.current
-    if followed != nil { liveDepartures.followed += own.live.gaveUp - liveDepartures.all }
-    liveDepartures.all = own.live.gaveUp
     link.end(
       SampledLink.Players(
         carriedBytes: own.carriedBytes, deliveredBytes: own.segmentBytes,
@@ -235,9 +232,10 @@ final class SiteVisits {
         live: .init(
           completed: Double(own.live.segments), abandoned: Double(own.live.abandoned),
           abandonedBytes: Double(own.live.abandonedSegmentBytes)),
-        gaveUp: own.lostAtStartup + own.lostInStall + own.lostAfterJump - liveDepartures.followed,
-        steeredAway: own.steeredAway),
-      present: players.viewers.count, isLost: isLost)
+        gaveUp: own.lostAtStartup + own.lostInStall + own.lostAfterJump - own.live.gaveUp,
+        steeredAway: own.steeredAway - own.live.steeredAway),
+      present: live == nil ? players.viewers.count : players.viewers.present.count { !players.isLive($0) },
+      isLost: isLost)
   }
 
   // MARK: - Results

@@ -14,7 +14,7 @@ struct SlowedVisit {
     let profile: PlayerProfile
     let seeks: SeekSettings?
     let roundTrip: SimDuration
-    let faults: [FaultCourse]
+    let origin: Health
     let silence: OriginSilence
     /// When a cache repeats a failed fetch; `nil` if it passes the error on.
     let cacheRetry: SimDuration?
@@ -23,7 +23,7 @@ struct SlowedVisit {
       self.profile = profile
       seeks = scenario.viewers.recording == nil ? scenario.viewers.seeks : nil
       roundTrip = scenario.viewers.roundTrip.mean
-      faults = scenario.faults(of: OriginFailure.self)
+      origin = scenario.health(of: .origin)
       silence = OriginSilence(scenario)
       cacheRetry = scenario.cdn.origin.onError == .pass ? nil : scenario.cdn.origin.retryAfter
     }
@@ -343,7 +343,7 @@ struct SlowedVisit {
   {
     let now = next + shift
     let silence = rules.silence.remaining(at: now)
-    let served = silence > .zero ? 0 : rules.faults.reduce(1) { $0 * $1.factor(at: now) }
+    let served = silence > .zero ? 0 : rules.origin.servedShare(at: now)
     let audioNeedsOrigin = choice.audioFile(route.catalog).map {
       route.needsOrigin(forAudio: $0, beside: key, after: lastSample, draw: draw, at: now)
     }

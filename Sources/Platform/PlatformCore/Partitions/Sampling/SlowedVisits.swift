@@ -148,6 +148,7 @@ final class SlowedVisits: @unchecked Sendable {
     site.sessions.end(session, at: time, unwatched: ending.isWatched ? nil : visit.unwatched(at: time))
     batch.counters.sessionNs -= Double((end - time).nanoseconds)
     batch.audience.active -= 1
+    batch.audience.activeOnDemand -= 1
     if !ending.isWatched { batch.audience.gaveUp += 1 }
     visit.session = nil
     return visit.isFetching

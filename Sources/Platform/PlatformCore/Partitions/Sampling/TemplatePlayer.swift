@@ -28,7 +28,7 @@ final class TemplatePlayer: @unchecked Sendable {
 
   init(scenario: Scenario, profile: PlayerProfile, identity: RunIdentity) {
     var plain = scenario
-    plain.failures.removeAll { $0.kind is EncoderFailure }
+    plain.failures.removeAll { $0.kind.target == .encoder }
     for number in plain.live.indices {
       plain.live[number].audience.fromBeginning = 0
       plain.live[number].clockError = .zero

@@ -32,6 +32,7 @@ final class UpstreamTiers {
   private var originFails = false
   /// The end of the last failure above the edge.
   private let failuresEnd: SimTime
+  private let originHealth: Health
   /// By place: the highest demand so far, and the premieres that it fetched in the last window, in bytes per second.
   private var demands: [(highest: Double, premieres: Double)]
 
@@ -83,8 +84,9 @@ final class UpstreamTiers {
     fitsRates =
       scenario.slowsVisitsOnFullLinks && sample.playedShare(of: scenario) <= Self.largestUnfittedShare + 1e-9
     playersOscillate = scenario.player.used(scenario.player.models).contains(where: \.oftenLoadsAtLowBuffer)
-    let ends = scenario.detours.map(\.upperBound) + scenario.faults(of: OriginLinkFailure.self).map(\.end)
+    let ends = scenario.detours.map(\.upperBound) + scenario.health(of: .origin).courses(of: .lessCapacity).map(\.end)
     failuresEnd = ends.max() ?? .zero
+    originHealth = scenario.health(of: .origin)
     demands = sites.map { _ in (0, 0) }
     for site in sites { site.state.visits?.routes = routes }
   }
@@ -112,8 +114,7 @@ final class UpstreamTiers {
   /// Decides where the visits of a window are looked up, before they are drawn.
   func watch(_ window: Range<SimTime>) {
     let now = window.lowerBound
-    let faults = sites[0].state.originFaults
-    originFails = faults.contains { $0.lowerBound < window.upperBound && now < $0.upperBound }
+    originFails = originHealth.hinders(during: now...window.upperBound - .nanoseconds(1))
     for (index, site) in zip(firstBackhaul..., limitedSites) {
       links[index].fillRate = site.state.node.cache.fills.wantedRate
     }
@@ -127,7 +128,8 @@ final class UpstreamTiers {
       if tier == 0, let link = route.backhaul { expected[link] += demand.highest }
     }
     var isNoted = links.map { _ in false }
-    let isUnknown = now == .zero || faults.contains { $0.overlaps(now - Self.unsettled..<window.upperBound) }
+    let isUnknown =
+      now == .zero || originHealth.hinders(during: now - Self.unsettled...window.upperBound - .nanoseconds(1))
     for index in links.indices where fitsRates {
       links[index].begin(window)
       let use = expected[index] * window.seconds / max(1, links[index].possibleBytes)

@@ -26,10 +26,12 @@ struct VisitAudience {
   var live = 0
   /// The live viewers at the end, with those who have given up and are not replaced yet.
   var liveSeats = 0
-  /// Of these, those who gave up as they would on an ample link, and those who are still there at the end.
-  var gaveUp = 0
+  /// Those who are still there at the end.
   var active = 0
-  /// Those who have left because the place does not respond, and watch elsewhere.
+  /// Of the viewers on demand: the same, those who gave up as they would on an ample link, and those who watch elsewhere
+  /// because the place does not respond.
+  var activeOnDemand = 0
+  var gaveUp = 0
   var displaced = 0
   /// The bytes that they would get on an ample link.
   var wantedBytes: Int64 = 0
@@ -43,6 +45,7 @@ struct VisitAudience {
     liveSeats += other.liveSeats
     gaveUp += other.gaveUp
     active += other.active
+    activeOnDemand += other.activeOnDemand
     displaced += other.displaced
     wantedBytes += other.wantedBytes
   }
@@ -100,18 +103,15 @@ struct VisitBatch {
 /// What the visits of all sites know of a site or a provider in a window.
 struct PlaceState {
   var isLost = false
-  var isLinkFull = false
   /// Whether its link is far from full, and no other place can suddenly send viewers.
   var isCalm = false
-  /// The share of its visits that gives up now, because its players did in the last window.
+  /// The share of its visits on demand that gives up now, because its players did in the last window.
   var leavingShare = 0.0
-  /// In and after an exact window: the share of its live visits that is missing, because that of the players is.
-  var missingLiveShare: Double?
+  /// The share of its live visits that is missing, because that of the players is; they count also after a failover.
+  var missingLiveShare = 0.0
   /// The steering plan that was just made, if it moves viewers who watch.
   var course: SteeringPlan.Course?
 
-  /// Whether live viewers who give up here are not replaced yet.
-  var keepsViewersAway: Bool { isLost || isLinkFull }
   /// Whether any of its viewers may have to move or give up.
-  var disturbsViewers: Bool { isLost || leavingShare > 0 || missingLiveShare ?? 0 > 0 || course != nil }
+  var disturbsViewers: Bool { isLost || leavingShare > 0 || missingLiveShare > 0 || course != nil }
 }

@@ -8,47 +8,34 @@ extension VisitSessions {
   /// Ends the share of the sessions that gives up, and moves those that are steered.
   mutating func followPlayers(of last: Range<SimTime>) {
     isUndisturbed = false
+    let chances = chancesOfAbsence(after: last)
     hasVacancies = false
     unsettleAll()
     let now = window.lowerBound
     for slot in sessions.indices where sessions[slot].serial != 0 && sessions[slot].leavesAt >= now {
       var session = sessions[slot]
-      let missingShare = isLive(session) ? places[Int(session.place)].missingLiveShare : nil
-      // The draw is the same in every window, so a rising share only adds to those who are missing.
-      if let missingShare, steering.draw(session, .givesUp, 1) < missingShare {
-        (sessions[slot].isVacant, sessions[slot].displacedFrom, hasVacancies) = (true, Viewer.stays, true)
-        continue
-      }
-      if session.isVacant {
-        replaceViewer(in: slot, atOnce: missingShare != nil)
-        continue
-      }
-      let leavingHere = missingShare == nil ? places[Int(session.place)].leavingShare : 0
-      var leaving = leavingHere
-      if session.displacedFrom != Viewer.stays, places[Int(session.displacedFrom)].isLost {
-        leaving += places[Int(session.displacedFrom)].leavingShare
-      }
-      if leaving > 0, case let draw = steering.draw(session, .givesUp, StreamKey.mixed(UInt64(now.nanoseconds))),
-        draw < leaving
-      {
-        let place = draw >= leavingHere ? session.displacedFrom : session.place
-        // A live viewer who gives up for another reason than an outage or a full link is replaced at once.
-        if !isLive(session) || places[Int(place)].keepsViewersAway {
-          if draw >= leavingHere { takeBackFailover(of: session) }
-          let left = max(session.arrivedAt, now - .seconds(last.seconds * draw / leaving))
-          batches[batch(for: Int(session.place))].departed.add(Int(session.viewers), absentFor: now - left)
-          guard isLive(session) else {
-            if let returns = profile.returns {
-              comeBack(
-                returns.next(after: plan(in: slot), arrivedAt: session.arrivedAt, at: left), to: slot, notBefore: now)
-            }
-            free(slot)
-            continue
-          }
-          (sessions[slot].place, sessions[slot].displacedFrom) = (place, Viewer.stays)
+      func draw() -> Double { steering.draw(session, .givesUp, StreamKey.mixed(UInt64(now.nanoseconds))) }
+      if isLive(session) {
+        let (wasVacant, chance) = (session.isVacant, chances?[session.usualPlace])
+        session.isVacant = chance.map { draw() < (wasVacant ? $0.ofMissing : $0.ofWatching) } ?? false
+        if session.isVacant {
           (sessions[slot].isVacant, hasVacancies) = (true, true)
           continue
         }
+        if wasVacant { pressPlay(&session) }
+      } else if case let here = places[Int(session.place)].leavingShare,
+        case let leaving = here + leavingShare(ofDisplaced: session), leaving > 0, case let draw = draw(),
+        draw < leaving
+      {
+        if draw >= here { takeBackFailover(of: session) }
+        let left = max(session.arrivedAt, now - .seconds(last.seconds * draw / leaving))
+        batches[batch(for: Int(session.place))].departed.add(Int(session.viewers), absentFor: now - left)
+        if let returns = profile.returns {
+          comeBack(
+            returns.next(after: plan(in: slot), arrivedAt: session.arrivedAt, at: left), to: slot, notBefore: now)
+        }
+        free(slot)
+        continue
       }
       if let course = places[Int(session.place)].course,
         let place = steering.destination(ofWatching: session, course, at: now)
@@ -60,33 +47,41 @@ extension VisitSessions {
     }
   }
 
-  func isLive(_ session: Session) -> Bool { session.title >= profile.catalog.firstLiveTitle }
-
-  /// Lets another viewer take over a vacant session, some time after its place has recovered.
-  private mutating func replaceViewer(in slot: Int, atOnce: Bool) {
-    var session = sessions[slot]
-    let waits = places[Int(session.place)].keepsViewersAway
-    guard let arrival = atOnce ? window.lowerBound : waits ? nil : arrivalOfReplacement(of: session) else {
-      return hasVacancies = true
-    }
-    session.isVacant = false
-    session.goesTo = Viewer.stays
-    route(&session, displacedFrom: Viewer.stays, at: arrival)
-    sessions[slot] = session
+  /// Viewers who have failed over may give up like the players of the place that they have left.
+  private func leavingShare(ofDisplaced session: Session) -> Double {
+    places[session.usualPlace].isLost && session.displacedFrom != Viewer.stays
+      ? places[session.usualPlace].leavingShare : 0
   }
 
-  /// `nil` if nobody comes in this window; after an outage, the delay is that of a played replacement.
-  private func arrivalOfReplacement(of session: Session) -> SimTime? {
-    let start = window.lowerBound
-    let longestDelay = Replacements.meanDelay * 2
-    let recoveries = steering.outages[Int(session.place)].map(\.upperBound)
-    if let recovery = recoveries.last(where: { $0 <= start }), start <= recovery + Replacements.pause + longestDelay {
-      let delay = SimDuration.seconds(longestDelay.seconds * steering.draw(session, .givesUp))
-      let arrival = max(start, recovery + Replacements.pause + delay)
-      return arrival < window.upperBound ? arrival : nil
+  func isLive(_ session: Session) -> Bool { session.title >= profile.catalog.firstLiveTitle }
+
+  /// By place: the chances that a live visit is missing in this window, which give the share of the players.
+  ///
+  /// Missing viewers press play again at their own rate, and are routed anew, even while as many others give up.
+  ///
+  /// - Returns: `nil` if nobody is missing.
+  private func chancesOfAbsence(after last: Range<SimTime>) -> [(ofMissing: Double, ofWatching: Double)]? {
+    guard hasVacancies || places.contains(where: { $0.missingLiveShare > 0 }) else { return nil }
+    var counts = places.map { _ in (all: 0.0, missing: 0.0) }
+    for session in sessions where session.serial != 0 && session.leavesAt >= window.lowerBound && isLive(session) {
+      counts[session.usualPlace].all += 1
+      if session.isVacant { counts[session.usualPlace].missing += 1 }
     }
-    let draw = steering.draw(session, .givesUp, StreamKey.mixed(UInt64(start.nanoseconds)))
-    return draw < window.seconds / Replacements.meanDelay.seconds ? start : nil
+    let pausing = DeterministicMath.exp(-last.seconds / profile.returnDelay.seconds)
+    return zip(places, counts).map { place, count in
+      let (share, wanted) = (count.missing / max(1, count.all), place.missingLiveShare)
+      let staying = share > 0 ? min(pausing, wanted / share) : 0
+      let leaving = max(0, wanted - share * staying) / (1 - share * staying)
+      return (staying + (1 - staying) * leaving, leaving)
+    }
+  }
+
+  /// Routes a live viewer who was missing as a newcomer.
+  private mutating func pressPlay(_ session: inout Session) {
+    guard steering.movesViewers else { return }
+    (session.goesTo, session.displacedFrom) = (Viewer.stays, Viewer.stays)
+    steering.route(newcomer: &session, at: Int(session.place), window.lowerBound)
+    if session.goesTo != Viewer.stays { move(&session, to: Int(session.goesTo)) }
   }
 
   /// Sends a new session to the place that steering names.

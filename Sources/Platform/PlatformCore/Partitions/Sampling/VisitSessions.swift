@@ -12,7 +12,7 @@ struct VisitSessions {
     var leavesAt: SimTime
     let titleNumber: Int32
     let weight: Float
-    /// The viewers that it stands for.
+    /// The viewers that it stands for; none for the failed attempt of a viewer who is missing.
     let viewers: Int32
     /// Distinguishes it from earlier sessions in its slot; 0 while the slot is free.
     var serial: UInt32
@@ -22,13 +22,15 @@ struct VisitSessions {
     var givesUp: Bool
     /// Whether the slot is kept, so that the next episode finds the viewer's place.
     var awaitsEpisode: Bool
-    /// Whether its live viewer has given up in an outage or on a full link, and is not replaced yet.
+    /// Whether its live viewer is missing, as some of the players are.
     var isVacant = false
     /// Whether it is part of `settled`.
     var isSettled = false
 
     var title: Int { Int(titleNumber) }
     var returnsFromS: UInt16 { 0 }
+    /// Where it would be served if nothing had failed.
+    var usualPlace: Int { Int(displacedFrom == Viewer.stays ? place : displacedFrom) }
   }
 
   private let home: Int
@@ -181,7 +183,14 @@ struct VisitSessions {
       audience.present += viewers
       if session.title >= firstLiveTitle { audience.live += viewers }
       audience.weight += Double(session.weight) * Double(viewers)
-      if session.leavesAt >= end { audience.active += viewers } else if session.givesUp { audience.gaveUp += viewers }
+      if session.leavesAt >= end { audience.active += viewers }
+      if session.title < firstLiveTitle {
+        if session.leavesAt >= end {
+          audience.activeOnDemand += viewers
+        } else if session.givesUp {
+          audience.gaveUp += viewers
+        }
+      }
       sessionNs += Double((min(end, session.leavesAt) - max(start, session.arrivedAt)).nanoseconds) * Double(viewers)
     }
     let due = checks.slots(dueBefore: end).map(Int.init)
@@ -201,7 +210,7 @@ struct VisitSessions {
       settled.weight += Double(isSettled ? session.weight : -session.weight)
     }
     if settled.present == 0 { settled.weight = 0 }
-    settled.active = settled.present
+    (settled.active, settled.activeOnDemand) = (settled.present, settled.present)
     var atHome = (audience: settled, sessionNs: Double(settled.present) * Double((end - start).nanoseconds))
     hasDisplaced = false
     for slot in others {
@@ -225,7 +234,7 @@ struct VisitSessions {
       }
       guard session.displacedFrom != Viewer.stays else { continue }
       hasDisplaced = true
-      if places[Int(session.displacedFrom)].isLost {
+      if !isLive(session), places[Int(session.displacedFrom)].isLost {
         batches[batch(for: Int(session.displacedFrom))].audience.displaced += Int(session.viewers)
       }
     }
@@ -258,16 +267,14 @@ extension VisitSessions: VisitSink {
       name: RequestRecord.Session(
         home: UInt32(home), process: arrival.process, replication: replication, number: arrival.number),
       arrivedAt: arrival.at, leavesAt: outcome.leavesAt, titleNumber: Int32(plan.title), weight: Float(weight ?? 0),
-      viewers: arrival.weight,
+      viewers: plan.visit.isMissing && firstRun == nil ? 0 : arrival.weight,
       serial: lastSerial, place: UInt16(home), givesUp: !outcome.isWatched, awaitsEpisode: outcome.hasNextEpisode)
     var displacedFrom = Viewer.stays
     if let slot = arrival.previous.map({ Int($0.slot) }) {
       (session.place, displacedFrom) = (sessions[slot].place, sessions[slot].displacedFrom)
       sessions[slot].awaitsEpisode = false
-      if isLive(session), !places.isEmpty {
-        session.isVacant = sessions[slot].isVacant || places[Int(session.place)].keepsViewersAway
-        if session.isVacant { (isUndisturbed, hasVacancies) = (false, true) }
-      }
+      session.isVacant = sessions[slot].isVacant
+      if session.isVacant { (session.displacedFrom, hasVacancies) = (displacedFrom, true) }
     }
     if !session.isVacant { count(arrival, at: Int(session.place)) }
     if firstRun != nil, !session.isVacant {

@@ -10,7 +10,7 @@ struct OriginService: ~Copyable {
   /// Time to answer with a header.
   let headerTime: SimDuration
   /// Failures of the origin itself, and which requests they hit.
-  private let faults: [FaultCourse]
+  private let health: Health
   private var failureStream: RandomStream
   private var objects: ObjectStore?
   /// Failures and repairs of the store's devices; no request sees them, so they are caught up with when observed.
@@ -25,7 +25,7 @@ struct OriginService: ~Copyable {
   init(scenario: Scenario, times: FirstByteTimes, scale: PlatformScale, run: RunIdentity) {
     self.times = times
     headerTime = scenario.cdn.origin.service
-    faults = scenario.faults(of: OriginFailure.self)
+    health = scenario.health(of: .origin)
     failureStream = RandomStream(run.key(entity: "origin", purpose: "failures"))
     devices = BackendQueue(backing: run.queue)
     objects = scenario.services?.objectStore.map { settings in
@@ -41,8 +41,7 @@ struct OriginService: ~Copyable {
 
   /// Whether a failure of the origin hits the next request.
   mutating func fails(at now: SimTime) -> Bool {
-    if faults.isEmpty { return false }
-    let remaining = faults.reduce(1) { $0 * $1.factor(at: now) }
+    let remaining = health.servedShare(at: now)
     return remaining < 1 && failureStream.uniform() >= remaining
   }
 

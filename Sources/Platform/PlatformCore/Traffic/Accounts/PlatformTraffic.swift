@@ -133,7 +133,7 @@ final class PlatformTraffic {
   /// The bytes that a link above the edge can carry in each window.
   func possibleBytes(of link: Int) -> [Double] {
     let rate = BitRate(bitsPerSecond: topology.links[link].capacity * topology.links[link].keptShare)
-    let faults = link == topology.origin ? scenario.faults(of: OriginLinkFailure.self) : []
+    let faults = scenario.health(ofLink: link, in: topology).courses(of: .lessCapacity)
     return windows.possibleBytes(of: CapacitySchedule(.constant(rate), faults: faults))
   }
 

@@ -1,13 +1,6 @@
 import Scenarios
 import SimEngine
 
-/// A time for which a site or a cache is lost whole.
-struct Outage: Sendable {
-  let start: SimTime
-  let end: SimTime
-  let losesContent: Bool
-}
-
 /// An outage of some servers of a cache.
 struct ServerOutage: Sendable {
   let start: SimTime
@@ -27,21 +20,31 @@ struct CacheFaults {
   init() {}
 
   init(scenario: Scenario, site: Int) {
-    shares = scenario.faults(of: EdgeCacheFailure.self, at: site)
-    outages = scenario.serverOutages(site: site)
+    self.init(scenario.health(of: .site, site), servers: scenario.cdn.edge.cache(ofSite: site).servers)
   }
 
   init(scenario: Scenario, regional number: Int) {
-    self.init(scenario.outages(of: RegionalCacheFailure.self, at: number), of: scenario.cdn.regional?.tier)
+    self.init(scenario.health(of: .regionalCache, number), servers: scenario.cdn.regional?.tier.cache.servers ?? 0)
   }
 
   init(shieldOf scenario: Scenario) {
-    self.init(scenario.outages(of: ShieldFailure.self, at: 0), of: scenario.cdn.shield)
+    self.init(scenario.health(of: .shield), servers: scenario.cdn.shield?.cache.servers ?? 0)
   }
 
-  private init(_ whole: [Outage], of tier: MidTierSettings?) {
-    let all = Array(0..<(tier?.cache.servers ?? 0))
-    outages = whole.map { ServerOutage(start: $0.start, end: $0.end, servers: all, losesContent: $0.losesContent) }
+  private init(_ health: Health, servers count: Int) {
+    for fault in health.faults {
+      func fail(_ servers: [Int], _ losesContent: Bool) -> ServerOutage {
+        ServerOutage(
+          start: fault.course.start, end: fault.course.end,
+          servers: (0..<count).filter { servers.isEmpty || servers.contains($0) }, losesContent: losesContent)
+      }
+      switch fault.effect {
+      case .down(let losesContent): outages.append(fail([], losesContent))
+      case .serversDown(let servers, let losesContent): outages.append(fail(servers, losesContent))
+      case .fewerServers: shares.append(fault.course)
+      case .fewerWorkers, .lessCapacity, .errors: break
+      }
+    }
   }
 
   var isEmpty: Bool { shares.isEmpty && outages.isEmpty }
@@ -58,30 +61,4 @@ struct CacheFaults {
 
   /// The next moment after `time` at which the share changes; `nil` if there is none.
   func nextChange(after time: SimTime) -> SimTime? { shares.compactMap { $0.nextChange(after: time) }.min() }
-}
-
-extension Scenario {
-  /// Times for which one of the components that are lost whole is lost.
-  func outages(of kind: (some OutageKind).Type, at number: Int) -> [Outage] {
-    failures(of: kind, at: number).map { failure in
-      let start = moment(of: failure.span)
-      return Outage(start: start, end: start + failure.span.duration, losesContent: !failure.keepsContent)
-    }
-  }
-
-  /// Outages of named servers of a site; the loss of a site is one of all its servers.
-  func serverOutages(site: Int) -> [ServerOutage] {
-    let all = Array(0..<cdn.edge.cache(ofSite: site).servers)
-    let named = failures(of: EdgeServerFailure.self, at: site).map { failure in
-      let start = moment(of: failure.span)
-      return ServerOutage(
-        start: start, end: start + failure.span.duration,
-        servers: failure.servers.isEmpty ? all : all.filter { failure.servers.contains($0) },
-        losesContent: !failure.keepsContent)
-    }
-    return named
-      + outages(of: EdgeSiteFailure.self, at: site).map {
-        ServerOutage(start: $0.start, end: $0.end, servers: all, losesContent: $0.losesContent)
-      }
-  }
 }

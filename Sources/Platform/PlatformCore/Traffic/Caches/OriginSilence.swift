@@ -11,7 +11,7 @@ struct OriginSilence {
   init() {}
 
   init(_ scenario: Scenario) {
-    periods = scenario.originLinkDowntimes
+    periods = scenario.health(of: .origin).outages
     timeout = scenario.cdn.origin.timeout
   }
 

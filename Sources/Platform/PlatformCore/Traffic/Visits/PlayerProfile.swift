@@ -37,6 +37,7 @@ final class PlayerProfile: Sendable {
   let episodes: EpisodeChains?
   let returns: Returns?
   let stallMean: SimDuration
+  let returnDelay: SimDuration
   /// The share of all sessions whose steps are kept for the page.
   let tracedShare: Double
 
@@ -73,6 +74,7 @@ final class PlayerProfile: Sendable {
     episodes = EpisodeChains(scenario.viewers, catalog)
     returns = Returns(scenario.viewers.patience, catalog)
     stallMean = scenario.viewers.patience.stallMean
+    returnDelay = scenario.viewers.patience.returnDelay
     tracedShare = Self.tracedShare(in: scenario)
   }
 

@@ -108,7 +108,8 @@ struct SiteRisks {
     guard scenario.providerPoints.contains(where: \.isOrigin) else { return }
     let rate = Double(scenario.network.originBitsPerSecond) * PlatformScale(scenario: scenario).keptShare
     let origin = leastCapacities(
-      CapacitySchedule(.constant(BitRate(bitsPerSecond: rate)), faults: scenario.faults(of: OriginLinkFailure.self)))
+      CapacitySchedule(
+        .constant(BitRate(bitsPerSecond: rate)), faults: scenario.health(of: .origin).courses(of: .lessCapacity)))
     for minute in minutes {
       let all = demand.reduce(0) { $0 + $1[minute] }
       if peak(all) > origin[minute] { viewersElsewhere = min(viewersElsewhere, viewers(all, on: origin)) }

@@ -263,10 +263,11 @@ final class VisitModel: Sendable {
   @inline(never)
   private func replacement(of plan: SessionPlan, _ outcome: Outcome) -> (plan: SessionPlan, at: SimTime)? {
     guard let replacements = live?.programme.replacements,
-      let next = replacements.next(after: plan, at: outcome.leavesAt, hasStarted: outcome.wasAdmitted),
+      var next = replacements.next(after: plan, at: outcome.leavesAt, wasHindered: !outcome.wasAdmitted),
       replacements.isWanted(plan, at: next.at)
     else { return nil }
-    return (next.plan, next.at)
+    next.plan.visit.isMissing = !outcome.wasAdmitted
+    return next
   }
 
   /// The time from the first frame to a stall that lasts longer than the viewer waits; `nil` if there is none.

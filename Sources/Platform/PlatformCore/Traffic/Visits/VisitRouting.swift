@@ -1,5 +1,5 @@
-import Scenarios
-import SimEngine
+package import Scenarios
+package import SimEngine
 
 /// Where the traffic of each site's visits is served: the state in which the steering of players settles.
 ///
@@ -191,4 +191,13 @@ struct VisitRouting {
 extension VisitRouting.Route {
   /// The share of a site's viewers that no place serves.
   var unservedShare: Double { total < 1 - 1e-9 ? 1 - total : 0 }
+}
+
+extension Scenario {
+  /// Whether some viewers have no site or vendor left at a time.
+  package func strandsViewers(at time: SimTime) -> Bool {
+    let routing = VisitRouting(self)
+    let lost = routing.lostPlaces(at: time)
+    return (0..<simulatedEdgeSites).contains { routing.isStranded($0, without: lost) }
+  }
 }

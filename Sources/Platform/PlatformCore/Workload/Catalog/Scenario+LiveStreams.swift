@@ -9,7 +9,7 @@ extension Scenario {
   var liveStreams: [LiveStream] {
     live.enumerated().map { number, channel in
       var stream = schedule(of: channel)
-      for outage in faults(of: EncoderFailure.self, at: number).sortedOutOfLine(by: { $0.start < $1.start }) {
+      for outage in health(of: .encoder, number).faults.map(\.course).sortedOutOfLine(by: { $0.start < $1.start }) {
         stream.fail(from: outage.start, to: outage.end)
       }
       return stream

@@ -4,7 +4,7 @@ import SimEngine
 
 /// The viewers of a live channel at one site: how many come when, and until when each of them stays.
 ///
-/// They follow a curve, or come in a triangle around kick-off, as to a premiere. Of that wave, some leave at any time and
+/// They follow a curve, or come in a triangle around kick-off, as to a premiere. Of that wave, some leave an event at any time and
 /// some at half-time; most of these come back as new sessions when it ends. Who is left sees the end.
 final class LiveCrowd: Sendable {
   private let stream: LiveStream
@@ -120,7 +120,7 @@ final class LiveCrowd: Sendable {
       leaves = curve.departure(after: now, &stream).map { $0 - latency } ?? ends
     } else if let whistle, comes < whistle, leavesAtHalfTime < audience.halfTime?.leave ?? 0 {
       leaves = whistle + .seconds(Self.leaving.seconds * moment)
-    } else if leavesEarly < audience.dropOut {
+    } else if isEvent, leavesEarly < audience.dropOut {
       leaves = comes + .seconds((ends - comes).seconds * moment)
     }
     plan.watch = self.stream.media(at: min(ends, max(comes, leaves)))

@@ -45,7 +45,7 @@ extension Scenario {
   /// For each channel, the first one that a single viewer would play in the same way.
   package var firstEqualChannels: [Int] {
     let plain = live.enumerated().map { number, channel -> LiveChannelSettings? in
-      guard channel.advertising == nil, failures(of: EncoderFailure.self, at: number).isEmpty else { return nil }
+      guard channel.advertising == nil, health(of: .encoder, number).faults.isEmpty else { return nil }
       var stream = channel
       (stream.name, stream.audience, stream.every) = ("", LiveAudienceSettings(), nil)
       if channel.isEvent, channel.start != nil { (stream.start, stream.day) = (0, nil) }

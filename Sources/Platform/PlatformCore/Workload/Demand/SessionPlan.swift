@@ -77,7 +77,7 @@ struct ViewerStreams: BitwiseCopyable, Sendable {
     set { bits = bits & ~4 | UInt8(newValue.bit << 2) }
   }
 
-  /// Whether that viewer counts as missing until this session shows a frame; known for played viewers only.
+  /// Whether the platform has hindered that viewer, who counts as missing until this session shows a frame.
   var isMissing: Bool {
     get { bits & 8 != 0 }
     set { bits = bits & ~8 | UInt8(newValue.bit << 3) }
@@ -85,6 +85,16 @@ struct ViewerStreams: BitwiseCopyable, Sendable {
 
   /// Whether the session is a further attempt after one that was given up, and so no further person.
   var isFurtherAttempt: Bool { returns > 0 || isReplacement }
+
+  /// Whether the viewer starts anew after a pause, with a call to the back end.
+  var pressesPlayAgain: Bool { returns > 0 || isMissing }
+
+  /// The same session of one of the other viewers that a played one stands for.
+  func sibling(_ number: Int) -> ViewerStreams {
+    var sibling = ViewerStreams(key: key.child(1 << 32 | UInt64(number)))
+    (sibling.episode, sibling.bits) = (episode, bits)
+    return sibling
+  }
 
   /// Whether one of these earlier attempts has shown a frame; known for played viewers only.
   var hasPlayed: Bool {

@@ -75,13 +75,14 @@ extension CapacitySchedule {
     {
       player = .markov(MarkovPlayer(chain, stream: stream))
     }
-    self.init(player, faults: scenario.linkFaults(ofSite: site))
+    self.init(player, faults: scenario.health(of: .site, site).courses(of: .lessCapacity))
   }
 
   /// The same link without its trace and its cross traffic.
   init(withoutCrossTraffic scenario: Scenario, site: Int) {
     let nominal = Double(scenario.edgeBitsPerSecond(ofSite: site)) * scenario.scale.viewers
-    self.init(.constant(BitRate(bitsPerSecond: nominal)), faults: scenario.linkFaults(ofSite: site))
+    self.init(
+      .constant(BitRate(bitsPerSecond: nominal)), faults: scenario.health(of: .site, site).courses(of: .lessCapacity))
   }
 
   /// The same link if its trace or its cross traffic were always at their worst, as in any replication they may be.
@@ -91,12 +92,8 @@ extension CapacitySchedule {
       share = (trace.periods.map(\.capacity.bitsPerSecond).min() ?? 0) / trace.meanCapacity.bitsPerSecond
     }
     let nominal = Double(scenario.edgeBitsPerSecond(ofSite: site)) * scenario.scale.viewers
-    self.init(.constant(BitRate(bitsPerSecond: nominal * share)), faults: scenario.linkFaults(ofSite: site))
-  }
-}
-
-extension Scenario {
-  fileprivate func linkFaults(ofSite site: Int) -> [FaultCourse] {
-    faults(of: EdgeLinkFailure.self, at: site) + faults(of: EdgeSiteFailure.self, at: site)
+    self.init(
+      .constant(BitRate(bitsPerSecond: nominal * share)),
+      faults: scenario.health(of: .site, site).courses(of: .lessCapacity))
   }
 }

@@ -3,8 +3,8 @@
 //   it stops responding --detection--> the steering service drops it --up to ttl--> a viewer's lookup says so
 //   it recovers         --detection--> it is listed again            --up to ttl--> the viewer returns
 
-package import Scenarios
-package import SimEngine
+import Scenarios
+import SimEngine
 import TextFormats
 
 extension Steering {
@@ -85,40 +85,5 @@ extension Steering {
     let lookup = lastLookup(by: viewer, at: now)
     if viewer.returnsFromS > 0, (lookup - viewer.arrivedAt).seconds < Double(viewer.returnsFromS) { return false }
     return !outages[place].contains { $0.lowerBound <= now && $0.upperBound + timing.detection > lookup }
-  }
-}
-
-extension Scenario {
-  /// When a site does not respond: it has failed, or its link has no capacity left.
-  func downtimes(ofSite site: Int) -> [Range<SimTime>] {
-    Self.merged(faults(of: EdgeSiteFailure.self, at: site) + faults(of: EdgeLinkFailure.self, at: site))
-  }
-
-  func downtimes(ofProvider number: Int) -> [Range<SimTime>] {
-    Self.merged(faults(of: ProviderFailure.self, at: number))
-  }
-
-  /// When the origin does not respond, or its link has no capacity left.
-  package var originDowntimes: [Range<SimTime>] {
-    Self.merged(faults(of: OriginFailure.self) + faults(of: OriginLinkFailure.self))
-  }
-
-  /// When the origin fails some or all requests.
-  var originFaults: [ClosedRange<SimTime>] {
-    failureSpans.filter { number, _ in
-      let kind = failures[number].kind
-      return kind is OriginFailure || kind is OriginLinkFailure && kind.loss.remaining == 0
-    }.map(\.during)
-  }
-
-  /// When the origin's link has no capacity left.
-  var originLinkDowntimes: [Range<SimTime>] { Self.merged(faults(of: OriginLinkFailure.self)) }
-
-  private static func merged(_ faults: [FaultCourse]) -> [Range<SimTime>] {
-    faults.compactMap(\.totalLoss).sortedOutOfLine { $0.lowerBound < $1.lowerBound }.reduce(into: []) {
-      merged, outage in
-      guard let last = merged.last, outage.lowerBound <= last.upperBound else { return merged.append(outage) }
-      merged[merged.count - 1] = last.lowerBound..<max(last.upperBound, outage.upperBound)
-    }
   }
 }

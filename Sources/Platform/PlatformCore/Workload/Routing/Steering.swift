@@ -50,7 +50,7 @@ struct Steering {
     providerRoundTrips = points.map(\.provider.extraRoundTrip)
     outages =
       (0..<sites).map(scenario.downtimes(ofSite:))
-      + points.map { $0.isOrigin ? [] : scenario.downtimes(ofProvider: $0.number) }
+      + points.map { $0.isOrigin ? [] : scenario.health(of: .vendor, $0.number).outages }
     let overflow = scenario.cdn.overflow
     shares = ProviderShares(scenario, sites: sites)
     idleProviders = ProviderRoom(scenario, sites: sites)

@@ -1,0 +1,52 @@
+package import Scenarios
+package import SimEngine
+
+/// All that can fail for the viewers of a site or a vendor.
+struct PlaceHealth: Sendable {
+  let own: Health
+  /// The faults of the tiers above that a fetch can meet; it bypasses a cache that is down.
+  let upstream: Health
+  /// The encoder of each live channel.
+  let encoders: [Health]
+  /// When each failure of the scenario begins.
+  private let starts: [SimTime]
+
+  init(ofPlace place: Int, in topology: Topology, of scenario: Scenario) {
+    own = scenario.health(ofLink: place, in: topology)
+    let route = sequence(first: place) { topology.links[$0].parent }.dropFirst()
+    upstream = Health(
+      route.flatMap { scenario.health(ofLink: $0, in: topology).faults }.filter { fault in
+        if case .down = fault.effect { false } else { fault.hindrance != nil }
+      })
+    encoders = scenario.live.indices.map { scenario.health(of: .encoder, $0) }
+    starts = scenario.faults.map(\.course.start)
+  }
+
+  /// Nothing fails.
+  init() { (own, upstream, encoders, starts) = (Health(), Health(), [], []) }
+
+  /// Whether a failure begins anywhere on the platform within a period.
+  func hasNewFailure(during period: ClosedRange<SimTime>) -> Bool { starts.contains(where: period.contains) }
+}
+
+extension Scenario {
+  /// The health of the part that sends over a link.
+  package func health(ofLink number: Int, in topology: Topology) -> Health {
+    let link = topology.links[number]
+    return switch link.kind {
+    case .edge: health(of: .site, link.number)
+    case .provider: health(of: .vendor, link.number)
+    case .contract: topology.vendor(of: number).map { health(ofLink: $0, in: topology) } ?? Health()
+    case .regional: health(of: .regionalCache, link.number)
+    case .shield: health(of: .shield)
+    case .origin: health(of: .origin)
+    case .shared, .backhaul: Health()
+    }
+  }
+
+  /// When a site does not respond.
+  func downtimes(ofSite site: Int) -> [Range<SimTime>] { health(of: .site, site).outages }
+
+  /// When the origin serves nothing.
+  package var originDowntimes: [Range<SimTime>] { health(of: .origin).downtimes }
+}

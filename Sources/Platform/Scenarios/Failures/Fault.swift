@@ -1,0 +1,132 @@
+package import SimEngine
+package import TextFormats
+
+/// One effect of a failure on one kind of part, in simulated time.
+///
+/// The simulation reads only faults, through the `Health` of each part, and never the kinds of failure.
+package struct Fault: Sendable {
+  package enum Target: Sendable {
+    case site, vendor, regionalCache, shield, origin, encoder, workers
+    case gateway, relationalPrimary, storeNode, searchShard
+
+    /// Whether it is a cache, a link or the origin, which are all that a cache run has.
+    package var delivers: Bool { [.site, .vendor, .regionalCache, .shield, .origin].contains(self) }
+    package var isService: Bool { [.gateway, .relationalPrimary, .storeNode, .searchShard].contains(self) }
+    /// Whether viewers connect to it.
+    package var servesViewers: Bool { self == .site || self == .vendor }
+  }
+
+  /// What happens to the part; the course says how much of it is spared.
+  package enum Effect: Sendable, Equatable {
+    /// It does not respond.
+    case down(losesContent: Bool)
+    /// Some of its cache servers do not respond; all of them if the list is empty.
+    case serversDown([Int], losesContent: Bool)
+    /// A share of its cache servers is missing, and their content is fetched upstream.
+    case fewerServers
+    case fewerWorkers(share: Double)
+    /// Its link carries less, or a service takes longer; with nothing left, it does not respond.
+    case lessCapacity
+    /// It answers a share of the requests with an error.
+    case errors
+  }
+
+  /// The position of its failure in `failures`.
+  package let number: Int
+  /// The key `what` of that failure.
+  package let name: String
+  package let target: Target
+  /// The parts of that kind that it hits; all if empty.
+  package let which: [NumberOrName]
+  package let effect: Effect
+  package let course: FaultCourse
+
+  /// When the part does not respond; `nil` if it always does.
+  package var outage: Range<SimTime>? {
+    switch effect {
+    case .down, .lessCapacity: course.totalLoss
+    case .serversDown, .fewerServers, .fewerWorkers, .errors: nil
+    }
+  }
+
+  /// When requests to the part fail or wait because of it; `nil` if it only takes capacity or content.
+  package var hindrance: Range<SimTime>? { effect == .errors ? course.period : outage }
+}
+
+extension FailureKind {
+  package var target: Fault.Target { Self.target }
+
+  /// Its effects, without those that change nothing.
+  var actualEffects: [(effect: Fault.Effect, loss: CapacityLoss)] { effects.filter { $0.loss.remaining < 1 } }
+
+  package func has(_ effect: Fault.Effect) -> Bool { actualEffects.contains { $0.effect == effect } }
+
+  /// Whether its parts are down, or their links lose all capacity.
+  package var stopsResponses: Bool {
+    actualEffects.contains { effect, loss in
+      if case .down = effect { true } else { effect == .lessCapacity && loss.remaining == 0 }
+    }
+  }
+
+  /// Whether own sites stop responding, and whether these or vendors do.
+  package var cutsOffSites: Bool { target == .site && stopsResponses }
+  package var cutsOffViewers: Bool { target.servesViewers && stopsResponses }
+
+  /// Whether the origin fails requests, or does not respond.
+  package var failsFetches: Bool { target == .origin && (stopsResponses || has(.errors)) }
+
+  /// Whether it changes no request as long as its links are not full.
+  package var onlyTakesCapacity: Bool {
+    target.delivers && actualEffects.allSatisfy { $0.effect == .lessCapacity && $0.loss.remaining > 0 }
+  }
+
+  /// Whether cache servers fail, alone or with their site or tier.
+  package var stopsServers: Bool {
+    actualEffects.contains { effect, _ in
+      switch effect {
+      case .down: target != .vendor && target.delivers
+      case .serversDown: true
+      case .fewerServers, .fewerWorkers, .lessCapacity, .errors: false
+      }
+    }
+  }
+
+  /// Whether fetches go other ways, or are made again; the viewers of a lost site fetch elsewhere as others do.
+  var divertsFetches: Bool { failsFetches || stopsServers && !cutsOffSites }
+}
+
+extension Scenario {
+  /// The faults of all failures, in their order.
+  package var faults: [Fault] { failures.indices.flatMap(faults(ofFailure:)) }
+
+  private func faults(ofFailure number: Int) -> [Fault] {
+    let failure = failures[number].kind
+    guard cdn.edge.ownsSites || !type(of: failure).victims.needOwnSites else { return [] }
+    return failure.actualEffects.map { effect, loss in
+      Fault(
+        number: number, name: type(of: failure).name, target: failure.target, which: failure.which, effect: effect,
+        course: FaultCourse(loss, from: moment(of: failure.span), for: failure.span.duration))
+    }
+  }
+
+  /// Whether a failure hits the part of its kind that has a number.
+  package func hits(_ failure: any FailureKind, number: Int) -> Bool {
+    failure.which.isEmpty || failure.which.contains { type(of: failure).victims.isMeant(number, by: $0, in: self) }
+  }
+
+  /// What a failure hits: `origin`, `north`, or `3 edge sites`.
+  package func partName(of failure: any FailureKind) -> String {
+    let victims = type(of: failure).victims
+    guard let name = victims.name else {
+      return failure.target == .shield ? "shield" : failure.target == .origin ? "origin" : victims.one
+    }
+    let numbers = (0..<victims.count(self)).filter { hits(failure, number: $0) }
+    return numbers.count == 1 ? name(self, numbers[0]) : "\(numbers.count) \(victims.one)s"
+  }
+
+  /// The health of a part, by its number among those of its kind.
+  package func health(of target: Fault.Target, _ number: Int = 0) -> Health {
+    let own = failures.indices.filter { failures[$0].kind.target == target && hits(failures[$0].kind, number: number) }
+    return Health(own.flatMap(faults(ofFailure:)))
+  }
+}

@@ -1,0 +1,76 @@
+import Findings
+import Platform
+import Reporting
+package import Runs
+
+extension [Incident.Cause] {
+  /// A smaller share of the people is not named.
+  private static let leastShare = 0.05
+
+  /// One for each kind, the largest first; the links that filled are one cause, under the name of the worst.
+  package var named: [Incident.Cause] {
+    let kinds = sorted { $0.gaveUp > $1.gaveUp }.reduce(into: [Incident.Cause]()) { kinds, cause in
+      guard let known = kinds.firstIndex(where: { $0.kind == cause.kind }) else { return kinds.append(cause) }
+      kinds[known].gaveUp += cause.gaveUp
+    }
+    let total = reduce(0) { $0 + $1.gaveUp }
+    return kinds.filter { $0.gaveUp >= Self.leastShare * total }.sorted { $0.gaveUp > $1.gaveUp }
+  }
+
+  /// `failover 79 %, capacity at elm 21 %`.
+  package var text: String {
+    let (named, total) = (named, reduce(0) { $0 + $1.gaveUp })
+    return named.map { $0.words + (named.count > 1 ? " \(DisplayNumber.percent($0.gaveUp / total, digits: 2))" : "") }
+      .joined(separator: ", ")
+  }
+}
+
+extension Incident.Cause {
+  var words: String {
+    switch kind {
+    case .failover: "failover"
+    case .stranded, .outage: "the outage"
+    case .errors: "errors of \(part)"
+    case .capacity: link?.kind == .provider ? "capacity at \(entity)" : "capacity of \(link?.words ?? "a link")"
+    case .slowFirstByte: "slow first bytes \(hop.words)"
+    case .backEnd: "back end"
+    case .other: "slow or failed downloads"
+    }
+  }
+
+  private var part: String { ["origin", "shield"].contains(entity) ? "the \(entity)" : entity }
+
+  private var hop: (words: String, key: String) {
+    switch entity {
+    case "backhaul": ("over the backhaul", "network.backhaul_latency")
+    case "vendor": ("between the vendors and the origin", "origin_latency of cdn.providers")
+    case "regional", "shield":
+      ("above the \(entity == "shield" ? entity : "regional caches")", "cdn.\(entity).origin_latency")
+    default: ("from the origin", "cdn.origin.service")
+    }
+  }
+
+  /// What helps against it.
+  ///
+  /// - Parameters:
+  ///   - figures: those of the played run.
+  ///   - hasPurchase: whether the answer lists the capacity to buy.
+  package func advice(_ figures: MetricSummary, hasPurchase: Bool = false) -> String {
+    switch kind {
+    case .failover: "shorten the failover (cdn.steering.ttl and detection)"
+    case .stranded: "give the viewers another place to go to (cdn.steering, cdn.overflow or a share in cdn.providers)"
+    case .outage: "nothing takes over from what fails, so shorten the outage"
+    case .errors: "shorten the fault, or retry more often (player.request_retries, cdn.origin.on_error)"
+    case .capacity:
+      hasPurchase
+        ? "add the capacity below, or lower the bit rates"
+        : "add capacity \(link?.kind == .provider ? "at \(entity)" : "to \(link?.words ?? "the full link")") "
+          + "('simrun headroom' gives the sizes), or lower the bit rates"
+    case .slowFirstByte: "shorten the time to the first byte (\(hop.key)), or cache more"
+    case .backEnd:
+      "raise the limits of the back end (services)"
+        + (PlatformLimit.worstStartupPart(in: figures).map { ", since most wait for \($0.words)" } ?? "")
+    case .other: "no full link explains it, so look at the origin's delays and errors, and at the player's settings"
+    }
+  }
+}
