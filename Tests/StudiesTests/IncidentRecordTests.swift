@@ -65,8 +65,8 @@ struct IncidentRecordTests {
     let worst = try #require(effects.worst)
     #expect(run.value(Metrics.people.returned) == 0 && worst.returned == 0 && worst.harm?.recoveredS == nil)
     #expect(worst.size?.contains("did not return before the run ended") == true)
-    // An attempt and the pause after it take about 80 s.
-    #expect(series("arrivals_per_s", of: run).suffix(5).allSatisfy { (1.5...3.5).contains($0) })
+    // An attempt fails within seconds, and the pause after it takes a minute.
+    #expect((2.6...3.6).contains(series("arrivals_per_s", of: run).suffix(5).reduce(0, +) / 5))
     #expect(series("concurrency", of: run).suffix(5).allSatisfy { $0 < 5 })
   }
 
