@@ -132,7 +132,9 @@ struct RealServerAdviceTests {
     #expect(output.matches(of: saving).count == amounts.count { $0 >= least }, "\(amounts) of \(bill)")
     #expect(steps.contains(/Configure,.*revalidate=true.*cmcd=0\.2.*token=0\.2/))
     #expect(steps.contains(/CMCD,.*cmcd=0[^.].*token=0\.2/))
-    #expect(try activeLines("nginx-edge-location") == "proxy_cache_lock on;\nproxy_cache_revalidate on;\n")
+    #expect(
+      try activeLines("nginx-edge-location")
+        == "proxy_cache_lock on;\nproxy_cache_revalidate on;\nproxy_ignore_client_abort on;\n")
     let location = try shell("cat a/nginx-edge-location.conf")
     #expect(location.contains("\n# proxy_cache_key $scheme$proxy_host$uri?v=$arg_v;"))
     #expect(location.matches(of: /ONLY IF the edge checks access itself/).count == 2)

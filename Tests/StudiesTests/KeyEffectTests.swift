@@ -107,7 +107,7 @@ struct KeyEffectTests {
     let missing = keys.filter { !tested.contains($0) && !recurs($0) && !untested.contains($0) }
     #expect(missing.isEmpty, "no entry for: \(missing.joined(separator: " "))")
     #expect(tested.union(untested).subtracting(keys).sorted() == [], "these are no keys")
-    let required = ["cdn", "network", "player", "viewers", "live", "failures"]
+    let required = ["cdn", "network", "player", "viewers", "live", "failures", "actions"]
     #expect(untested.filter { required.contains(String($0.prefix { $0.isLetter })) }.sorted() == [])
   }
 

@@ -99,7 +99,7 @@ struct ShortcutWarningTests {
       let platform = PlayedEvening(seed: seed)
       for more in [
         [], platform.shadowedCache + [platform.otherCaches], platform.channel, platform.load, platform.upstream,
-        platform.liveTrouble,
+        platform.liveTrouble, platform.brownout,
       ] {
         #expect(throws: Never.self, "seed \(seed)") { try file(platform.settings + more) }
       }

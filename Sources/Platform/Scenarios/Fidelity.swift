@@ -1,3 +1,4 @@
+import BackendModel
 package import SimEngine
 
 /// How viewers share the clock of a run.
@@ -28,14 +29,27 @@ extension Scenario {
   /// Whether the scenario runs in fast mode.
   package var runsFast: Bool { mode == .fast && kind == .platform && settingThatNeedsExactMode == nil }
 
-  /// The times at which fetches go other ways, or are made again, because something has failed.
+  /// The times at which requests go other ways, are made again or time out.
   package var detours: [Range<SimTime>] {
+    if hasLateFirstBytes { return [SimTime.zero..<SimTime.zero + duration] }
     let leftOut = failuresLeftOut
     return failures.indices.filter { failures[$0].kind.divertsFetches && !leftOut.contains($0) }.map { number in
-      let (span, ramp) = (failures[number].kind.span, failures[number].kind.loss.ramp)
-      return moment(of: span)..<moment(of: span) + span.duration + ramp
+      let (kind, start) = (failures[number].kind, moment(of: failures[number].kind.span))
+      return start..<start + kind.span.duration + kind.loss.ramp + kind.delay
     }
   }
+
+  /// Whether some first bytes of the origin come after a timeout, although nothing has failed.
+  package var hasLateFirstBytes: Bool {
+    let store = services?.objectStore?.firstByte
+    // Fewer than one lognormal time in a hundred lies four standard deviations above the mean.
+    let lateS = (store?.mean ?? cdn.origin.service).seconds * (1 + 4 * (store?.cv ?? cdn.origin.serviceCV))
+    let timeout = player.requestTimeout.map { SimDuration.nanoseconds($0) } ?? Self.shortestTimeout
+    return lateS + edgeFirstByteS - originFirstByteS >= min(timeout, cdn.origin.timeout).seconds
+  }
+
+  /// That of Media3; the other players wait longer.
+  private static var shortestTimeout: SimDuration { .seconds(8) }
 
   /// Whether sampled viewers can wait for a full upstream link; if not, such a link restarts the run.
   ///

@@ -67,6 +67,7 @@ public struct Scenario: SettingsGroup, Equatable {
     _modify { yield &storedIngest.value }
   }
   /// What fails, and when.
+  /// The operator's actions follow them; see `Action`.
   package var failures: [FailureSettings] = []
   /// The cluster that keeps sessions and resume offsets; without one viewers start at once.
   @inlinable package var cluster: ClusterTable? {
@@ -162,10 +163,12 @@ public struct Scenario: SettingsGroup, Equatable {
       .optionalGroup("ingest", \.ingest, "Upload, encoding and publication of titles.")
       .marked(.choice)
       .value(
-        "failures", \.failures,
+        "failures", \.statedFailures,
         FailureList.codec, "Scheduled failures."
       )
       .marked(.assumption, .prefix("failure"))
+      .list("actions", \.actions, 0...1_000, "What the operator does, and when: cap the bit rate, or move viewers.")
+      .marked(.choice, .prefix("action"))
       .optionalGroup("cluster", \.cluster, "The Redis-like cluster that stores sessions and resume positions.")
       .marked(.choice)
       .optionalGroup(

@@ -64,9 +64,15 @@ package struct UnusedKeys {
   }
 
   private var hasLiveViewers: Bool { scenario.hasLiveViewers }
-  private var hasOriginFailure: Bool { scenario.failures.contains(where: \.kind.failsFetches) }
+  private var hasOriginFailure: Bool {
+    scenario.hasLateFirstBytes || scenario.failures.contains { $0.kind.failsFetches || $0.kind.hindersSomeFetches }
+  }
   private var hasRefusedSegments: Bool { scenario.live.contains { $0.tooEarly == .refused } }
-  private var hasDowntime: Bool { scenario.failures.contains { $0.kind.cutsOffViewers } }
+  private var hasDowntime: Bool { scenario.failures.contains(where: \.kind.cutsOffViewers) }
+  private var mayTimeOut: Bool {
+    scenario.hasLateFirstBytes
+      || scenario.failures.contains { $0.kind.cutsOffViewers || $0.kind.isBrownout || $0.kind.has(.lessCapacity) }
+  }
 
   private mutating func addModes() {
     let servesViewers = scenario.originProvider != nil
@@ -83,8 +89,11 @@ package struct UnusedKeys {
     }
     add(["on_error", "retry_after"], in: "cdn.origin", "the origin does not fail", if: !hasOriginFailure)
     add(
-      ["cdn.origin.timeout"], "the origin's link does not fail",
-      if: !scenario.failures.contains { $0.kind.target == .origin && $0.kind.has(.lessCapacity) })
+      ["cdn.origin.timeout"], "the origin's link does not fail, and nothing above the edge is slow",
+      if: !scenario.hasLateFirstBytes
+        && !scenario.failures.map(\.kind).contains {
+          $0.target == .origin && $0.has(.lessCapacity) || $0.delay > .zero && !$0.target.servesViewers
+        })
     add(
       ["cdn.origin.retry_after"], "the edge passes errors on, unless cdn.origin.on_error is retry",
       if: scenario.cdn.origin.onError == .pass && !scenario.cdn.edge.placesFiles)
@@ -117,7 +126,7 @@ package struct UnusedKeys {
     add(["edge_server", "per_circuit", "by_site", "setup", "sites_month"], in: "cdn.prices.owned", reason)
     add(["edge_link", "edge_link_factor", "shared_links", "cross_traffic", "edge_trace"], in: "network", reason)
     add(["network.backhaul_link"], reason)
-    add(["cdn.regional"] + scenario.failuresLeftOut.map { "failures[\($0)]" }, reason)
+    add(["cdn.regional"] + scenario.failuresLeftOut.map(scenario.key(ofFailure:)), reason)
   }
 
   private mutating func addSteering() {
@@ -127,11 +136,15 @@ package struct UnusedKeys {
     let used = Set(sites.flatMap(scenario.usedProviderPoints).map { points[$0].number })
     let measuresLoad = cdn.overflow != nil || !scenario.network.sharedLinks.isEmpty
     let (isAlone, hasThreshold) = (scenario.simulatedEdgeSites < 2 || !cdn.edge.ownsSites, cdn.steering?.above != nil)
+    let movesViewers =
+      hasDowntime || scenario.actions.contains { $0.share != nil }
+      || cdn.steering?.by == .manifest
+        && scenario.failures.contains { $0.kind.isBrownout && $0.kind.target.servesViewers }
     let relievesProviders = hasThreshold && scenario.limitsProviders
     add(
       [group], "there is no second site to steer to",
-      if: isAlone && !measuresLoad && !relievesProviders && (used.isEmpty || !hasDowntime))
-    add([group], "no site fails, and 'above' is not set", if: !hasDowntime && !hasThreshold && !measuresLoad)
+      if: isAlone && !measuresLoad && !relievesProviders && (used.isEmpty || !movesViewers))
+    add([group], "no site fails, and 'above' is not set", if: !movesViewers && !hasThreshold && !measuresLoad)
     add(["candidates", "extra_round_trip"], in: group, "there is no second site to steer to", if: isAlone)
     add(
       ["above"], in: group, "there is no second site, and no vendor has a capacity", if: isAlone && !relievesProviders
@@ -144,7 +157,9 @@ package struct UnusedKeys {
       ["extra_round_trip"], in: group, "the sites have coordinates", if: cdn.edge.listed.contains { $0.latitude != nil }
     )
     for (number, provider) in cdn.providers.enumerated() {
-      let isUsed = used.contains(number) || !cdn.edge.ownsSites && (hasDowntime || relievesProviders)
+      let isUsed =
+        used.contains(number) || !cdn.edge.ownsSites && (movesViewers || relievesProviders)
+        || scenario.actions.contains { $0.names.contains(provider.name) }
       let key = "cdn.providers[\(number)]"
       add(
         ["hit_ratio", "extra_round_trip", "origin_latency", "origin_per_gb"], in: key,
@@ -302,8 +317,8 @@ package struct UnusedKeys {
     add(["player.buffer"], "every player states its own", if: stated.allSatisfy { $0.buffer != nil })
     add(["player.startup_buffer"], "every player states its own", if: stated.allSatisfy { $0.startupBuffer != nil })
     add(["player.inference"], "no player has a learned ABR algorithm", if: !isLearned)
-    add(["player.request_timeout"], "no site or vendor fails", if: !hasDowntime)
-    add(["player.request_retries"], "no request fails", if: !hasDowntime && !hasOriginFailure && !hasRefusedSegments)
+    add(["player.request_timeout"], "nothing fails or is slow", if: !mayTimeOut)
+    add(["player.request_retries"], "no request fails", if: !mayTimeOut && !hasOriginFailure && !hasRefusedSegments)
     add(["viewers.services"], "there are no 'services'", if: scenario.services == nil)
     add(
       ["viewers.patience.return_delay"], "'viewers.patience.return_share' is 0, and nobody watches live",

@@ -160,6 +160,9 @@ public final class QualityLadder: Sendable {
       bitrateScale: bitrateScale)
   }
 
+  /// The highest quality whose rate in the shared ladder, before any title scales it, is within a limit; or the lowest.
+  package func highestRung(atMostKbps kbps: Double) -> Int { (0..<count).last { bitrates[$0] <= kbps + 0.0005 } ?? 0 }
+
   /// The highest quality.
   @inlinable public var top: Int { count - 1 }
 

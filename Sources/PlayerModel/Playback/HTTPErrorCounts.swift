@@ -9,7 +9,7 @@ package struct HTTPErrorCounts: BitwiseCopyable, Sendable {
     case audioOnly
   }
 
-  var video: UInt8 = 0
+  package var video: UInt8 = 0
   var playlist: UInt8 = 0
 
   /// No errors.

@@ -24,6 +24,10 @@ package struct RequestRetries: Sendable, Equatable {
   package private(set) var stallTimeout: SimDuration?
   /// The longest time from a request to its last byte, where `timeout` ends with the first byte.
   package private(set) var loadTimeout: SimDuration?
+  /// The longest time from a request to its last byte; `nil` for any.
+  package private(set) var wholeTimeout: SimDuration?
+  /// Whether timeouts and errors use up the same attempts.
+  package private(set) var sharesAttempts = false
   /// Retries of one request; `nil` for as many as the viewer has patience for.
   private(set) var limit: Int?
   /// The delay before the first retry, and how much longer each further one is.
@@ -47,6 +51,7 @@ package struct RequestRetries: Sendable, Equatable {
 
   /// Replaces all timeouts.
   package mutating func fix(timeout: SimDuration) {
+    wholeTimeout = wholeTimeout == self.timeout ? timeout : nil
     self.timeout = timeout
     stallTimeout = nil
     loadTimeout = nil
@@ -123,15 +128,18 @@ package struct RequestRetries: Sendable, Equatable {
 
   /// dash.js: `fragmentRequestTimeout`, `retryAttempts` and `retryIntervals` in core/Settings.js, and net/HTTPLoader.js.
   static let dashJs = RequestRetries(
-    timeout: .seconds(20), limit: 3, delay: .seconds(1), pathwayChange: .afterLastAttempt, repeatsURL: true,
+    timeout: .seconds(20), wholeTimeout: .seconds(20), sharesAttempts: true, limit: 3, delay: .seconds(1),
+    pathwayChange: .afterLastAttempt, repeatsURL: true,
     errors: .dashJs)
   /// hls.js: `fragLoadPolicy` in config.ts, error-controller.ts and content-steering-controller.ts.
   static let hlsJs = RequestRetries(
-    timeout: .seconds(10), loadTimeout: .seconds(120), limit: 4, exhaustion: .triesOtherRenditions,
+    timeout: .seconds(10), loadTimeout: .seconds(120), wholeTimeout: .seconds(120), limit: 4,
+    exhaustion: .triesOtherRenditions,
     pathwayChange: .afterLastAttempt, pathwayPenalty: .seconds(300), errors: .hlsJs, playlistErrors: .hlsJsPlaylists)
-  /// Shaka Player: `connectionTimeout`, `stallTimeout`, `maxAttempts` and `baseDelay` in net/backoff.js.
+  /// Shaka Player: `timeout`, `connectionTimeout`, `stallTimeout`, `maxAttempts` and `baseDelay` in net/backoff.js.
   static let shaka = RequestRetries(
-    timeout: .seconds(10), stallTimeout: .seconds(5), limit: 1, delay: .seconds(1), errors: .shaka)
+    timeout: .seconds(10), stallTimeout: .seconds(5), wholeTimeout: .seconds(30), limit: 1, delay: .seconds(1),
+    errors: .shaka)
   /// Media3: the timeouts of DefaultHttpDataSource, Loader, and DefaultLoadErrorHandlingPolicy.
   static let media3 = RequestRetries(
     timeout: .seconds(8), limit: 3, delayStep: .seconds(1), exhaustion: .failsWhenStarved, pathwayChange: .never,

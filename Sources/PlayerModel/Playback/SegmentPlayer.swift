@@ -59,6 +59,8 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   /// Whether the buffer has been full since the last segment, for a player that then waits for its refill level.
   private var isDraining = false
   private let firstQuality: Int8
+  /// The highest quality that it may request for now.
+  package var ceiling = Int8.max
   /// The player's limit in bytes, if a buffer of this title can reach it.
   private let byteLimit: ByteLimit?
   /// The target that dash.js has left at the highest quality after it met that limit, in tenths of a second.
@@ -195,6 +197,7 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
       at: now, believing: throughputKbps, latencyMs: latencyMs, settings: settings, title: title)
     var decision = rule.choose(context)
     if opened == 0, let remembered { decision = Decision(quality: remembered) }
+    if decision.quality > Int(ceiling) { decision = Decision(quality: Int(ceiling)) }
     if decision.replacesLower { replaceLower(than: decision.quality, at: now, title) }
     let delay =
       decision.delayMs == 0 ? .zero : SimDuration.nanoseconds(Int64((decision.delayMs * 1e6).rounded()))

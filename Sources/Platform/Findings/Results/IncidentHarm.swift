@@ -7,7 +7,8 @@ package enum IncidentCause: String, CaseIterable, Sendable {
   case failover, stranded
   /// The origin or an encoder was down.
   case outage
-  case errors
+  /// A part had a brownout.
+  case errors, slow
   /// A link was full.
   case capacity
   case slowFirstByte = "slow_first_byte"
@@ -90,7 +91,7 @@ extension TableSchema {
       .integer("failure", "The number of the failure in incidents.csv; empty for the whole measured period."),
       .text(
         "cause",
-        "failover, stranded, outage, errors, capacity, slow_first_byte, back_end or other; all for their sum, and "
+        "failover, stranded, outage, errors, slow, capacity, slow_first_byte, back_end or other; all for their sum, and "
           + "none for a link that was not full."),
       .text("link", "The kind of link: edge, provider, shared, backhaul, regional, shield or origin."),
       .text("entity", "The name of that link, of the part that failed, or of the hop that is slow."),

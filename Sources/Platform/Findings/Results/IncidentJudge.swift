@@ -161,12 +161,12 @@ struct IncidentJudge {
   private func addHindered(by number: Int, _ people: PeopleTally, to harm: inout IncidentHarm) {
     let kind = scenario.failures[number].kind
     guard let fault = scenario.faults.first(where: { $0.number == number && $0.hindrance != nil }),
-      kind.target.servesViewers || kind.target == .origin || kind.target == .encoder
+      kind.target.servesViewers || kind.target == .origin || kind.target == .encoder || kind.isBrownout
     else { return }
     let cause: IncidentCause =
       kind.cutsOffViewers
       ? scenario.strandsViewers(at: fault.outage?.lowerBound ?? .zero) ? .stranded : .failover
-      : fault.course.totalLoss == nil ? .errors : .outage
+      : fault.effect.delay > .zero ? .slow : fault.course.totalLoss == nil ? .errors : .outage
     harm.add(People(Double(people.gaveUp), like: people), to: cause, entity: scenario.partName(of: kind))
   }
 
@@ -328,7 +328,7 @@ extension PlatformResults {
     guard possible > 0, possible.isFinite else { return 0 }
     return switch link.kind {
     case .edge: windows[index].linkUse(ofSite: number)
-    case .provider, .shared: carried(by: link.members) / possible
+    case .provider, .shared: carried(by: link.members) / possibleBytes(of: number, in: windows[index])
     case .regional, .shield: counters.tier(number, in: span).link.linkUse
     case .origin: windows[index].origin.link.linkUse
     case .backhaul: Double(windows[index].sites[link.number].backhaulBytes) / possible

@@ -40,7 +40,7 @@ extension PlatformResults {
     }
     let failures = scenario.failureSpans.compactMap { number, span in
       let kind = scenario.failures[number].kind
-      return incident(number, type(of: kind).name, kind, span)
+      return kind.isAction ? nil : incident(number, type(of: kind).name, kind, span)
     }
     return failures + scenario.clusterFaults.compactMap { incident($0.number, $0.action.failureName, nil, $0.during) }
   }

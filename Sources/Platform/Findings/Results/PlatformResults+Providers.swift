@@ -17,11 +17,17 @@ extension PlatformResults {
 
   private func places(of link: Int) -> [Int] { topology.contracts(at: link) }
 
+  /// The bytes that a link can carry in a window, less what failures take.
+  func possibleBytes(of link: Int, in window: ObservedWindow) -> Double {
+    topology.possibleBytes(of: link, seconds: window.seconds)
+      * scenario.health(ofLink: link, in: topology).capacity(in: window.from..<window.to)
+  }
+
   /// Some places together in a window, with the capacity of a link.
   private func span(of places: [Int], at link: Int? = nil, in window: ObservedWindow) -> ProviderSpan {
     let totals = places.reduce(SiteCounters()) { $0 + window.providers[$1 - topology.sites.count] }
     var span = ProviderSpan(totals, seconds: window.seconds)
-    span.possibleBytes = link.map { topology.possibleBytes(of: $0, seconds: window.seconds) }.flatMap {
+    span.possibleBytes = link.map { possibleBytes(of: $0, in: window) }.flatMap {
       $0.isFinite ? $0 : nil
     }
     return span

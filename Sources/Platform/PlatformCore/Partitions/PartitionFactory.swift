@@ -59,7 +59,8 @@ struct PartitionFactory {
         upstream: upstream(of: index))
       let capacity = point.provider.capacityBitsPerSecond.map { Double($0) * plan.scale.keptShare }
       let link = CapacitySchedule(
-        .constant(BitRate(bitsPerSecond: capacity ?? 1e15 * scenario.scale.viewers)), faults: [])
+        .constant(BitRate(bitsPerSecond: capacity ?? 1e15 * scenario.scale.viewers)),
+        faults: scenario.health(ofLink: index, in: topology).courses(of: .lessCapacity))
       sites.append(
         EdgeSite(
           EdgeSiteState(
@@ -92,7 +93,9 @@ struct PartitionFactory {
           : DownstreamClients(latency: regional.originLatency, sites: scenario.latenciesToOrigin(directory)),
         link: plan.upstreamLink(link))
       return MidTierPartition(
-        EgressPartition(position, scenario: scenario, cache: cache, run: identity))
+        EgressPartition(
+          position, health: scenario.health(ofLink: link, in: topology), scenario: scenario, cache: cache, run: identity
+        ))
     }
   }
 
@@ -134,6 +137,7 @@ struct PartitionFactory {
         directory.origin, scenario.health(of: .shield).outages
       )
     }
+    upstream.partialErrors = PlaceHealth(ofPlace: link, in: topology, of: scenario).upstream.courses(of: .errors)
     return upstream
   }
 

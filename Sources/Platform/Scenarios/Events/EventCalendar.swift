@@ -85,7 +85,7 @@ package struct EventCalendar: Sendable {
   }
 
   /// The numbered day on which a clock time comes at a simulated time.
-  func day(of clock: SimDuration, at time: SimTime) -> NumberOrName {
+  package func day(of clock: SimDuration, at time: SimTime) -> NumberOrName {
     .number(firstDay + Int(((time.sinceStart + start - clock) / .day).rounded()))
   }
 }
@@ -140,7 +140,7 @@ extension Scenario {
   func contradictionsOfDays(_ object: (String, String, String?) -> Void) {
     var stated: [(key: String, day: NumberOrName?, clock: SimDuration)] = []
     for (number, failure) in failures.enumerated() {
-      stated.append(("failures[\(number)]", failure.kind.span.day, failure.kind.span.at))
+      stated.append((key(ofFailure: number), failure.kind.span.day, failure.kind.span.at))
     }
     stated += premieres.map { ($0.key, $0.settings.day, $0.settings.at - .seconds($0.timeZone * 3_600)) }
     for (number, channel) in live.enumerated() where channel.day != nil {

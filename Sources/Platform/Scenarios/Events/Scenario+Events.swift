@@ -98,7 +98,7 @@ extension Scenario {
     let leftOut = failuresLeftOut
     return failures.enumerated().filter { isIncluded($1.kind) && !leftOut.contains($0) }.map { number, failure in
       ScenarioEvent(
-        kind: .failure, number: number, key: "failures[\(number)]", timeOfDay: failure.kind.span.at,
+        kind: .failure, number: number, key: key(ofFailure: number), timeOfDay: failure.kind.span.at,
         day: failure.kind.span.day, length: failure.kind.span.duration + failure.kind.loss.ramp)
     }
   }
@@ -206,8 +206,5 @@ extension Scenario {
 
 extension FailureKind {
   /// Whether it concerns the caches or the links, which are all that a cache run has.
-  package var changesDelivery: Bool {
-    self is any OutageKind || self is EdgeLinkFailure || self is EdgeCacheFailure || self is ProviderFailure
-      || self is OriginFailure || self is OriginLinkFailure
-  }
+  package var changesDelivery: Bool { target.delivers }
 }

@@ -83,21 +83,21 @@ package struct EdgeServerFailure: OutageKind {
 }
 
 /// Whole edge sites: servers, disks and link.
-package struct EdgeSiteFailure: OutageKind {
+package struct EdgeSiteFailure: OutageKind, ServingKind {
   package static let name = "edge-site"
   package static let target = Fault.Target.site
   package static let victims = FailureVictims.edgeSites
   package var span = FailureSpan()
   package var which: [NumberOrName] = []
   /// Whether they have what they stored when they come back.
-  package var keepsContent = false
+  package var restoresContent = false
+  package var brownout = Brownout()
 
   package init() {}
 
-  package var effects: [(effect: Fault.Effect, loss: CapacityLoss)] {
-    [(.down(losesContent: !keepsContent), loss), (.lessCapacity, loss)]
-  }
+  package var keepsContent: Bool { restoresContent || !brownout.isDown }
+  package var outage: [Fault.Effect] { [.down(losesContent: !keepsContent), .lessCapacity] }
 
-  package static let settings = SettingsTable<EdgeSiteFailure>("Whole edge sites fail: servers, disks and link.")
-    .including(\.span).which(\.which).keepsContent(\.keepsContent)
+  package static let settings = SettingsTable<EdgeSiteFailure>("Whole edge sites are down, or have a brownout.")
+    .including(\.span).which(\.which).keepsContent(\.restoresContent).including(\.brownout)
 }

@@ -29,6 +29,8 @@ package struct Fault: Sendable {
     case lessCapacity
     /// It answers a share of the requests with an error.
     case errors
+    /// Every first byte is up to so much later.
+    case slow(SimDuration)
   }
 
   /// The position of its failure in `failures`.
@@ -45,12 +47,25 @@ package struct Fault: Sendable {
   package var outage: Range<SimTime>? {
     switch effect {
     case .down, .lessCapacity: course.totalLoss
-    case .serversDown, .fewerServers, .fewerWorkers, .errors: nil
+    case .serversDown, .fewerServers, .fewerWorkers, .errors, .slow: nil
     }
   }
 
   /// When requests to the part fail or wait because of it; `nil` if it only takes capacity or content.
-  package var hindrance: Range<SimTime>? { effect == .errors ? course.period : outage }
+  package var hindrance: Range<SimTime>? { effect.isBrownout ? course.period : outage }
+
+  /// Whether a link keeps so little that requests may time out, as on a dead one.
+  package var chokes: Bool { effect == .lessCapacity && Self.choking.contains(course.remaining) }
+
+  static let choking = Double.leastNonzeroMagnitude...0.01
+}
+
+extension Fault.Effect {
+  /// The most that it adds to a first byte.
+  package var delay: SimDuration { if case .slow(let delay) = self { delay } else { .zero } }
+
+  /// Whether the part answers, but late or with errors.
+  package var isBrownout: Bool { self == .errors || delay > .zero }
 }
 
 extension FailureKind {
@@ -60,6 +75,14 @@ extension FailureKind {
   var actualEffects: [(effect: Fault.Effect, loss: CapacityLoss)] { effects.filter { $0.loss.remaining < 1 } }
 
   package func has(_ effect: Fault.Effect) -> Bool { actualEffects.contains { $0.effect == effect } }
+
+  package var delay: SimDuration { actualEffects.reduce(.zero) { $0 + $1.effect.delay } }
+
+  /// Whether its parts answer late or with errors.
+  package var isBrownout: Bool { actualEffects.contains(where: \.effect.isBrownout) }
+
+  /// Whether fetches are late, or only some of them fail.
+  package var hindersSomeFetches: Bool { isBrownout && !target.servesViewers && (delay > .zero || target != .origin) }
 
   /// Whether its parts are down, or their links lose all capacity.
   package var stopsResponses: Bool {
@@ -86,13 +109,16 @@ extension FailureKind {
       switch effect {
       case .down: target != .vendor && target.delivers
       case .serversDown: true
-      case .fewerServers, .fewerWorkers, .lessCapacity, .errors: false
+      case .fewerServers, .fewerWorkers, .lessCapacity, .errors, .slow: false
       }
     }
   }
 
-  /// Whether fetches go other ways, or are made again; the viewers of a lost site fetch elsewhere as others do.
-  var divertsFetches: Bool { failsFetches || stopsServers && !cutsOffSites }
+  /// Whether requests go other ways, are made again or time out; the viewers of a lost site fetch elsewhere as others do.
+  var divertsFetches: Bool {
+    failsFetches || isBrownout || stopsServers && !cutsOffSites
+      || target.delivers && !target.servesViewers && has(.lessCapacity) && Fault.choking.contains(loss.remaining)
+  }
 }
 
 extension Scenario {

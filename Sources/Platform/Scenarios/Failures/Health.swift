@@ -26,6 +26,34 @@ package struct Health: Sendable {
     faults.reduce(1) { $1.effect == .errors ? $0 * $1.course.factor(at: time) : $0 }
   }
 
+  /// The time that it adds to the first byte of a request.
+  package func delay(at time: SimTime) -> SimDuration {
+    faults.reduce(.zero) { sum, fault in
+      fault.effect.delay > .zero
+        ? sum + .seconds(fault.effect.delay.seconds * (1 - fault.course.factor(at: time))) : sum
+    }
+  }
+
+  /// The same part with only the faults that make it late, or fail some requests.
+  package var brownouts: Health { Health(faults.filter(\.effect.isBrownout)) }
+
+  /// Whether its link is nearly dead at some moment of a period.
+  package func chokes(during period: ClosedRange<SimTime>) -> Bool {
+    faults.contains { $0.chokes && $0.course.period.overlaps(period) }
+  }
+
+  /// The mean share of its capacity that is left in a period.
+  package func capacity(in period: Range<SimTime>) -> Double {
+    let courses = courses(of: .lessCapacity).filter { $0.period.overlaps(period) }
+    guard !courses.isEmpty else { return 1 }
+    var (time, sum) = (period.lowerBound, 0.0)
+    while time < period.upperBound {
+      let next = courses.compactMap { $0.nextChange(after: time) }.reduce(period.upperBound, min)
+      (sum, time) = (sum + (next - time).seconds * courses.reduce(1) { $0 * $1.factor(at: time) }, next)
+    }
+    return sum / (period.upperBound - period.lowerBound).seconds
+  }
+
   /// Whether a request may fail or wait because of a fault at some moment of a period.
   package func hinders(during period: ClosedRange<SimTime>) -> Bool { fault(during: period) != nil }
 

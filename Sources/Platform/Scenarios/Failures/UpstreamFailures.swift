@@ -5,7 +5,7 @@ package import TextFormats
 // What can fail above the edge.
 
 /// Regional caches: edge sites ask the tier above instead.
-package struct RegionalCacheFailure: OutageKind {
+package struct RegionalCacheFailure: OutageKind, ServingKind {
   package static let name = "regional-cache"
   package static let target = Fault.Target.regionalCache
   package static let victims = FailureVictims(
@@ -14,51 +14,66 @@ package struct RegionalCacheFailure: OutageKind {
   package var span = FailureSpan()
   package var which: [NumberOrName] = []
   /// Whether they have what they stored when they come back.
-  package var keepsContent = false
+  package var restoresContent = false
+  package var brownout = Brownout()
 
   package init() {}
 
-  package var effects: [(effect: Fault.Effect, loss: CapacityLoss)] { [(.down(losesContent: !keepsContent), loss)] }
+  package var keepsContent: Bool { restoresContent || !brownout.isDown }
+  package var outage: [Fault.Effect] { [.down(losesContent: !keepsContent)] }
 
   package static let settings = SettingsTable<RegionalCacheFailure>(
-    "Regional caches fail; edge sites bypass them."
+    "Regional caches are down, and edge sites bypass them; or they have a brownout."
   )
-  .including(\.span).which(\.which).keepsContent(\.keepsContent)
+  .including(\.span).which(\.which).keepsContent(\.restoresContent).including(\.brownout)
 }
 
 /// The origin shield: the caches and providers behind it ask the origin instead.
-package struct ShieldFailure: OutageKind {
+package struct ShieldFailure: OutageKind, ServingKind {
   package static let name = "shield"
   package static let target = Fault.Target.shield
   package static let victims = FailureVictims(
     one: "origin shield", key: "cdn.shield", count: { $0.cdn.shield == nil ? 0 : 1 })
   package var span = FailureSpan()
-  package var keepsContent = false
+  package var restoresContent = false
+  package var brownout = Brownout()
 
   package init() {}
 
-  package var effects: [(effect: Fault.Effect, loss: CapacityLoss)] { [(.down(losesContent: !keepsContent), loss)] }
+  package var keepsContent: Bool { restoresContent || !brownout.isDown }
+  package var outage: [Fault.Effect] { [.down(losesContent: !keepsContent)] }
 
-  package static let settings = SettingsTable<ShieldFailure>("The origin shield fails; caches and vendors bypass it.")
-    .including(\.span).keepsContent(\.keepsContent)
+  package static let settings = SettingsTable<ShieldFailure>(
+    "The origin shield is down, and caches and vendors bypass it; or it has a brownout."
+  )
+  .including(\.span).keepsContent(\.restoresContent).including(\.brownout)
 }
 
-/// The origin: the share of requests that is not `remaining` fails and is asked again.
-package struct OriginFailure: FailureKind {
+/// The origin, which answers every request with an error while it is down.
+package struct OriginFailure: ServingKind {
   package static let name = "origin"
   package static let target = Fault.Target.origin
   package static let victims = FailureVictims(one: "origin", key: "cdn.origin") { _ in 1 }
   package var span = FailureSpan()
-  package var loss = CapacityLoss()
+  package var brownout = Brownout()
 
   package init() {}
 
-  package var effects: [(effect: Fault.Effect, loss: CapacityLoss)] { [(.errors, loss)] }
+  package var outage: [Fault.Effect] { [.errors] }
 
-  package static let settings = SettingsTable<OriginFailure>(
-    "The origin fails a share of its requests, which are retried."
-  )
-  .including(\.span).including(\.loss)
+  /// What remains is the share of the requests that succeed.
+  package var loss: CapacityLoss {
+    brownout.loss(sparing: brownout.isDown ? 0 : (brownout.remaining ?? 1) * (1 - (brownout.errors ?? 0)))
+  }
+
+  package var effects: [(effect: Fault.Effect, loss: CapacityLoss)] {
+    brownout.effects.filter { $0.effect.delay > .zero } + [(.errors, loss)]
+  }
+
+  package func contradictions(in scenario: Scenario) -> [FailureContradiction] { [] }
+
+  package static let settings = SettingsTable<OriginFailure>("The origin fails all requests, or has a brownout.")
+    .including(\.span).including(\.brownout)
 }
 
 /// The origin's egress.

@@ -160,7 +160,7 @@ extension Feature {
       "The delay of steering", keys: inGroup("cdn.steering", "detection", "by", "ttl", "interval", "extra_round_trip"),
       sampled: .approximate, cacheRun: .omitted("in a cache run, viewers move at once")),
     Feature(
-      "Failures", keys: ["failures"], sampled: .approximate,
+      "Failures and the operator's actions", keys: ["failures", "actions"], sampled: .approximate,
       cacheRun: playedForBill),
     // The fetches then grow faster than the audience.
     Feature("Live channels without request coalescing", fast: .refused, cacheRun: notModelled) { scenario in

@@ -12,6 +12,7 @@ extension Scenario {
   /// The setting for which exact mode replaces fast mode if it fits the budget of work.
   package var settingThatFastModeMisjudges: String? {
     originOutageOfPremiere.map { "a premiere during failures[\($0)]" }
+      ?? brownoutWithUnsharedFetches.map { "the brownout of failures[\($0)]" }
       ?? channelBehindSlowOrigin.map { "a slow first byte for live[\($0)]" }
       ?? channelWithAdsOnNarrowBackhaul.map { "live[\($0)].advertising on a narrow backhaul" }
   }
@@ -20,7 +21,7 @@ extension Scenario {
   package var originOutageOfPremiere: Int? {
     failures.indices.first { number in
       let kind = failures[number].kind
-      guard kind.failsFetches else { return false }
+      guard kind.failsFetches || kind.hindersSomeFetches else { return false }
       let start = moment(of: kind.span)
       return start < .zero + duration
         && premieres.contains { premiere in
@@ -28,6 +29,17 @@ extension Scenario {
           return premiere.settings.sessions > 0 && release < start + kind.span.duration
             && start < release + premiere.settings.rise + premiere.settings.fall
         }
+    }
+  }
+
+  /// The first upstream brownout whose load depends on the order of the requests: at a lock, or in a live crowd.
+  private var brownoutWithUnsharedFetches: Int? {
+    failures.indices.first { number in
+      let kind = failures[number].kind
+      guard kind.isBrownout, !kind.target.servesViewers, kind.hindersSomeFetches || kind.loss.remaining > 0 else {
+        return false
+      }
+      return hasLiveViewers || kind.delay > .zero && !sharesEveryFetch
     }
   }
 

@@ -48,6 +48,9 @@ struct NginxIncludes {
 
       # This needs ETag or Last-Modified from the origin.\(cache.refetches ? " It was not part of the compared design." : "")
       \(cache.refetches ? "# " : "")proxy_cache_revalidate on;
+
+      # A slow fetch then finishes after its client has timed out, so the retry finds the segment.
+      proxy_ignore_client_abort on;
       """
     let names = today.keys.contentParameters
     let usable = names.filter { $0.wholeMatch(of: #/[A-Za-z0-9_]+/#.matchingSemantics(.unicodeScalar)) != nil }

@@ -31,6 +31,7 @@ extension Incident.Cause {
     case .failover: "failover"
     case .stranded, .outage: "the outage"
     case .errors: "errors of \(part)"
+    case .slow: "slow first bytes from \(part)"
     case .capacity: link?.kind == .provider ? "capacity at \(entity)" : "capacity of \(link?.words ?? "a link")"
     case .slowFirstByte: "slow first bytes \(hop.words)"
     case .backEnd: "back end"
@@ -61,6 +62,10 @@ extension Incident.Cause {
     case .stranded: "give the viewers another place to go to (cdn.steering, cdn.overflow or a share in cdn.providers)"
     case .outage: "nothing takes over from what fails, so shorten the outage"
     case .errors: "shorten the fault, or retry more often (player.request_retries, cdn.origin.on_error)"
+    case .slow:
+      ["origin", "shield"].contains(entity) || entity.contains("regional")
+        ? "shorten the fault, or cache more"
+        : "shorten the fault, or move the viewers away (actions, or --split with at=)"
     case .capacity:
       hasPurchase
         ? "add the capacity below, or lower the bit rates"

@@ -11,8 +11,8 @@ package struct ScenarioTimeline {
   package private(set) var monthSpans: [LineChart.Span] = []
   /// The time of each failure by its number.
   package private(set) var failureTimes: [ClosedRange<Double>] = []
-  /// The name of each failure by its number, and the share of the capacity that it leaves.
-  package private(set) var declaredFailures: [Int: (name: String, remaining: Double?)] = [:]
+  /// The name of each failure by its number, and what happened to a part that stayed up: `was 5 s slower`.
+  package private(set) var declaredFailures: [Int: (name: String, brownout: String?)] = [:]
   /// What fails in the scenario, but was not simulated: sites that 'scale.fraction' leaves out.
   package let failuresLeftOut: [LineChart.Span]
   /// The axis of simulated time: the time of day where the scenario names one, else time since the start.
@@ -60,7 +60,7 @@ package struct ScenarioTimeline {
     monthSpans = scenario.occurrences(on: calendar).compactMap { Self.span(ofCrowd: $0, in: scenario) }
     let missing = whole?.failuresLeftOut
     var leftOut: [LineChart.Span] = []
-    for (number, kind) in scenario.failures.map(\.kind).enumerated() {
+    for (number, kind) in scenario.statedFailures.map(\.kind).enumerated() {
       let begins = calendar.moment(kind.span.at, on: kind.span.day).seconds
       let stated = json?["failures"]?.listItems[number]
       let name = Self.title(
@@ -72,11 +72,15 @@ package struct ScenarioTimeline {
         leftOut.append(span)
       } else if !isCacheRun || kind.changesDelivery {
         monthSpans.append(span)
-        declaredFailures[number] = (name, stated?["remaining"].map { _ in kind.loss.remaining })
+        declaredFailures[number] = (name, Self.brownout(of: kind))
       }
     }
     for (index, event) in (json?["cluster"]?["events"]?.listItems ?? []).enumerated() {
-      declaredFailures[scenario.failures.count + index] = (Self.nodes(of: event), nil)
+      declaredFailures[scenario.statedFailures.count + index] = (Self.nodes(of: event), nil)
+    }
+    for action in scenario.actions {
+      let begins = calendar.moment(action.span.at, on: action.span.day).seconds
+      monthSpans.append(LineChart.Span(action.words, begins...begins + action.span.duration.seconds))
     }
     var found = monthSpans
     if warmup > 0 { found.append(LineChart.Span("warm-up, not counted", 0...warmup).of(kind: .warmup)) }
@@ -90,6 +94,18 @@ package struct ScenarioTimeline {
     }
     spans = inOrder(found)
     failuresLeftOut = inOrder(leftOut)
+  }
+
+  private static func brownout(of kind: any FailureKind) -> String? {
+    let stated = (kind as? any ServingKind)?.brownout
+    guard stated?.isDown != true else { return nil }
+    let remaining = stated == nil ? (kind.target == .workers ? 0 : kind.loss.remaining) : stated?.remaining ?? 0
+    let parts = [
+      stated?.slowNs.map { "was \(DisplayNumber.duration(Double($0) / 1e9)) slower" },
+      stated?.errors.map { "failed \(DisplayNumber.percent($0)) of its requests" },
+      remaining > 0 ? "dropped to \(DisplayNumber.percent(remaining))" : nil,
+    ].compactMap(\.self)
+    return parts.isEmpty ? nil : parts.joined(separator: " and ")
   }
 
   /// The period and the events of a scenario that cannot be read back without its tables.
@@ -190,6 +206,17 @@ package struct ScenarioTimeline {
   private static func duration(_ value: JSONValue) -> Double? {
     guard case .text(let text) = value, let nanoseconds = try? Quantity.nanoseconds(text) else { return nil }
     return Double(nanoseconds) / 1e9
+  }
+}
+
+extension Action {
+  /// `cap at 2 Mbit/s`, `drain oak`.
+  package var words: String {
+    let names = names.joined(separator: ", ")
+    return [
+      share.map { $0 == 0 ? "drain \(names)" : "\(names) to \(DisplayNumber.percent($0))" },
+      maxBitsPerSecond.map { "cap at \(DisplayNumber.amount(Double($0), "bit/s"))" },
+    ].compactMap(\.self).joined(separator: " and ")
   }
 }
 

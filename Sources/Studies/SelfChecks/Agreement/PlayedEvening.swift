@@ -18,6 +18,8 @@ struct PlayedEvening {
   var upstream: [String] = []
   /// Further values for a live channel in trouble, and for backhauls.
   var liveTrouble: [String] = []
+  /// A brownout, an action, or both.
+  var brownout: [String] = []
 }
 
 extension PlayedEvening {
@@ -63,6 +65,7 @@ extension PlayedEvening {
     longEvent = keys.drawApart { $0.drawLongEvent() }
     upstream = keys.drawApart { $0.drawUpstream() }
     liveTrouble = keys.drawApart { $0.drawLiveTrouble() }
+    brownout = keys.drawApart { $0.drawBrownout() }
   }
 }
 

@@ -22,13 +22,14 @@ struct ShortcutPair {
     case liveCacheRun = "a cache run with live viewers against everyone played"
     case longEvent = "the bill of a run that an event outlasts against a week's"
     case liveTrouble = "sampled viewers with a live channel in trouble and backhauls against exact mode"
+    case brownout = "sampled viewers in a brownout or under an action against exact mode"
 
     /// Those that successive seeds take in turn.
-    fileprivate static let rotating = allCases.filter { $0 != .liveTrouble }
+    fileprivate static let rotating = allCases.filter { $0 != .liveTrouble && $0 != .brownout }
 
     fileprivate var excuses: [Excuse] {
       switch self {
-      case .sampledViewers, .sampledUnderLoad, .sampledLive, .liveTrouble, .headroom: []
+      case .sampledViewers, .sampledUnderLoad, .sampledLive, .liveTrouble, .brownout, .headroom: []
       case .cacheRun, .liveCacheRun, .shadow: Excuse.ofCacheRuns
       case .slice: Excuse.ofSlices
       case .bill, .longEvent: Excuse.ofBills
@@ -62,10 +63,12 @@ struct ShortcutPair {
     ("steered_sessions", .steeredViewers, false),
   ]
 
-  /// Successive seeds take the kinds in turn, and two in five also check live trouble.
+  /// Successive seeds take the kinds in turn, two in five also check live trouble, and one in three a brownout.
   static func all(seed: Int, on platform: PlayedEvening, around base: ScenarioFile) -> [ShortcutPair] {
     let hasTrouble = !platform.liveTrouble.isEmpty && seed % 5 >= 3
-    return ([Kind.rotating[(seed - 1) % Kind.rotating.count]] + (hasTrouble ? [.liveTrouble] : [])).map {
+    let more: [Kind] =
+      (hasTrouble ? [.liveTrouble] : []) + (!platform.brownout.isEmpty && seed % 3 == 0 ? [.brownout] : [])
+    return ([Kind.rotating[(seed - 1) % Kind.rotating.count]] + more).map {
       ShortcutPair($0, seed: seed, on: platform, around: base)
     }
   }
@@ -77,7 +80,7 @@ struct ShortcutPair {
     common = platform.settings
     common += SwarmMedia.overrides(around: base, seed: seed).map { "\($0.path)=\($0.value)" }
     // The table covers only the time of the run, which the other kinds leave.
-    if ![.bill, .headroom, .longEvent, .liveTrouble].contains(kind) { record = OrdinaryRecord(seed: seed) }
+    if ![.bill, .headroom, .longEvent, .liveTrouble, .brownout].contains(kind) { record = OrdinaryRecord(seed: seed) }
     if let record { common = record.settings(replacing: common) }
     switch kind {
     case .sampledViewers:
@@ -91,8 +94,8 @@ struct ShortcutPair {
     case .sampledLive:
       common += platform.channel
       shortcut = ["viewers.sample_rate=10"]
-    case .liveTrouble:
-      common += platform.liveTrouble
+    case .liveTrouble, .brownout:
+      common += kind == .brownout ? platform.brownout : platform.liveTrouble
       shortcut = ["viewers.sample_rate=10"]
       reference = ["fidelity=exact"]
     case .liveCacheRun:

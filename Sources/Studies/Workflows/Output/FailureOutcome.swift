@@ -72,8 +72,8 @@ struct FailureOutcome {
   let receivers: Sites?
   /// Whether its counts were scaled from a slice to the whole platform.
   let isScaled: Bool
-  /// The share of the capacity that it left; `nil` for none.
-  private let remaining: Double?
+  /// What happened to a part that stayed up.
+  private let brownout: String?
   /// An outage of the workers loses plays when a title is due, which may be long after its end.
   private let lostToLatePublication: Double
   private let figures: MetricSummary
@@ -118,7 +118,7 @@ struct FailureOutcome {
     isScaled = Self.platformFactor(rows) > 1.001
     self.sites = sites("affected")
     receivers = sites("receiving")
-    remaining = declared?.remaining.flatMap { $0 > 0 ? $0 : nil }
+    brownout = declared?.brownout
     lostToLatePublication = kind == "workers" ? figures.mean(Metrics.earlyPlays.lost) ?? 0 : 0
   }
 
@@ -211,7 +211,7 @@ struct FailureOutcome {
       (.freeze, "froze"), (.partition, "lost contact"), (.slowDown, "slowed down"),
     ]
     let verb = verbs.first { $0.0.failureName == kind }?.1 ?? "failed"
-    return "\(name) \(remaining.map { "dropped to \(DisplayNumber.percent($0))" } ?? verb) for "
+    return "\(name) \(brownout ?? verb) for "
       + DisplayNumber.duration(period.upperBound - period.lowerBound)
   }
 

@@ -137,7 +137,10 @@ extension EdgeSiteState {
     shared.clock.applyCapacitySchedule(at: start, next: .linkChange)
     shared.clock.link.setQueuedBytes(state.queuedBytes, at: start)
     windows?.possibleBytesBefore = shared.clock.possibleBytes(at: start)
-    for (event, time) in state.awaited { shared.clock.queue.schedule(event, at: time) }
+    for (event, time) in state.awaited {
+      if case .timesOut = event, time < start { continue }
+      shared.clock.queue.schedule(event, at: time)
+    }
     windows?.awaited = []
     audience.share(shared, mode: mode)
     for viewer in audience.viewers.present where viewer.stage == .watching {
@@ -169,6 +172,7 @@ extension EdgeSiteState {
   mutating func endExactWindow(at end: SimTime) {
     let shared = audience.endSharing()
     while let event = shared.clock.queue.popNext(before: .distantFuture) {
+      if case .timesOut(let ref, let number) = event, timedViewer(ref, number) == nil { continue }
       if event.comesFromElsewhere { expect(event, at: shared.clock.queue.now) }
       guard let ref = event.watcher, let viewer = audience.viewers[ref] else { continue }
       viewer.state.takeBack(event, at: shared.clock.queue.now)

@@ -92,6 +92,10 @@ extension EdgeSiteState {
     guard isAtLock(viewer, live) else { return }
     let key = live.object(
       of: viewer, in: live.programme.object(for: viewer, audience.profile.catalog), audience.profile)
+    fetchAlone(key, for: viewer, at: now, live)
+  }
+
+  private mutating func fetchAlone(_ key: SegmentKey, for viewer: ViewerHandle, at now: SimTime, _ live: LiveEdge) {
     live.liveViewers[viewer].state.asks(.own, isMiss: true, at: now)
     live.liveCache.asksAlone(key, for: waiter(viewer))
     live.upstream.ask(SegmentRequest(key: key), at: now, &outbox)
@@ -113,9 +117,11 @@ extension EdgeSiteState {
     requestFails(viewer, at: now)
   }
 
-  /// Every waiting request gets the error of a failed fetch; behind a lock only one does, and the next one fetches again.
+  /// One request gets the error of a failed fetch, or all if no fetch can succeed.
+  ///
+  /// Behind a lock the next one fetches again, and otherwise each of the others does.
   private mutating func liveFetchFailed(_ request: SegmentRequest, of chunks: Int, at now: SimTime, _ live: LiveEdge) {
-    guard !live.sharesErrors else {
+    guard !live.sharesErrors || live.upstream.failsOnlySome(at: now) else {
       for waiter in live.liveCache.takeAllFailed(request.key) {
         if let viewer = waitingViewer(waiter) { liveRequestFails(viewer, at: now) }
       }
@@ -125,6 +131,12 @@ extension EdgeSiteState {
       let viewer = waitingViewer(failed)
     {
       liveRequestFails(viewer, at: now)
+    }
+    for waiter in live.sharesErrors ? live.liveCache.takeWaiting(for: request.key) : [] {
+      guard let viewer = waitingViewer(waiter) else { continue }
+      // It has been counted as a hit, and counts again as a miss.
+      audience.observer.totals.requests += 1
+      fetchAlone(request.key, for: viewer, at: now, live)
     }
     guard let next = live.liveCache.nextToFetch(request.key, of: chunks, isWaiting: { isWaiting($0) }) else { return }
     if let viewer = waitingViewer(next), isAtLock(viewer, live) {

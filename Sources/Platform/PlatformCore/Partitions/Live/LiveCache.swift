@@ -233,6 +233,9 @@ struct LiveCache<Waiter> {
     return entry.waiting.isEmpty ? nil : entry.waiting.removeFirst()
   }
 
+  /// Removes those who wait for the fetch of another.
+  mutating func takeWaiting(for key: SegmentKey) -> [Waiter] { entries[key]?.waiting.takeAll() ?? [] }
+
   /// The waiter who needs a new fetch after a failed one; `nil` if another answer will do, or nobody waits.
   ///
   /// - Parameter count: the chunks of the whole segment.

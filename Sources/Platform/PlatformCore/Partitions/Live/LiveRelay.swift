@@ -99,10 +99,10 @@ struct LiveRelay {
 
   /// A fetch has failed; returns the clients who get the error.
   ///
-  /// Behind a lock that is one, and it fetches again for the rest.
+  /// Behind a lock, or if only some fetches fail, that is one, and it fetches again for the rest.
   mutating func failed(_ request: SegmentRequest, at now: SimTime, _ outbox: inout Outbox) -> [PartitionIndex] {
     responses[request.key] = nil
-    if coalesces, !locks { return liveCache.takeAllFailed(request.key) }
+    if coalesces, !locks, !upstream.failsOnlySome(at: now) { return liveCache.takeAllFailed(request.key) }
     let client = liveCache.takeFailed(request.key) { _ in true }
     let chunks = programme.stream(ofTitle: request.key.title).chunksPerSegment
     let next = liveCache.nextToFetch(request.key, of: chunks) { _ in true }

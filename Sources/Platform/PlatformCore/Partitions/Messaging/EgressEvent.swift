@@ -9,6 +9,8 @@ enum EgressEvent: PartitionEvent {
 
   /// A request of the tier below arrives.
   case asked(SegmentRequest, by: PartitionIndex)
+  /// A slow tier has held such a request for long enough.
+  case held(SegmentRequest, by: PartitionIndex)
   /// The capacity of the egress link changes.
   case linkChange
   /// A window of the time series ends.
@@ -38,6 +40,7 @@ enum EgressEvent: PartitionEvent {
   var mark: EventMark {
     switch self {
     case .asked(_, let asker): EventMark(1, "asked", target: UInt32(asker.rawValue))
+    case .held(_, let asker): EventMark(11, "held", target: UInt32(asker.rawValue))
     case .linkChange: EventMark(2, "linkChange")
     case .snapshot: EventMark(3, "snapshot")
     case .answered(let reply): EventMark(6, "answered", target: UInt32(truncatingIfNeeded: reply.request.key.rawValue))

@@ -17,16 +17,25 @@ struct EgressPartition<Tier: EgressTier & ~Copyable>: PartitionState, ~Copyable 
   private var observedAt: SimTime?
   /// What the link has carried in the windows in which visits filled it.
   private var fullLinkBytes = 0.0
+  private let brownouts: Health
+  /// The delay from which on the cache below gives up waiting for a first byte, and that wait.
+  private let timeout: (fromDelay: SimDuration, wait: SimDuration)
+  private var errorDraws: RandomStream
   var outbox: Outbox
   private(set) var record: EventRecord
 
   /// - Parameters:
   ///   - component: what partitions of the kind are called in profiles.
   ///   - name: the partition's own name, in violations.
+  ///   - service: the tier's usual time to a first byte.
   init(
     _ tier: consuming Tier, behind egress: consuming SegmentEgress, _ component: StaticString,
-    named name: String, at address: PartitionIndex, scenario: Scenario, run: RunIdentity
+    named name: String, at address: PartitionIndex, health: Health, service: SimDuration = .zero, scenario: Scenario,
+    run: RunIdentity
   ) {
+    brownouts = health.brownouts
+    timeout = (scenario.cdn.origin.timeout - service, scenario.cdn.origin.timeout)
+    errorDraws = RandomStream(run.key(entity: name, purpose: "errors"))
     self.tier = tier
     self.egress = egress
     observation = ObservationSchedule(scenario: scenario)
@@ -54,7 +63,10 @@ struct EgressPartition<Tier: EgressTier & ~Copyable>: PartitionState, ~Copyable 
 
   private mutating func handle(_ event: EgressEvent, at now: SimTime) {
     switch event {
-    case .asked(let request, let asker): tier.asked(request, by: asker, at: now, &egress, &outbox)
+    case .asked(let request, let asker):
+      guard brownouts.faults.isEmpty, timeout.fromDelay >= .zero else { return admit(request, by: asker, at: now) }
+      tier.asked(request, by: asker, at: now, &egress, &outbox)
+    case .held(let request, let asker): tier.asked(request, by: asker, at: now, &egress, &outbox)
     case .linkChange: egress.applyCapacitySchedule(at: now)
     case .snapshot:
       egress.schedule(.snapshot, at: observation.next(after: now))
@@ -64,6 +76,22 @@ struct EgressPartition<Tier: EgressTier & ~Copyable>: PartitionState, ~Copyable 
         tier.endWarmup()
       }
     default: tier.handle(event, at: now, &egress, &outbox)
+    }
+  }
+
+  /// Refuses, holds or passes on a request to a tier that may have a brownout.
+  @inline(never)
+  private mutating func admit(_ request: SegmentRequest, by asker: PartitionIndex, at now: SimTime) {
+    let (delay, served) = (brownouts.delay(at: now), brownouts.servedShare(at: now))
+    // Replies do not name their fetch, so the cache below cannot keep this timer itself.
+    let isLate = delay > timeout.fromDelay
+    if isLate || served < 1 && errorDraws.uniform() >= served {
+      tier.countRefusal(of: request)
+      egress.reply(.failed, to: request, from: asker, after: isLate ? timeout.wait : delay, at: now, &outbox)
+    } else if delay > .zero {
+      egress.schedule(.held(request, by: asker), at: now + delay)
+    } else {
+      tier.asked(request, by: asker, at: now, &egress, &outbox)
     }
   }
 
@@ -143,6 +171,8 @@ protocol EgressTier: ~Copyable {
   mutating func asked(
     _ request: SegmentRequest, by asker: PartitionIndex, at now: SimTime, _ egress: inout SegmentEgress,
     _ outbox: inout Outbox)
+  /// A request gets an error before the tier has looked at it.
+  mutating func countRefusal(of request: SegmentRequest)
   /// Something happens that only this kind of tier knows.
   mutating func handle(
     _ event: EgressEvent, at now: SimTime, _ egress: inout SegmentEgress, _ outbox: inout Outbox)

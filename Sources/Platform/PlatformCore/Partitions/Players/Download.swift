@@ -136,7 +136,8 @@ struct Download: BitwiseCopyable {
     self.bytes = bytes
     isMiss = true
     (fetch, fetchEnds) = (.known, .zero)
-    smallFiles.beginRequest()
+    // Small files that were still missing when the last attempt timed out come first again.
+    if timeouts == 0 || !smallFiles.areMissing { smallFiles.beginRequest() }
   }
 
   // MARK: - Fetching
@@ -157,7 +158,9 @@ struct Download: BitwiseCopyable {
   ///
   /// - Parameter firstByte: when the edge has the first byte of the segment.
   mutating func waitForSmallFiles(firstByte: SimTime, roundTrip: SimDuration) -> SimDuration {
-    let delay = smallFiles.load(ofQuality: Int(quality), segmentWait: firstByte - sentAt - roundTrip / 2)
+    // A retry has joined a fetch that began earlier, so its own wait is no bound.
+    let wait = timeouts == 0 ? firstByte - sentAt - roundTrip / 2 : .seconds(3_600)
+    let delay = smallFiles.load(ofQuality: Int(quality), segmentWait: wait)
     guard delay > .zero else { return .zero }
     sentAt += delay
     fetchEnds += delay
@@ -209,7 +212,7 @@ struct Download: BitwiseCopyable {
     guard transfer.isReleased else { return nil }
     connection.finish(transfer, at: now)
     self.transfer = nil
-    phase = .idle
+    (phase, timeouts) = (.idle, 0)
     return transfer.wireBytes
   }
 

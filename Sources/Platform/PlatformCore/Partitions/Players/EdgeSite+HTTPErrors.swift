@@ -1,4 +1,4 @@
-// Requests that the edge answers with an HTTP error, because the origin has failed or a live segment does not exist.
+// Requests that the edge answers with an HTTP error, because some part has failed or a live segment does not exist.
 
 import PlayerModel
 import SimEngine
@@ -56,6 +56,10 @@ extension EdgeSiteState {
     viewer.download.awaitsRetry()
     let receivedAt = now + viewer.halfRoundTrip
     var state = viewer.download.errors
+    if retries(of: viewer).sharesAttempts, !hasVideo {
+      state.counts.video = UInt8(clamping: Int(state.counts.video) + Int(viewer.download.timeouts))
+      viewer.download.timeouts = 0
+    }
     let renditions = audience.profile.title(of: viewer.choice).ladder.count
     var excluded =
       (state.hasExclusions ? audience.exclusions[viewer.slot] : nil) ?? ExcludedRenditions(renditions: renditions)

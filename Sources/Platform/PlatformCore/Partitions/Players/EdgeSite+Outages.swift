@@ -72,7 +72,7 @@ extension EdgeSiteState {
   func failoverConcerns(_ viewer: ViewerHandle, at now: SimTime) -> Bool {
     let left = viewer.displacedFrom
     return isLost || viewer.isRetrying || viewer.download.errors.hasExclusions
-      || left != Viewer.stays && !steering.isLost(Int(left), at: now)
+      || left != Viewer.stays && !steering.isLost(Int(left), at: now) || steering.followsActions(at: now)
   }
 
   /// Handles a request that the site does not serve, because it has failed or the viewer goes elsewhere.
@@ -89,6 +89,10 @@ extension EdgeSiteState {
     if left != Viewer.stays, steering.hasRecovered(Int(left), for: viewer.state, at: now) {
       viewer.goesTo = left
       if Int(left) == index { (viewer.goesTo, viewer.displacedFrom) = (Viewer.stays, Viewer.stays) }
+    }
+    if viewer.goesTo == Viewer.stays, !isLost, let place = steering.diversion(of: viewer.state, from: index, at: now) {
+      if viewer.displacedFrom == Viewer.stays { viewer.displacedFrom = UInt16(index) }
+      viewer.goesTo = UInt16(place)
     }
     if viewer.goesTo != Viewer.stays, !audience.isWithinSegment(viewer) {
       move(viewer, to: Int(viewer.goesTo), after: sessionSetup.latency, at: now)

@@ -1,5 +1,6 @@
-// Timeouts and retries of requests to a site or an origin that has failed, by the logic of each player.
+// Timeouts and retries of requests to something that has failed or is slow, by the logic of each player.
 
+import NetModel
 import PlayerModel
 import Scenarios
 import SimEngine
@@ -68,29 +69,66 @@ extension EdgeSiteState {
     audience.plan(.retry(viewer.ref, number: number), for: viewer, at: time)
   }
 
-  /// Limits the wait of a request for the tier above, if the origin may be silent in that time.
-  mutating func scheduleTimeout(for viewer: ViewerHandle, at now: SimTime) {
-    guard !node.cache.originOutages.isEmpty, node.passesErrors else { return }
-    let end = now + retries(of: viewer).timeout
-    guard node.cache.originOutages.contains(where: { $0.overlaps(now..<end) }) else { return }
-    expect(.timesOut(viewer.ref, number: viewer.download.number), at: end)
+  /// A request reaches a place that has a brownout; returns whether it gets an error, and otherwise limits its wait.
+  @inline(never)
+  mutating func refuses(_ viewer: ViewerHandle, at now: SimTime) -> Bool {
+    let served = audience.health.own.servedShare(at: now)
+    guard served < 1, steering.draw(viewer.state, .error, StreamKey.mixed(UInt64(now.nanoseconds))) >= served else {
+      scheduleTimeout(for: viewer, at: now, isFetched: false)
+      return false
+    }
+    requestFails(viewer, at: now)
+    return true
   }
 
-  /// Whether a request has no response yet, or one that has stopped because the origin is silent.
-  func isUnanswered(_ viewer: ViewerHandle, at now: SimTime) -> Bool {
-    guard viewer.download.isStreamed else { return viewer.download.smallFiles.delay == .zero }
-    return node.cache.originOutages.contains { $0.contains(now) }
+  /// Limits the wait of a request; at an impaired place each request has that limit from its arrival on.
+  ///
+  /// Predicted viewers have no place for this event, and nothing is that slow in their windows.
+  mutating func scheduleTimeout(for viewer: ViewerHandle, at now: SimTime, isFetched: Bool = true) {
+    guard !audience.isPredicting, isFetched != audience.health.isImpaired,
+      !isFetched || viewer.download.phase == .atCache || viewer.download.isStreamed
+    else { return }
+    expect(.timesOut(viewer.ref, number: viewer.download.number), at: now + retries(of: viewer).timeout)
   }
 
-  /// The player's timeout ends a request that waits at the cache.
-  mutating func requestTimesOut(_ viewer: ViewerHandle, at now: SimTime) {
+  /// The viewer of a timeout, unless the request is over or nothing can hold it up any more.
+  func timedViewer(_ ref: ViewerRef, _ number: UInt32) -> ViewerHandle? {
+    waitingViewer(ref, number) ?? (audience.health.isImpaired ? requester(ref, number, .onLink) : nil)
+  }
+
+  /// Ends a request that has no response, whose response has stopped, or that takes too long as a whole.
+  mutating func checkTimeout(of viewer: ViewerHandle, at now: SimTime) {
+    let (download, retries, health) = (viewer.download, retries(of: viewer), audience.health)
+    // A live request also waits at the cache between its chunks, and lasts as long as its segment.
+    let hasChunks = audience.isLive(viewer) && audience.live?.liveViewers[viewer].chunks != 0
+    if download.phase == .atCache, !hasChunks {
+      if download.smallFiles.delay == .zero { requestTimesOut(viewer, at: now) }
+      return
+    }
+    let isChoked = health.own.chokes(during: now...now)
+    let hasStopped =
+      isChoked && audience.sentBytes(of: viewer, at: now) < audience.profile.tcp.segmentBytes
+      || (download.isStreamed || download.phase == .atCache) && node.cache.originOutages.contains { $0.contains(now) }
+      || download.isStreamed && download.fetchEnds < now && health.upstream.chokes(during: now...now)
+    let end = retries.wholeTimeout.map { download.sentAt + viewer.halfRoundTrip + $0 } ?? .distantFuture
+    guard hasStopped || !hasChunks && (download.isStreamed || isChoked) else { return }
+    if hasStopped || end <= now { return requestTimesOut(viewer, at: now) }
+    expect(.timesOut(viewer.ref, number: download.number), at: min(end, now + retries.timeout))
+  }
+
+  private mutating func requestTimesOut(_ viewer: ViewerHandle, at now: SimTime) {
+    audience.observer.totals.unanswered += 1
     audience.noteFault(of: viewer, at: now)
     giveUpRequest(of: viewer, at: now)
     viewer.download.awaitsRetry()
     viewer.download.errors.action = nil
-    viewer.download.timeouts = UInt8(clamping: Int(viewer.download.timeouts) + 1)
-    let delay = retries(of: viewer).delay(afterFailures: Int(viewer.download.timeouts))
-    scheduleRetry(for: viewer, at: now + viewer.halfRoundTrip + delay)
+    var failures = Int(viewer.download.timeouts) + 1
+    if retries(of: viewer).sharesAttempts {
+      failures += Int(viewer.download.errors.counts.video)
+      viewer.download.errors.counts.video = 0
+    }
+    viewer.download.timeouts = UInt8(clamping: failures)
+    scheduleRetry(for: viewer, at: now + viewer.halfRoundTrip + retries(of: viewer).delay(afterFailures: failures))
   }
 
   /// Whether the player reports a fatal error instead of making another attempt.
@@ -137,14 +175,24 @@ extension EdgeSiteState {
     let retries = retries(of: viewer)
     switch retries.pathwayChange {
     case .never: return false
-    case .afterTimeout: return (isLost || givesUp) && failOver(viewer, at: now)
+    case .afterTimeout:
+      let isSlow = viewer.download.errors.action == nil && audience.health.own.delay(at: now) > .zero
+      return (isLost || isSlow || givesUp) && leavePathway(viewer, for: .zero, at: now)
     case .afterLastAttempt:
       guard givesUp, steering.failover(for: viewer.state, from: index, at: now) != nil else { return false }
       // The request to the next pathway has retries of its own.
       viewer.download.timeouts = 0
-      viewer.returnsFromS = UInt16(
-        clamping: Int((now + retries.pathwayPenalty - viewer.arrivedAt).seconds))
-      return failOver(viewer, at: now)
+      return leavePathway(viewer, for: retries.pathwayPenalty, at: now)
     }
+  }
+
+  /// Steering does not notice a brownout, so a player that has left because of one stays away until it is over.
+  private mutating func leavePathway(_ viewer: ViewerHandle, for penalty: SimDuration, at now: SimTime) -> Bool {
+    guard steering.failover(for: viewer.state, from: index, at: now) != nil else { return false }
+    let end = audience.health.own.brownouts.fault(during: now...now)?.course.period.upperBound
+    if end != nil || retries(of: viewer).pathwayChange == .afterLastAttempt {
+      viewer.returnsFromS = UInt16(clamping: Int((max(now + penalty, end ?? now) - viewer.arrivedAt).seconds))
+    }
+    return failOver(viewer, at: now)
   }
 }

@@ -7,6 +7,7 @@
 
 import CDNModel
 import PlayerModel
+import Scenarios
 import SimEngine
 
 extension EdgeSiteState {
@@ -62,6 +63,6 @@ extension SiteAudience {
     viewer.download.smallFiles.noteMiss(
       of: viewer.key(profile.catalog), quality: Int(viewer.download.quality),
       files: profile.settings(of: viewer.choice).pointee.openingRequests,
-      renditions: profile.title(of: viewer.choice).ladder.count, at: cache, now)
+      renditions: profile.title(of: viewer.choice).ladder.count, at: cache, delay: health.upstream.delay(at: now), now)
   }
 }

@@ -89,6 +89,7 @@ struct EdgeSiteState: PartitionState {
       audience.clock.queue.schedule(.siteFails, at: outage.lowerBound)
       audience.clock.queue.schedule(.siteReturns, at: outage.upperBound)
     }
+    for time in steering.actions.changesOfCap { audience.clock.queue.schedule(.capChanges, at: time) }
   }
 
   /// The run begins: who came before it is there, and others come from now on.
@@ -138,6 +139,8 @@ struct EdgeSiteState: PartitionState {
       if !audience.awaitsLine(viewer, at: now) { windowSent(viewer, at: now) }
       note(SiteEvent.sent(slot: slot), at: now)
     case .event(let event, let now):
+      // Nearly every timeout is void, and so is no event of the run.
+      if case .timesOut(let ref, let number) = event, timedViewer(ref, number) == nil { return }
       handle(event, at: now)
       note(event.mark, at: now)
     }
@@ -180,7 +183,7 @@ struct EdgeSiteState: PartitionState {
     case .lockExpires(let ref, let number):
       if let viewer = requester(ref, number, .atCache), !viewer.download.isStreamed { lockExpires(viewer, at: now) }
     case .timesOut(let ref, let number):
-      if let viewer = waitingViewer(ref, number), isUnanswered(viewer, at: now) { requestTimesOut(viewer, at: now) }
+      if let viewer = timedViewer(ref, number) { checkTimeout(of: viewer, at: now) }
     case .seek(let ref): if let viewer = audience.viewers[ref] { viewerSeeks(viewer, at: now) }
 
     case .response(let reply): receiveResponse(reply, at: now)
@@ -216,6 +219,7 @@ struct EdgeSiteState: PartitionState {
       windows?.capacityChanged(to: audience.clock.link.capacity)
     case .siteFails: siteFails(at: now)
     case .siteReturns: isLost = false
+    case .capChanges: audience.setCap(kbps: steering.actions.capKbps(at: now))
     case .snapshot:
       audience.clock.queue.schedule(.snapshot, at: observation.next(after: now))
       takeSnapshot(at: now)

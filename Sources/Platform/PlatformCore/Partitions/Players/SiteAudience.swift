@@ -27,6 +27,7 @@ struct SiteAudience {
   var viewers = ViewerTable()
   /// Those among them who are missing from a live audience, and try to start again.
   private(set) var attempts = 0
+  private var capKbps: Double?
   var observer: SiteObserver
   private(set) var mode: SiteMode
   /// What the transfers of a predicted window ask of the edge link.
@@ -92,7 +93,17 @@ struct SiteAudience {
   mutating func insert(_ viewer: Viewer, at now: SimTime) -> ViewerHandle {
     observer.count(viewers: concurrency, at: now)
     if viewer.streams.isMissing { attempts += 1 }
-    return viewers.insert(viewer)
+    let handle = viewers.insert(viewer)
+    if capKbps != nil || viewer.player.ceiling < .max {
+      handle.player.ceiling = profile.ceiling(of: viewer.choice, capKbps)
+    }
+    return handle
+  }
+
+  /// The operator caps the bit rate, or lifts the cap; it holds from each player's next decision on.
+  mutating func setCap(kbps: Double?) {
+    capKbps = kbps
+    for viewer in viewers.present { viewer.player.ceiling = profile.ceiling(of: viewer.choice, kbps) }
   }
 
   /// A live viewer who was missing sees a frame again.
@@ -197,7 +208,6 @@ struct SiteAudience {
   /// The edge has the segment that a viewer asked for.
   mutating func serve(_ viewer: ViewerHandle, at now: SimTime) {
     noteResponse(to: viewer, at: now)
-    viewer.download.timeouts = 0
     viewer.download.errors.counts = HTTPErrorCounts()
     viewer.download.errors.action = nil
     if let live, live.holds(viewer.choice) { return serveLive(viewer, at: now, live) }

@@ -35,7 +35,7 @@ enum SiteEvent: PartitionEvent {
   /// A viewer has waited long enough for the answer to somebody else's request.
   case lockExpires(ViewerRef, number: UInt32)
 
-  /// A player has waited long enough for a request that the edge cannot answer, because the origin is silent.
+  /// A player may have waited long enough for a first byte, or for a whole download.
   case timesOut(ViewerRef, number: UInt32)
 
   /// The tier above answers.
@@ -71,6 +71,8 @@ enum SiteEvent: PartitionEvent {
   /// The whole site is lost, or back again.
   case siteFails
   case siteReturns
+  /// The operator caps the bit rate, or lifts the cap.
+  case capChanges
   /// A window of the time series ends.
   case snapshot
 
@@ -101,6 +103,7 @@ enum SiteEvent: PartitionEvent {
     case .cacheChanges(.restore(let outage)): EventMark(23, "serversReturn", target: UInt32(outage))
     case .siteFails: EventMark(24, "siteFails")
     case .siteReturns: EventMark(25, "siteReturns")
+    case .capChanges: EventMark(40, "capChanges")
     case .snapshot: EventMark(26, "snapshot")
     case .lockExpires(let viewer, _): EventMark(29, "lockExpires", target: viewer.slot)
     case .chunkComes(let viewer, _): EventMark(31, "chunkComes", target: viewer.slot)

@@ -40,8 +40,10 @@ struct SmallFiles: BitwiseCopyable {
   /// - Parameters:
   ///   - files: the requests that the player makes one after the other for a new rendition.
   ///   - renditions: the number of those that the viewer may request.
+  ///   - delay: what slow tiers add to a fetch now.
   mutating func noteMiss(
-    of key: SegmentKey, quality: Int, files: Int, renditions: Int, at cache: CacheContent, _ now: SimTime
+    of key: SegmentKey, quality: Int, files: Int, renditions: Int, at cache: CacheContent, delay: SimDuration,
+    _ now: SimTime
   ) {
     guard !areLoaded(ofQuality: quality), !cache.hasStart(ofFile: key, at: now) else { return }
     let lowest = key.representation - quality
@@ -50,7 +52,14 @@ struct SmallFiles: BitwiseCopyable {
     misses = UInt8(clamping: files + (missesManifest ? 1 : 0))
     guard misses > 0 else { return }
     // A small file waits neither for the body of a segment, nor for the end of an outage.
-    milliseconds = Float(cache.path.times(.fetch, key, bytes: 0, UpstreamAnswers()).firstByte.milliseconds)
+    milliseconds = Float((cache.path.times(.fetch, key, bytes: 0, UpstreamAnswers()).firstByte + delay).milliseconds)
+  }
+
+  /// The place itself is slow, so the files that hit wait too.
+  mutating func noteWait(_ delay: SimDuration, quality: Int, files: Int) {
+    guard !areLoaded(ofQuality: quality) else { return }
+    misses = max(misses, UInt8(clamping: files + (loaded == 0 ? 1 : 0)))
+    if misses > 0 { milliseconds += Float(delay.milliseconds) }
   }
 
   /// The edge begins to respond; returns how long the files took that were missing.

@@ -24,6 +24,8 @@ final class FetchRoute: @unchecked Sendable {
     /// A bit for each hop that their bytes cross.
     var hops: UInt8 = 0
     var needsOrigin = false
+    /// The highest tier that is asked, if only whether a copy is current.
+    var reached: UInt8 = 0
     /// The first segment for which this does not hold.
     var end: Int32 = 0
 
@@ -53,6 +55,12 @@ final class FetchRoute: @unchecked Sendable {
   /// A bit for each hop that is asked for more than it carries.
   var shortHops: UInt8 = 0
   var originFails = false
+  /// The lowest tier that is slow or fails some requests in this window, the origin's errors aside.
+  private var firstImpaired = UInt8.max
+  private(set) var isSlow = false
+  /// The brownouts of each tier above the place, and then of the origin.
+  private let brownouts: [Health]
+  private let isAlwaysLate: Bool
   var windowStart = SimTime.zero
   var secondsPerByte = ByHop.zero
   /// The furthest segment that visits have requested of each file of a premiere.
@@ -68,6 +76,10 @@ final class FetchRoute: @unchecked Sendable {
     catalog = caches[0].catalog
     sample = caches[0].sample
     let numbers = [place] + links.dropLast().map { plan.topology.middle.lowerBound + $0 }
+    brownouts = (numbers.dropFirst() + [plan.topology.origin]).map {
+      plan.scenario.health(ofLink: $0, in: plan.topology).brownouts
+    }
+    isAlwaysLate = plan.scenario.hasLateFirstBytes
     for (hop, number) in numbers.enumerated() {
       latencies[hop + 1] = latencies[hop] + 2 * plan.latency(above: number).seconds
     }
@@ -81,7 +93,26 @@ final class FetchRoute: @unchecked Sendable {
   func crosses(_ link: Int) -> Bool { hops.contains { $0.link == link } }
 
   /// Whether segments from a source are slow or fail in this window.
-  func hinders(_ source: Source) -> Bool { source.hops & shortHops != 0 || originFails && source.needsOrigin }
+  func hinders(_ source: Source) -> Bool {
+    source.hops & shortHops != 0 || originFails && source.needsOrigin || source.reached >= firstImpaired
+  }
+
+  /// Whether a tier fails requests or is slow in this window.
+  var isImpaired: Bool { originFails || firstImpaired < .max }
+
+  func noteBrownouts(in window: Range<SimTime>) {
+    let active = brownouts.map { $0.faults.filter { $0.course.period.overlaps(window) } }
+    isSlow = active.joined().contains { $0.effect != .errors }
+    let first = active.firstIndex { $0.contains { $0.target != .origin || $0.effect != .errors } }
+    firstImpaired = UInt8(first.map { $0 + 1 } ?? (isAlwaysLate ? caches.count : Int(UInt8.max)))
+  }
+
+  /// What the tiers up to one add to a first byte, and the share of the requests that they all answer without an error.
+  func impairment(upTo tier: Int, at now: SimTime) -> (delay: SimDuration, served: Double) {
+    brownouts.prefix(isImpaired ? tier : 0).reduce((.zero, 1)) {
+      ($0.0 + $1.delay(at: now), $0.1 * $1.servedShare(at: now))
+    }
+  }
 
   /// Looks a segment up by the next sample of its file, so the visits that wait are those whose misses are counted.
   ///
@@ -104,7 +135,9 @@ final class FetchRoute: @unchecked Sendable {
     let vendor = caches[0].originOutages.contains { $0.contains(now) } ? nil : caches[0].providerContent
     // The same holds for a request that spills over to another server or has a key of its own, which is drawn by its time.
     let hasOwnKeys = caches[0].controls.sessionKeyShare > 0
-    let isDrawn = shortHops != 0 && (caches[0].servers.count > 1 || hasOwnKeys) || originFails && hasOwnKeys
+    let isDrawn =
+      (shortHops != 0 || firstImpaired < .max) && (caches[0].servers.count > 1 || hasOwnKeys)
+      || originFails && hasOwnKeys
     var lookupTime = now
     if isDrawn, let draw { lookupTime = windowStart + .nanoseconds(Int64(key.segment)) + Self.drawStep * Int64(draw) }
     if vendor != nil || isDrawn || caches[0].looksUpEachSegment { end = key.segment + 1 }
@@ -114,6 +147,7 @@ final class FetchRoute: @unchecked Sendable {
     for tier in caches.indices.dropFirst(vendor == nil ? 0 : 1) {
       let cache = caches[tier]
       guard tier == 0 || cache.isUp else { continue }
+      source.reached = UInt8(tier)
       if needsBytes, tier > 0 { (source.tier, source.hops) = (UInt8(tier), source.hops | Self.bits(ofHop: tier - 1)) }
       let mayHold = tier >= missedTiers && cache.isUp(serverOf: standIn)
       switch mayHold ? CacheSource(cache.peek(key, standIn: standIn, at: lookupTime)) : .fetch {
@@ -127,7 +161,7 @@ final class FetchRoute: @unchecked Sendable {
     if needsBytes {
       (source.tier, source.hops) = (UInt8(caches.count), source.hops | Self.bits(ofHop: caches.count - 1))
     }
-    source.needsOrigin = true
+    (source.needsOrigin, source.reached) = (true, UInt8(caches.count))
     return source
   }
 

@@ -49,7 +49,7 @@ final class PlatformVisits {
     atOrigin = zip(platform.providers, platform.scenario.providerPoints).filter(\.1.isOrigin).map(\.0)
     // Otherwise windows, routes or start-ups may depend on the players.
     guard sample.sampledSites == platform.sites.count, platform.handover == nil, platform.scenario.detours.isEmpty,
-      platform.scenario.health(of: .origin).courses(of: .lessCapacity).isEmpty,
+      platform.scenario.upstreamLosses.isEmpty,
       LiveTrouble(platform.scenario, pattern: platform.plan.pattern).periods.isEmpty,
       let shared = platform.sharedVisits
     else { return }
@@ -88,16 +88,20 @@ final class PlatformVisits {
       }
     }
     let failingOver = steering.placesInFailover(at: now)
+    let escaped = escapedShares(at: now)
+    let escapes = escaped.contains { $0 > 0 }
     places = sites.indices.map { place in
       var schedule = sites[place].state.windows?.capacitySchedule
-      let mayBeCalm = steering.board == nil && !failingOver.contains(place) && !upstream.needsAllRuns(at: place)
+      let mayBeCalm =
+        steering.board == nil && !escapes && !failingOver.contains(place) && !upstream.needsAllRuns(at: place)
       let capacity = mayBeCalm ? schedule?.leastCapacity(in: window) ?? 0 : 0
       let course = steering.board?.course(ofSite: place, madeAt: now)
       return PlaceState(
         isLost: steering.isLost(place, at: now),
         isCalm: sites[place].state.visits?.link.hasHeadroom(at: capacity) == true,
         leavingShare: sites[place].state.visits?.link.leavingShare ?? 0,
-        missingLiveShare: missing?.share(of: place) ?? 0,
+        missingLiveShare: missing?.share(of: place) ?? 0, escapedShare: escaped[place],
+        followsActions: steering.followsActions(at: now),
         course: course?.movingShare ?? 0 > 0 ? course : nil)
     }
     isDrawn = steering.movesViewers || upstream.isActive
@@ -115,6 +119,23 @@ final class PlatformVisits {
       for batch in site.state.visits?.takeOutgoing() ?? [] { sites[batch.place].state.visits?.receive(batch) }
     }
     divideOriginLink(in: window)
+  }
+
+  /// By place: the share of its players that a brownout has made go elsewhere by themselves.
+  private func escapedShares(at now: SimTime) -> [Double] {
+    let isHindered = sites.map { $0.state.audience.health.own.brownouts.hinders(during: now...now) }
+    guard platform.steering.playersFailOver, isHindered.contains(true) else { return sites.map { _ in 0 } }
+    var counts = sites.map { _ in (all: 0.0, escaped: 0.0) }
+    for site in sites {
+      for viewer in site.state.audience.viewers.present where viewer.goesTo == Viewer.stays {
+        let place = viewer.displacedFrom == Viewer.stays ? site.state.index : Int(viewer.displacedFrom)
+        let hasEscaped = place != site.state.index && viewer.returnsFromS > 0
+        // Those whom the operator has moved are no part of the sample.
+        if hasEscaped || place == site.state.index { counts[place].all += 1 }
+        if hasEscaped, isHindered[place] { counts[place].escaped += 1 }
+      }
+    }
+    return counts.map { $0.escaped / max(1, $0.all) }
   }
 
   /// Makes the visits' requests at a place, whose own clock has reached the end of the window.
@@ -146,16 +167,25 @@ final class PlatformVisits {
     let missing = MissingPlayers(at: sites, playing: sample)
     self.missing = missing
     guard mode == .exact else { return }
-    var all = LiveCensus()
     let working = zip(sites, places).filter { !$1.isLost }.compactMap { site, _ in
       site.state.visits.map {
-        (visits: $0, players: $0.liveCensus(at: site.state, waiting: missing.waiting[site.state.index]))
+        (
+          visits: $0, players: $0.liveCensus(at: site.state, waiting: missing.waiting[site.state.index]),
+          brownouts: site.state.audience.health.brownouts(in: window)
+        )
       }
     }
-    for (visits, players) in working { all.add(players, times: visits.weights.current) }
-    let areMany = working.reduce(0) { $0 + $1.players.seats } >= Double(ViewerSample.leastPlayers)
-    for (visits, players) in working where all.seats > 0 {
-      visits.follow(live: players.pooled(with: all), areMany: areMany, in: window)
+    // The players of a sound place say nothing about a slow one.
+    for (index, brownouts) in working.map(\.brownouts).enumerated()
+    where !working[..<index].contains(where: { $0.brownouts == brownouts }) {
+      let alike = working.filter { $0.brownouts == brownouts }
+      let pool = alike.contains { $0.players.seats > 0 } ? alike : working
+      var all = LiveCensus()
+      for (visits, players, _) in pool { all.add(players, times: visits.weights.current) }
+      let areMany = pool.reduce(0) { $0 + $1.players.seats } >= Double(ViewerSample.leastPlayers)
+      for (visits, players, _) in alike where all.seats > 0 {
+        visits.follow(live: players.pooled(with: all), areMany: areMany, in: window)
+      }
     }
   }
 

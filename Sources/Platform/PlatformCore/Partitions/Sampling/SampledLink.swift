@@ -14,6 +14,8 @@ struct SampledLink {
     let possibleBytes: Double
     /// Whether the live visits follow their own players, so that only a full link says anything about the others.
     var followsLivePlayers = false
+    /// Whether a brownout of the place holds its viewers back, whatever the link carries.
+    var hasBrownout = false
   }
 
   /// The downloads that players have completed, and those that they have given up for a lower quality.
@@ -129,7 +131,7 @@ struct SampledLink {
     let liveShare = demand.visits.liveShare
     let mayFill =
       Self.peak(of: wantedRate, inFlowsOf: lineRate) + burst > demand.leastCapacity || use.ofShare > Self.nearlyFullFrom
-    guard mayFill, demand.possibleBytes > 0 else {
+    guard mayFill || demand.hasBrownout, demand.possibleBytes > 0 else {
       (playersPart, recent) = (nil, Recent())
       return nil
     }
@@ -151,7 +153,7 @@ struct SampledLink {
     // On a small link, players are also held back at a lower utilisation; that shows once it exceeds chance.
     let chance = (rate / Double(max(1, demand.visits.present))).squareRoot()
     let isLimiting =
-      use.ofPart > Self.limitingFrom
+      use.ofPart > Self.limitingFrom || demand.hasBrownout
       || !demand.followsLivePlayers && (liveShare > Self.burstyFrom || recent.played < (1 - chance) * recent.wanted)
     if isLimiting, recent.wanted > 0, recent.possible > 0 {
       // The first holds while the demand rises, and the second while it falls.

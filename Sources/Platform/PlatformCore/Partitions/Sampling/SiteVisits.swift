@@ -1,6 +1,7 @@
 import CDNModel
 import NetModel
 import PlayerModel
+import Scenarios
 import SimEngine
 
 /// The visits at a site or a provider at which a sample of the viewers is played, and what they have counted.
@@ -104,7 +105,9 @@ final class SiteVisits {
     var schedule = windows.capacitySchedule
     let demand = SampledLink.Demand(
       seconds: window.seconds, visits: batch.audience, leastCapacity: windows.leastCapacity.bitsPerSecond,
-      possibleBytes: schedule.possibleBytes(in: window), followsLivePlayers: isExact)
+      possibleBytes: schedule.possibleBytes(in: window), followsLivePlayers: isExact,
+      hasBrownout: batch.audience.activeOnDemand > 0
+        && site.audience.health.own.brownouts.hinders(during: window.lowerBound...window.lowerBound))
     let allowed = link.begin(demand, playersWeight: { site.audience.weight })
     if case let played = link.downloads, allowed != nil || played.live.abandoned > 0 {
       // Runs still sleep in the first window of a link that fills unforeseen. Their excess counts for the next one.
@@ -168,9 +171,9 @@ final class SiteVisits {
     return 1 - DeterministicMath.exp(-requests * (segment / followed.length))
   }
 
-  /// Behind a full link, viewers fall behind the live edge, and the visits ask as late as the first players last did.
+  /// Behind a full link or a slow tier, viewers fall behind the live edge, and the visits ask as late as the first players last did.
   func lagBehindFullLink(in file: SegmentKey, at place: Int) -> SimDuration? {
-    guard let followed, followed.areMany, routes[place].shortHops != 0 else { return nil }
+    guard let followed, followed.areMany, routes[place].shortHops != 0 || routes[place].isSlow else { return nil }
     return followed.players.lag(in: file)
   }
 

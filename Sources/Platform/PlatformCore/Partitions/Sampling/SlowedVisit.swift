@@ -14,7 +14,7 @@ struct SlowedVisit {
     let profile: PlayerProfile
     let seeks: SeekSettings?
     let roundTrip: SimDuration
-    let origin: Health
+    let actions: ActionSchedule
     let silence: OriginSilence
     /// When a cache repeats a failed fetch; `nil` if it passes the error on.
     let cacheRetry: SimDuration?
@@ -23,7 +23,7 @@ struct SlowedVisit {
       self.profile = profile
       seeks = scenario.viewers.recording == nil ? scenario.viewers.seeks : nil
       roundTrip = scenario.viewers.roundTrip.mean
-      origin = scenario.health(of: .origin)
+      actions = ActionSchedule(scenario, sites: scenario.simulatedEdgeSites)
       silence = OriginSilence(scenario)
       cacheRetry = scenario.cdn.origin.onError == .pass ? nil : scenario.cdn.origin.retryAfter
     }
@@ -155,6 +155,7 @@ struct SlowedVisit {
     }
     // The caches have changed since the last window.
     source.end = 0
+    player.ceiling = profile.ceiling(of: choice, rules.actions.capKbps(at: route.windowStart))
     while true {
       if isFetching {
         let checks = ending == nil && checkAt < end
@@ -184,9 +185,9 @@ struct SlowedVisit {
       if source.hops != 0 {
         smallFiles.noteMiss(
           of: key, quality: quality, files: settings.pointee.openingRequests, renditions: title.ladder.count,
-          at: route.caches[0], now)
+          at: route.caches[0], delay: route.impairment(upTo: route.caches.count, at: now).delay, now)
       }
-      if route.originFails, fails(key, on: route, rules, &requests) { continue }
+      if route.isImpaired, fails(key, on: route, rules, &requests) { continue }
       if key.segment + 1 == source.end { lastSample = LastSample(file: UInt8(key.representation), tier: source.tier) }
       (following, failures, draw) = (key.advanced(by: 1), (HTTPErrorCounts(), 0, 0), 0)
       requests.add(key, bytes: bytes, entersFile: entersFile, transferTime: transferTime, at: now)
@@ -194,6 +195,7 @@ struct SlowedVisit {
       if route.prefetchDepth > 0 { notePrefetch(depth: route.prefetchDepth, entersFile: entersFile) }
       if source.hops == 0 {
         smallFiles.markLoaded(ofQuality: quality)
+        next += route.impairment(upTo: Int(source.reached), at: now).delay
         servedAt = next
         download(settings, title, &requests)
       } else {
@@ -215,11 +217,17 @@ struct SlowedVisit {
     (quality, sentAt, next) = (excluded?.allowed(for: wanted, at: time) ?? wanted, time, time)
   }
 
+  /// The time for which the present request waits for its first byte.
+  private func firstByte(on route: FetchRoute) -> SimDuration {
+    SimDuration(nearestToSeconds: route.latencies[Int(source.tier)])
+      + route.impairment(upTo: Int(source.reached), at: next + shift).delay
+  }
+
   /// The edge sends the first byte as soon as it has it.
   private mutating func beginFetch(
     on route: FetchRoute, _ settings: UnsafePointer<PlayerModel.PlayerSettings>, _ title: TitleView
   ) {
-    let wait = SimDuration(nearestToSeconds: route.latencies[Int(source.tier)])
+    let wait = firstByte(on: route)
     let delay = smallFiles.load(ofQuality: quality, segmentWait: wait)
     (sentAt, next) = (sentAt + delay, next + delay + wait)
     (servedAt, unfetched, checkAt) = (next, 1, .distantFuture)
@@ -334,27 +342,34 @@ struct SlowedVisit {
     send(player.advance(transfer, at: lastArrival, settings: settings, title: title).next)
   }
 
-  // MARK: - A failing origin
+  // MARK: - Errors and timeouts
 
-  /// Whether the origin fails a request; if so, plans the next attempt.
+  /// Whether a request fails; if so, plans the next attempt.
   @inline(never)
   private mutating func fails(_ key: SegmentKey, on route: FetchRoute, _ rules: Rules, _ requests: inout SlowedRequests)
     -> Bool
   {
     let now = next + shift
     let silence = rules.silence.remaining(at: now)
-    let served = silence > .zero ? 0 : rules.origin.servedShare(at: now)
+    let (delay, reachedServed) = route.impairment(upTo: Int(source.reached), at: now)
+    let served = silence > .zero ? 0 : route.impairment(upTo: route.caches.count, at: now).served
     let audioNeedsOrigin = choice.audioFile(route.catalog).map {
       route.needsOrigin(forAudio: $0, beside: key, after: lastSample, draw: draw, at: now)
     }
     let isRetry = arrived.segment == key.segment
-    let videoFails = source.needsOrigin && !(isRetry && arrived.video) && stream.uniform() >= served
+    let videoFails =
+      (source.needsOrigin || reachedServed < 1) && !(isRetry && arrived.video)
+      && stream.uniform() >= (source.needsOrigin ? served : reachedServed)
     let audioFails = audioNeedsOrigin == true && !(isRetry && arrived.audio) && stream.uniform() >= served
-    guard videoFails || audioFails else { return false }
+    let retries = rules.profile.settings(of: choice).pointee.retries
+    guard videoFails || audioFails else { return givesUpWaiting(for: key, on: route, rules, &requests) }
     // After an error, the player's retry policy chooses the rendition.
     (hinderedAt, source.end, dip) = (next, 0, nil)
-    let wait = rules.silence.wait(at: now) + .seconds(route.latencies[route.caches.count])
-    let retries = rules.profile.settings(of: choice).pointee.retries
+    let wait = rules.silence.wait(at: now) + .seconds(route.latencies[route.caches.count]) + delay
+    if let pause = rules.cacheRetry, next + wait + pause - sentAt >= retries.timeout {
+      timeOut(at: sentAt + retries.timeout, rules)
+      return true
+    }
     if rules.cacheRetry != nil || silence > .zero && silence <= min(rules.silence.timeout, retries.timeout) {
       next = next + wait + (rules.cacheRetry ?? .zero)
       return true
@@ -363,11 +378,7 @@ struct SlowedVisit {
     if videoFails { requests.addRefused(key, bytes: bytes, at: now) }
     let renditions = rules.profile.title(of: choice).ladder.count
     guard wait < retries.timeout else {
-      failures.timeouts += 1
-      let isExhausted = retries.isExhausted(afterFailures: failures.timeouts, renditions: renditions)
-      retry(
-        !isExhausted ? .retry : retries.exhaustion == .failsWhenStarved ? .failIfStarved : .fail,
-        at: next + retries.timeout + retries.delay(afterFailures: failures.timeouts))
+      timeOut(at: next + retries.timeout, rules)
       return true
     }
     failures.audio = audioFails ? failures.audio + 1 : 0
@@ -380,6 +391,32 @@ struct SlowedVisit {
     excluded = avoided.isActive(at: receivedAt) ? avoided : nil
     retry(reaction.action, at: receivedAt + reaction.delay)
     return true
+  }
+
+  /// Whether the player's attempts run out before a slow first byte; its retries join the same fetch.
+  private mutating func givesUpWaiting(
+    for key: SegmentKey, on route: FetchRoute, _ rules: Rules, _ requests: inout SlowedRequests
+  ) -> Bool {
+    let (start, timeout) = (next, rules.profile.settings(of: choice).pointee.retries.timeout)
+    let (arrival, first) = (next + firstByte(on: route), (quality, sentAt))
+    while next < arrival - timeout { timeOut(at: next + timeout, rules) }
+    guard next == .distantFuture else {
+      (quality, sentAt, next) = (first.0, first.1, start)
+      return false
+    }
+    requests.add(key, bytes: bytes, entersFile: false, transferTime: transferTime, at: start + shift)
+    requests.abandonLast()
+    return true
+  }
+
+  private mutating func timeOut(at time: SimTime, _ rules: Rules) {
+    let retries = rules.profile.settings(of: choice).pointee.retries
+    failures.timeouts += 1
+    let renditions = rules.profile.title(of: choice).ladder.count
+    let isExhausted = retries.isExhausted(afterFailures: failures.timeouts, renditions: renditions)
+    retry(
+      !isExhausted ? .retry : retries.exhaustion == .failsWhenStarved ? .failIfStarved : .fail,
+      at: max(next, time) + retries.delay(afterFailures: failures.timeouts))
   }
 
   private mutating func retry(_ action: HTTPErrorPolicy.Action, at time: SimTime) {

@@ -48,7 +48,9 @@ final class SlowedVisits: @unchecked Sendable {
             source.needsOrigin = route.needsOrigin(forAudio: file, beside: key, after: last, at: time)
           }
           let bytes = Double(min(end, Int(source.end)) - segment) * Double(run.segmentBytes)
-          if source.hops != 0 || source.needsOrigin { misses[index].append((slot, bytes, source)) }
+          if source.hops != 0 || source.needsOrigin || route.hinders(source) {
+            misses[index].append((slot, bytes, source))
+          }
           sum += source.crossed * bytes
           segment = Int(source.end)
         }
@@ -70,7 +72,7 @@ final class SlowedVisits: @unchecked Sendable {
     for (index, found) in misses.enumerated() {
       let place = site.drawn[index].place
       let route = routes[place]
-      guard route.shortHops != 0 || route.originFails else { continue }
+      guard route.shortHops != 0 || route.isImpaired else { continue }
       // By slot, the position in `firstRuns`.
       var positions = [Int32](repeating: -1, count: site.sessions.slotCount)
       var firstRuns: [VisitRun?] = []

@@ -84,9 +84,9 @@ final class UpstreamTiers {
     fitsRates =
       scenario.slowsVisitsOnFullLinks && sample.playedShare(of: scenario) <= Self.largestUnfittedShare + 1e-9
     playersOscillate = scenario.player.used(scenario.player.models).contains(where: \.oftenLoadsAtLowBuffer)
-    let ends = scenario.detours.map(\.upperBound) + scenario.health(of: .origin).courses(of: .lessCapacity).map(\.end)
+    let ends = scenario.detours.map(\.upperBound) + scenario.upstreamLosses.map(\.end)
     failuresEnd = ends.max() ?? .zero
-    originHealth = scenario.health(of: .origin)
+    originHealth = Health(scenario.health(of: .origin).faults.filter { $0.effect.delay == .zero })
     demands = sites.map { _ in (0, 0) }
     for site in sites { site.state.visits?.routes = routes }
   }
@@ -115,6 +115,7 @@ final class UpstreamTiers {
   func watch(_ window: Range<SimTime>) {
     let now = window.lowerBound
     originFails = originHealth.hinders(during: now...window.upperBound - .nanoseconds(1))
+    for route in routes { route.noteBrownouts(in: window) }
     for (index, site) in zip(firstBackhaul..., limitedSites) {
       links[index].fillRate = site.state.node.cache.fills.wantedRate
     }
@@ -170,7 +171,7 @@ final class UpstreamTiers {
   private func markRoutes() {
     for route in routes {
       route.originFails = originFails
-      route.isWatched = originFails || route.hops.contains { links[$0.link].isWatched }
+      route.isWatched = route.isImpaired || route.hops.contains { links[$0.link].isWatched }
     }
   }
 
@@ -178,7 +179,7 @@ final class UpstreamTiers {
   func slowVisits(in window: Range<SimTime>, places: [PlaceState]) {
     countFixedBytes(in: window)
     if !hasSlowedVisits { releaseAmpleLinks() }
-    for route in routes where originFails || route.hops.contains(where: { links[$0.link].fullRate != nil }) {
+    for route in routes where route.isImpaired || route.hops.contains(where: { links[$0.link].fullRate != nil }) {
       for cache in route.caches { cache.isBehindTrouble = true }
     }
     eachSite { $0.lookUp(at: window.lowerBound) }
@@ -195,7 +196,7 @@ final class UpstreamTiers {
     fitRates(of: short, in: window, places: places)
     applyRates()
     eachSite { $0.advance(through: window, places: places) }
-    for (site, route) in zip(sites, routes) where route.shortHops != 0 || originFails {
+    for (site, route) in zip(sites, routes) where route.shortHops != 0 || route.isImpaired {
       site.state.visits?.stopSharing()
       site.state.audience.dropHeldAnswers()
     }

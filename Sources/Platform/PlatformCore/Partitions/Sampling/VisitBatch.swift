@@ -109,9 +109,15 @@ struct PlaceState {
   var leavingShare = 0.0
   /// The share of its live visits that is missing, because that of the players is; they count also after a failover.
   var missingLiveShare = 0.0
+  /// The share of its viewers whose players have left it because of a brownout.
+  var escapedShare = 0.0
+  /// Whether the operator may be moving its viewers.
+  var followsActions = false
   /// The steering plan that was just made, if it moves viewers who watch.
   var course: SteeringPlan.Course?
 
   /// Whether any of its viewers may have to move or give up.
-  var disturbsViewers: Bool { isLost || leavingShare > 0 || missingLiveShare > 0 || course != nil }
+  var disturbsViewers: Bool {
+    isLost || leavingShare > 0 || missingLiveShare > 0 || escapedShare > 0 || followsActions || course != nil
+  }
 }

@@ -108,13 +108,20 @@ extension VisitSessions {
   /// A viewer who fails over within the window makes up for the wait, so all its requests go to the new place.
   private mutating func failOverOrReturn(_ session: inout Session) {
     let middle = window.lowerBound + (window.upperBound - window.lowerBound) / 2
-    if session.displacedFrom != Viewer.stays,
+    let escapes =
+      places[session.usualPlace].escapedShare > 0
+      && steering.draw(session, .error) < places[session.usualPlace].escapedShare
+    if session.displacedFrom != Viewer.stays, !escapes,
       steering.hasRecovered(Int(session.displacedFrom), for: session, at: max(middle, session.arrivedAt))
     {
       move(&session, to: Int(session.displacedFrom))
     }
-    guard places[Int(session.place)].isLost,
-      let place = steering.failover(for: session, from: Int(session.place), at: window.upperBound - .nanoseconds(1))
+    let here = Int(session.place)
+    guard
+      let place =
+        places[here].isLost || escapes && session.displacedFrom == Viewer.stays
+        ? steering.failover(for: session, from: here, at: window.upperBound - .nanoseconds(1))
+        : steering.diversion(of: session, from: here, at: max(middle, session.arrivedAt))
     else { return }
     if session.displacedFrom == Viewer.stays { session.displacedFrom = session.place }
     move(&session, to: place)

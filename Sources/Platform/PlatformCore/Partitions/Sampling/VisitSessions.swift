@@ -71,6 +71,7 @@ struct VisitSessions {
   private var steady: SteadyRuns
   /// Whether runs may sleep in the present window.
   private var isCalm = false
+  private(set) var capKbps: Double?
 
   init(
     site: Int, _ stream: VisitStream, profile: PlayerProfile, steering: Steering, startups: SampledStartups?,
@@ -109,7 +110,8 @@ struct VisitSessions {
     }
     own.runs.reserveCapacity(lastRunCount + lastRunCount / 8)
     let stream = stream
-    isCalm = isUndisturbed && places[home].isCalm && sample != nil
+    capKbps = steering.actions.capKbps(at: window.lowerBound)
+    isCalm = isUndisturbed && places[home].isCalm && sample != nil && capKbps == nil
     batches[0].steady = steady.begin(window, wakesAll: !isCalm, stream.resume)
     stream.advance(to: window.upperBound, &self)
     countSessions()

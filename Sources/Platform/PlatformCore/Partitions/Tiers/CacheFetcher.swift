@@ -283,8 +283,9 @@ final class CacheFetcher {
     cache.controls.locks ? nil : fetches.endOfStream(of: key).map { SimTime(nanoseconds: $0) }
   }
 
-  /// Gives an error to every waiter, as Varnish does, or to the oldest only, as the lock of nginx does; returns whether
-  /// others wait for a new fetch.
+  /// Gives an error to the oldest waiter, or to all if no fetch can succeed; returns whether others wait for a new fetch.
+  ///
+  /// Behind the lock of nginx they share the next fetch, and behind Varnish each has its own.
   private func failWaiters(_ reply: SegmentReply, at now: SimTime, _ outbox: inout Outbox) -> Bool {
     let key = reply.request.key
     // Responses do not say which fetch they end. A request that has left the lock must get an error of its own, or its
@@ -292,7 +293,13 @@ final class CacheFetcher {
     takeConcerned(by: reply, prefersSeparate: separate.isInFlight(key))
     guard cache.controls.locks, concerned.count > 1 else {
       count(key) { $0.refusalsPassedOn += 1 }
-      return false
+      guard concerned.count > 1, upstream.failsOnlySome(at: now) else { return false }
+      for waiter in concerned.dropFirst() {
+        separate.start(key, waiter: waiter.raw)
+        send(reply.request, at: now, &outbox)
+      }
+      concerned.removeLast(concerned.count - 1)
+      return true
     }
     for waiter in concerned.dropFirst() { _ = fetches.join(key, waiter: waiter.raw) }
     concerned.removeLast(concerned.count - 1)

@@ -27,7 +27,7 @@ struct TierPosition {
 extension EgressPartition where Tier == CacheTier {
   /// A cache of the middle tiers.
   init(
-    _ position: TierPosition, scenario: Scenario, cache: CacheContent, run: RunIdentity
+    _ position: TierPosition, health: Health, scenario: Scenario, cache: CacheContent, run: RunIdentity
   ) {
     var egress = SegmentEgress(
       position.link,
@@ -38,7 +38,7 @@ extension EgressPartition where Tier == CacheTier {
     self.init(
       CacheTier(name: position.name, requests: TierRequests(node, scenario: scenario)),
       behind: egress, "regional", named: position.name,
-      at: position.address, scenario: scenario, run: run)
+      at: position.address, health: health, scenario: scenario, run: run)
   }
 }
 
@@ -122,6 +122,10 @@ struct CacheTier: EgressTier, ~Copyable {
     } else {
       serve(number, at: now, &egress, &outbox)
     }
+  }
+
+  mutating func countRefusal(of request: SegmentRequest) {
+    if !catalog.isAudio(request.key) { refusals += 1 }
   }
 
   private mutating func answered(

@@ -26,7 +26,11 @@ extension EgressPartition where Tier == OriginTier {
       OriginTier(
         OriginService(scenario: scenario, times: times, scale: scale, run: run), catalog: catalog,
         silence: OriginSilence(scenario)),
-      behind: egress, "origin", named: "origin", at: directory.origin, scenario: scenario, run: run)
+      behind: egress, "origin", named: "origin", at: directory.origin,
+      // Its errors are drawn by `OriginService`.
+      health: Health(scenario.health(of: .origin).faults.filter { $0.effect != .errors }),
+      service: scenario.services?.objectStore?.firstByte.mean ?? scenario.cdn.origin.service, scenario: scenario,
+      run: run)
   }
 }
 
@@ -100,6 +104,10 @@ struct OriginTier: EgressTier, ~Copyable {
       fetchesWaiting += 1
       find(request.key, for: asker, askedAt: now, at: now, &egress)
     }
+  }
+
+  mutating func countRefusal(of request: SegmentRequest) {
+    if !catalog.isAudio(request.key) { totals.failures += 1 }
   }
 
   private mutating func countLive(_ key: SegmentKey, _ live: LiveProgramme) {

@@ -79,6 +79,9 @@ struct SegmentEgress: ~Copyable {
   /// below run ahead.
   private var before = (carried: Int64(0), possible: 0.0)
 
+  /// One packet in 8 s, in bit/s.
+  private static let leastRate = 1_500.0
+
   /// - Parameters:
   ///   - link: its capacity over the run.
   ///   - fetchRate: the rate that one fetch reaches at most.
@@ -116,13 +119,15 @@ struct SegmentEgress: ~Copyable {
     return Ticket(owner: owner, flow: sending[owner].flow, notBefore: sending[owner].notBefore)
   }
 
-  /// Sends the first byte of what was just put on the link, unless the link is dead.
+  /// Sends the first byte of what was just put on the link, unless no packet would arrive within a player's timeout.
   ///
   /// - Parameter fetchEnds: when this tier expects to have the last byte; `nil` if it has the segment.
   mutating func sendHead(of ticket: Ticket, fetchEnds: SimTime? = nil, at now: SimTime, _ outbox: inout Outbox) {
     sending[ticket.owner].awaitsFetch = fetchEnds != nil
     let segment = sending[ticket.owner]
-    guard !segment.isAudio, let rate = clock.link.rate(of: ticket.flow), rate.bitsPerSecond >= 1 else { return }
+    guard !segment.isAudio, let rate = clock.link.rate(of: ticket.flow), rate.bitsPerSecond >= Self.leastRate else {
+      return
+    }
     let end = max(now + rate.time(for: segment.bytes), segment.notBefore, fetchEnds ?? now)
     reply(
       .begins(RemainingTime(end - now)), to: SegmentRequest(key: segment.key), from: segment.asker, at: now, &outbox)

@@ -1,3 +1,4 @@
+import Scenarios
 import SimEngine
 
 /// The way from a cache to the tier above, and past it while that is lost.
@@ -9,6 +10,8 @@ struct Upstream {
   private let beyond: (address: PartitionIndex, latency: SimDuration)?
   /// Where requests go instead while that has failed too.
   var lastResort: (address: PartitionIndex, during: [Range<SimTime>])?
+  /// The errors of the tiers above.
+  var partialErrors: [FaultCourse] = []
   private var parentIsLostUntil = SimTime.zero
   /// Requests for segments that went past the parent.
   private(set) var bypasses: Int64 = 0
@@ -38,6 +41,15 @@ struct Upstream {
       return outbox.send(.ask(request), to: lastResort.address, after: beyond.latency, at: now)
     }
     outbox.send(.ask(request), to: beyond.address, after: beyond.latency, at: now)
+  }
+
+  /// Whether another fetch may succeed where one has just failed.
+  ///
+  /// Varnish then lets every waiting request fetch for itself (hit-for-miss). Where all fetches fail, sharing the error
+  /// has the same outcome for viewers.
+  func failsOnlySome(at now: SimTime) -> Bool {
+    let served = partialErrors.reduce(1) { $0 * $1.factor(at: now) }
+    return served > 0 && served < 1
   }
 
   /// The parent has said that it is lost, or was found to be.

@@ -169,9 +169,12 @@ extension TrafficAccounts {
         rows[number][site].cross = clear.possibleBytes(in: period) - rows[number][site].possible
       }
     }
+    let others = [topology.providers, topology.origin + 1..<topology.links.count].joined().map {
+      (link: $0, health: scenario.health(ofLink: $0, in: topology))
+    }
     for (number, period) in periods.enumerated() {
-      for link in [topology.providers, topology.origin + 1..<topology.links.count].joined() {
-        let bytes = topology.possibleBytes(of: link, seconds: period.seconds)
+      for (link, health) in others {
+        let bytes = topology.possibleBytes(of: link, seconds: period.seconds) * health.capacity(in: period)
         rows[number][link].possible = bytes.isFinite ? bytes : 0
       }
       topology.sumSharedLinks(in: &rows[number])

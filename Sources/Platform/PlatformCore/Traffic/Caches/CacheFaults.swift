@@ -42,7 +42,7 @@ struct CacheFaults {
       case .down(let losesContent): outages.append(fail([], losesContent))
       case .serversDown(let servers, let losesContent): outages.append(fail(servers, losesContent))
       case .fewerServers: shares.append(fault.course)
-      case .fewerWorkers, .lessCapacity, .errors: break
+      case .fewerWorkers, .lessCapacity, .errors, .slow: break
       }
     }
   }

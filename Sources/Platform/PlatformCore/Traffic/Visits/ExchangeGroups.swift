@@ -19,7 +19,10 @@ struct ExchangeGroups: Sendable, Equatable {
       leaders = leaders.map { _ in 0 }
       return
     }
-    let sends = leaders.indices.map { !steering.outages[$0].isEmpty || isBusy($0) }
+    let sends = leaders.indices.map { site in
+      !steering.outages[site].isEmpty || isBusy(site)
+        || scenario.health(of: .site, site).faults.contains(where: \.effect.isBrownout)
+    }
     // Steering by load passes over the neighbours that it has filled.
     let reach = settings.candidates * (settings.above == nil ? 1 : 2)
     for site in leaders.indices where sends[site] {

@@ -132,6 +132,11 @@ final class PlayerProfile: Sendable {
     return min(ladder.bitrateKbps(ladder.top), 0.7 * accessKbps[access])
   }
 
+  /// The highest quality that a cap on the bit rate leaves a viewer.
+  func ceiling(of choice: Viewer.Choice, _ capKbps: Double?) -> Int8 {
+    capKbps.map { Int8(title(of: choice).ladder.highestRung(atMostKbps: $0)) } ?? .max
+  }
+
   /// The title of a viewer as the player sees it.
   @inline(__always)
   func title(of choice: Viewer.Choice) -> TitleView {

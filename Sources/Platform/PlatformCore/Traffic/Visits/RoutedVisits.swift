@@ -192,6 +192,7 @@ final class RoutedVisits: @unchecked Sendable {
     empty.needsSizes =
       step.upperBound > windows.totalsFrom || plan.routing.followsLoad || plan.routing.followsProviderLoad
     empty.live = isHistory ? nil : plan.model.live
+    empty.capKbps = plan.routing.capKbps(at: step.lowerBound)
     empty.measured = SimTime.zero + plan.scenario.warmup..<SimTime.zero + plan.scenario.duration
     if isHistory { empty.measured = windows.start..<SimTime.zero }
     if plan.scenario.cdn.shieldsProviders || logsAllTitles { empty.entriesOffEdge = TitleSide.allCases.map { _ in [] } }
@@ -251,7 +252,7 @@ final class RoutedVisits: @unchecked Sendable {
         }
       }
     }
-    let found = plan.routing.routes(loads, without: lost, providers: providers)
+    let found = plan.routing.at(period.lowerBound).routes(loads, without: lost, providers: providers)
     for index in group { routes[index].append(found[sites[index]]) }
     guard let window = windows.index(at: period.lowerBound) else { return }
     for index in group {

@@ -30,6 +30,9 @@ struct SiteRisks {
     let movesViewers = steering.movesViewers || scenario.titleRouting != nil
     let demand = forecast.rates.map { $0.map { $0 * Self.margin } }
     let minutes = demand[0].indices
+    func period(_ minute: Int) -> ClosedRange<SimTime> {
+      SimTime.zero + TrafficForecast.step * Int64(minute)...SimTime.zero + TrafficForecast.step * Int64(minute + 1)
+    }
     func leastCapacities(_ link: CapacitySchedule) -> [Double] {
       var link = link
       return minutes.map { minute in
@@ -52,7 +55,8 @@ struct SiteRisks {
     }
     func excess(at site: Int, _ minute: Int) -> Double {
       guard let settings = steering.settings else { return 0 }
-      let limit = capacity[site][minute] > 0 ? (settings.above ?? .infinity) * capacity[site][minute] : 0
+      let serves = capacity[site][minute] > 0 && !steering.actions.drains(site, at: period(minute).upperBound)
+      let limit = serves ? (settings.above ?? .infinity) * capacity[site][minute] : 0
       return max(0, demand[site][minute] - limit)
     }
     let groups = ExchangeGroups(scenario, steering: steering) { site in minutes.contains { excess(at: site, $0) > 0 } }
@@ -71,11 +75,12 @@ struct SiteRisks {
     }
     sites = demand.indices.map { site in
       var risk = Risk()
+      let brownouts = scenario.health(of: .site, site).brownouts
       let (total, steered) = (demand[site].reduce(1, +), sentAway[groups.leaders[site]])
       for minute in minutes where demand[site][minute] > 0 && scenario.cdn.edge.ownsSites {
         let (own, available) = (demand[site][minute], capacity[site][minute])
         let bursts = forecast.liveViewers[site][minute] * lineRate
-        if peak(own) + bursts > available || sharesFullLink[site][minute] {
+        if peak(own) + bursts > available || sharesFullLink[site][minute] || brownouts.hinders(during: period(minute)) {
           // The first minutes of a crowd have few viewers, and little weight.
           let rate = peak(own) > available ? own : max(own, (demand[site].max() ?? 0) / 2)
           risk.viewers = min(risk.viewers, viewers(rate, on: capacity[site]))
@@ -91,7 +96,9 @@ struct SiteRisks {
     let keepsShares =
       scenario.failures.isEmpty && scenario.cdn.givenOverflow == nil && scenario.titleRouting == nil
       && scenario.cdn.steering?.above == nil
-    for link in topology.vendors.map({ topology.links[$0] }) where link.capacity.isFinite {
+    for number in topology.vendors {
+      let (link, health) = (topology.links[number], scenario.health(ofLink: number, in: topology))
+      let least = health.courses(of: .lessCapacity).reduce(1) { $0 * $1.remaining }
       let shares = demand.indices.map { site in
         let own = scenario.providerShares(ofSite: site).filter { link.members.contains(demand.count + $0.point) }
         return keepsShares ? own.reduce(0) { $0 + $1.share } : 1
@@ -99,8 +106,10 @@ struct SiteRisks {
       func load(_ rates: [[Double]], _ minute: Int) -> Double {
         zip(rates, shares).reduce(0) { $0 + $1.0[minute] * $1.1 }
       }
-      let (available, highest) = (link.capacity * link.keptShare, minutes.map { load(demand, $0) }.max() ?? 0)
-      for minute in minutes where peak(load(demand, minute)) + load(forecast.liveViewers, minute) * lineRate > available
+      let (available, highest) = (link.capacity * link.keptShare * least, minutes.map { load(demand, $0) }.max() ?? 0)
+      for minute in minutes
+      where peak(load(demand, minute)) + load(forecast.liveViewers, minute) * lineRate > available
+        || health.brownouts.hinders(during: period(minute))
       {
         viewersElsewhere = min(viewersElsewhere, viewers(max(load(demand, minute), highest / 2), on: [available]))
       }

@@ -70,6 +70,7 @@ struct VisitLog: VisitSink, Sendable {
   private(set) var unservedLiveBytes: [Int64]
   /// Whether the totals are counted; the early days of a history or a repetition need only the log.
   var needsSizes = true
+  var capKbps: Double?
   var titles = RankedPlays()
   /// The period in which watch time is counted, and that time.
   var measured = SimTime.zero..<SimTime.zero
@@ -308,7 +309,8 @@ struct VisitLog: VisitSink, Sendable {
 extension VisitLog {
   mutating func finish(_ sessions: UnsafeBufferPointer<VisitArrival>, of stream: VisitStream) -> Bool {
     let firstLive = stream.firstLiveTitle
-    guard let counts, !isStranded, prefetch == nil, sessions.indices.allSatisfy({ sessions[$0].plan.title < firstLive })
+    guard let counts, !isStranded, prefetch == nil, capKbps == nil,
+      sessions.indices.allSatisfy({ sessions[$0].plan.title < firstLive })
     else { return false }
     let first = entries.count
     withUnsafeMutablePointer(to: &self) { stream.finish(sessions, into: $0, counts) }

@@ -8,9 +8,18 @@ struct VisitRouting {
   /// The places that serve the viewers of a site; whatever is missing to a sum of 1 is not served.
   typealias Route = [(place: Int, share: Double)]
 
-  private let steering: Steering
+  private var steering: Steering
 
   init(_ scenario: Scenario) { steering = Steering(scenario: scenario, sites: scenario.simulatedEdgeSites) }
+
+  /// The same with the shares that the operator has set at a time.
+  func at(_ time: SimTime) -> VisitRouting {
+    var routing = self
+    if let phase = steering.actions.phase(at: time) { routing.steering.shares = phase.shares }
+    return routing
+  }
+
+  func capKbps(at time: SimTime) -> Double? { steering.actions.capKbps(at: time) }
 
   /// Whether routes depend on the load of the sites.
   var followsLoad: Bool { steering.board.map { $0.rules.neighboursAbove ?? $0.rules.providerAbove != nil } ?? false }
@@ -40,9 +49,9 @@ struct VisitRouting {
       providers: providerRoom(unit: seconds / 8) { row[$0].demand })
   }
 
-  /// The sites and providers that do not respond at a time.
+  /// The sites and providers that do not respond at a time, or are drained.
   func lostPlaces(at time: SimTime) -> Set<Int> {
-    Set(steering.outages.indices.filter { steering.isLost($0, at: time) })
+    Set(steering.outages.indices.filter { steering.isLost($0, at: time) || steering.actions.drains($0, at: time) })
   }
 
   /// The next moment at which one of them fails or recovers.

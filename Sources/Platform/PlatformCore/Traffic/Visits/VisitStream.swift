@@ -1,4 +1,5 @@
 import CDNModel
+import PlayerModel
 import Scenarios
 import SimEngine
 import ViewingData
@@ -26,6 +27,8 @@ protocol VisitSink {
   mutating func session(_ arrival: VisitArrival, _ outcome: VisitModel.Outcome, firstRun: VisitRun?) -> VisitRef?
   /// Whether it reads the sizes of runs in the present step; otherwise new runs get none.
   var needsSizes: Bool { get }
+  /// The operator's cap on the bit rate in the present step.
+  var capKbps: Double? { get }
   /// Whether the viewer of a session is still there for the next episode.
   func goesOn(_ session: VisitRef) -> Bool
   /// Begins to load what `request` will read of a session; without `mutating`, each call would copy the sink.
@@ -47,6 +50,8 @@ extension VisitSink {
   func goesOn(_ session: VisitRef) -> Bool { true }
   func prefetch(_ session: VisitRef) {}
   var needsSizes: Bool { true }
+
+  var capKbps: Double? { nil }
 }
 
 /// The sessions of one site that are not played, as visits.
@@ -274,7 +279,7 @@ final class VisitStream: @unchecked Sendable {
   /// Makes the requests of the runs from an index on, and keeps those runs that are still under way.
   private func request(from first: Int, before end: SimTime, _ sink: inout some VisitSink) {
     var count = runs.count
-    let catalog = model.profile.catalog
+    let (catalog, capKbps) = (model.profile.catalog, sink.capKbps)
     runs.withUnsafeMutableBufferPointer { runs in
       // Backwards, so that the run which fills a gap has had its turn.
       for index in (first..<runs.count).reversed() {
@@ -283,7 +288,11 @@ final class VisitStream: @unchecked Sendable {
         sink.prefetch(runs[coming].session)
         let isAllDue = runs[index].time(ofSegment: runs[index].count - 1) < end
         let due = isAllDue ? runs[index].count : runs[index].count(before: end)
-        if due > 0 { sink.request(due, of: &runs[index]) }
+        if due > 0, let capKbps {
+          request(due, of: &runs[index], atMostKbps: capKbps, &sink)
+        } else if due > 0 {
+          sink.request(due, of: &runs[index])
+        }
         if runs[index].count > 0 {
           if due > 0 { continue }
           laterRuns.add(runs[index], at: runs[index].time(ofSegment: 0))
@@ -293,6 +302,23 @@ final class VisitStream: @unchecked Sendable {
       }
     }
     runs.removeLast(runs.count - count)
+  }
+
+  /// Makes the next requests of a run in the highest rendition that a cap allows; the run keeps its own for later.
+  @inline(never)
+  private func request(_ count: Int, of run: inout VisitRun, atMostKbps cap: Double, _ sink: inout some VisitSink) {
+    let (catalog, codec) = (model.profile.catalog, Int(run.codec))
+    let lowest = catalog.representation(rendition: 0, codec: codec)
+    let ladder = catalog.view(title: run.next.title, codec: codec, qualities: run.next.representation - lowest + 1)
+      .ladder
+    let rung = ladder.highestRung(atMostKbps: cap)
+    guard rung < ladder.top else { return sink.request(count, of: &run) }
+    guard !run.isAbandoned else { return run.advance(by: count) }
+    var lowered = run
+    (lowered.next, lowered.nextSample) = (run.next.inFile(UInt8(lowest + rung)), 0)
+    lowered.setSize(from: catalog)
+    sink.request(count, of: &lowered)
+    run.advance(by: run.count - lowered.count)
   }
 
   private func arrive(_ process: inout Process, _ index: UInt8, before end: SimTime, _ sink: inout some VisitSink) {

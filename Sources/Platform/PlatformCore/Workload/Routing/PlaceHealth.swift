@@ -6,6 +6,8 @@ struct PlaceHealth: Sendable {
   let own: Health
   /// The faults of the tiers above that a fetch can meet; it bypasses a cache that is down.
   let upstream: Health
+  /// Whether the place itself is ever slow, fails some requests, or has a link that is nearly dead.
+  let isImpaired: Bool
   /// The encoder of each live channel.
   let encoders: [Health]
   /// When each failure of the scenario begins.
@@ -13,17 +15,23 @@ struct PlaceHealth: Sendable {
 
   init(ofPlace place: Int, in topology: Topology, of scenario: Scenario) {
     own = scenario.health(ofLink: place, in: topology)
+    isImpaired = own.faults.contains { $0.effect.isBrownout || $0.chokes }
     let route = sequence(first: place) { topology.links[$0].parent }.dropFirst()
     upstream = Health(
       route.flatMap { scenario.health(ofLink: $0, in: topology).faults }.filter { fault in
-        if case .down = fault.effect { false } else { fault.hindrance != nil }
+        if case .down = fault.effect { false } else { fault.hindrance != nil || fault.chokes }
       })
     encoders = scenario.live.indices.map { scenario.health(of: .encoder, $0) }
     starts = scenario.faults.map(\.course.start)
   }
 
   /// Nothing fails.
-  init() { (own, upstream, encoders, starts) = (Health(), Health(), [], []) }
+  init() { (own, upstream, isImpaired, encoders, starts) = (Health(), Health(), false, [], []) }
+
+  /// The brownouts that its viewers meet in a window, by the numbers of their failures.
+  func brownouts(in window: Range<SimTime>) -> [Int] {
+    (own.faults + upstream.faults).filter { $0.effect.isBrownout && $0.course.period.overlaps(window) }.map(\.number)
+  }
 
   /// Whether a failure begins anywhere on the platform within a period.
   func hasNewFailure(during period: ClosedRange<SimTime>) -> Bool { starts.contains(where: period.contains) }
@@ -42,6 +50,11 @@ extension Scenario {
     case .origin: health(of: .origin)
     case .shared, .backhaul: Health()
     }
+  }
+
+  /// The losses of capacity of the links above the edge.
+  var upstreamLosses: [FaultCourse] {
+    Health(faults.filter { $0.target.delivers && !$0.target.servesViewers }).courses(of: .lessCapacity)
   }
 
   /// When a site does not respond.

@@ -14,15 +14,16 @@ extension Steering {
   /// Whether a place does not respond at a time.
   func isLost(_ place: Int, at time: SimTime) -> Bool { outage(of: place, at: time) != nil }
 
-  /// The next moment after `time` at which a place fails or recovers.
+  /// The next moment after `time` at which a place fails or recovers, or an action begins or ends.
   func nextChange(after time: SimTime) -> SimTime {
-    outages.joined().reduce(.distantFuture) { next, outage in
+    outages.joined().reduce(actions.nextChange(after: time)) { next, outage in
       outage.upperBound <= time ? next : min(next, outage.lowerBound > time ? outage.lowerBound : outage.upperBound)
     }
   }
 
   /// Whether the steering service leaves a place out of its answers; it misses outages shorter than the detection time.
   func isDropped(_ place: Int, at time: SimTime) -> Bool {
+    if actions.drains(place, at: time) { return true }
     guard failsOver, let outage = outage(of: place, at: time - timing.detection) else { return false }
     return outage.upperBound - outage.lowerBound > timing.detection
   }
@@ -73,6 +74,7 @@ extension Steering {
 
   /// The places that have failed at a time, and those to which their viewers may move.
   func placesInFailover(at time: SimTime) -> Set<Int> {
+    if followsActions(at: time) { return Set(outages.indices) }
     let lost = outages.indices.filter { isLost($0, at: time) }
     guard let last = lost.last else { return [] }
     // The viewers of a provider may come from any site.
@@ -85,5 +87,6 @@ extension Steering {
     let lookup = lastLookup(by: viewer, at: now)
     if viewer.returnsFromS > 0, (lookup - viewer.arrivedAt).seconds < Double(viewer.returnsFromS) { return false }
     return !outages[place].contains { $0.lowerBound <= now && $0.upperBound + timing.detection > lookup }
+      && diversion(of: viewer, from: place, at: now) == nil
   }
 }

@@ -26,14 +26,15 @@ struct Steering {
   let settings: SteeringSettings?
   /// The same, or the defaults, which then time the overflow.
   let timing: SteeringSettings
-  /// Whether something fails and its viewers can be sent elsewhere.
+  /// Whether something fails or is drained, and its viewers can be sent elsewhere.
   let failsOver: Bool
   /// What decides by load; `nil` where only a loss does, or a share at all times.
   let board: SiteLoads?
   let neighbourhood: Neighbourhood
   /// The provider for the overflow of each site, and those that take a share of its viewers at all times.
   let providers: [Int?]
-  let shares: ProviderShares
+  var shares: ProviderShares
+  let actions: ActionSchedule
   let titles: TitleRouting?
   let idleProviders: ProviderRoom
   /// How much longer the round trip to each provider is.
@@ -54,9 +55,14 @@ struct Steering {
     let overflow = scenario.cdn.overflow
     shares = ProviderShares(scenario, sites: sites)
     idleProviders = ProviderRoom(scenario, sites: sites)
-    let sitesFailOver = (settings != nil || overflow != nil || !shares.isEmpty) && outages.contains { !$0.isEmpty }
+    actions = ActionSchedule(scenario, sites: sites)
+    // Players with a steering manifest leave a place that is slow by themselves.
+    let escapes =
+      settings?.by == .manifest && scenario.failures.contains { $0.kind.isBrownout && $0.kind.target.servesViewers }
+    let sitesFailOver =
+      (settings != nil || overflow != nil || !shares.isEmpty) && (escapes || outages.contains { !$0.isEmpty })
     let titlesFailOver = titles != nil && outages[sites...].contains { !$0.isEmpty }
-    failsOver = sitesFailOver || titlesFailOver
+    failsOver = sitesFailOver || titlesFailOver || !actions.phases.isEmpty
     guard settings?.above != nil || overflow != nil || !SharedLinks(scenario: scenario).isEmpty else {
       board = nil
       return
@@ -81,13 +87,15 @@ struct Steering {
   /// What a viewer's draw is for.
   enum Purpose: UInt64 {
     case always = 1
-    case age, failoverTarget, moves, loss, givesUp
+    case age, failoverTarget, moves, loss, givesUp, error, share, gainer
   }
 
   /// A number from 0 to 1 that belongs to a viewer, the same whatever the platform does.
   func draw(_ viewer: some Steerable, _ purpose: Purpose, _ round: UInt64 = 0) -> Double {
     // Later sessions stay with a vendor. If those at own sites drew again, the vendors would exceed their shares.
-    let number = purpose == .always ? EpisodeChains.number(viewer.name.number, episode: 0) : viewer.name.number
+    let number =
+      purpose == .always || purpose.rawValue >= Purpose.share.rawValue
+      ? EpisodeChains.number(viewer.name.number, episode: 0) : viewer.name.number
     let name = UInt64(viewer.name.home) << 32 ^ UInt64(viewer.name.process) << 56 ^ number
     let key = StreamKey.mixed(StreamKey.mixed(name) ^ purpose.rawValue << 32 ^ round)
     return Double(key >> 11) * 0x1p-53
@@ -136,6 +144,9 @@ struct Steering {
     } else if let course = board?.course(ofSite: site, at: lookup) {
       place = course.newcomers.place(draw: draw(viewer, .failoverTarget)) { !isDropped($0, at: lookup) } ?? site
     }
+    if let other = diversion(of: viewer, from: place, at: now) {
+      (viewer.displacedFrom, place) = (UInt16(place), other)
+    }
     if isDropped(place, at: lookup), let other = failover(for: viewer, from: place, at: now) {
       (viewer.displacedFrom, place) = (UInt16(place), other)
     }
@@ -180,7 +191,7 @@ struct Steering {
     guard let settings else { return [] }
     let courses = board?.courses(ofSite: site, since: start - settings.timeToLive) ?? []
     var places = courses.flatMap(\.newcomers).map(\.place)
-    if isLost(site, at: start) {
+    if isLost(site, at: start) || actions.drains(site, at: start) {
       let planned = courses.last?.afterLoss.map(\.place) ?? []
       places =
         planned.isEmpty ? neighbourhood.nearest(to: site, settings.candidates) { !isLost($0, at: start) } : planned

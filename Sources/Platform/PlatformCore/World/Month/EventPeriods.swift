@@ -127,12 +127,15 @@ struct EventPeriods {
     let routing = VisitRouting(scenario)
     return failures.compactMap { failure in
       let start = failure.span.lowerBound
-      let isOriginDown = scenario.originDowntimes.contains(where: failure.span.overlaps)
+      guard let kind = failure.event.number.map({ scenario.failures[$0].kind }), !kind.isAction else { return nil }
+      // A brownout drives viewers away for as long as it lasts, like an outage of the origin.
+      let isLasting = kind.isBrownout || scenario.originDowntimes.contains(where: failure.span.overlaps)
       // A failover drives viewers away only when it begins.
-      let end = isOriginDown ? min(failure.span.upperBound, start + Self.longestPlayedOutage) : start
+      let end = isLasting ? min(failure.span.upperBound, start + Self.longestPlayedOutage) : start
       let period = wholePeriods(start..<end + recovery)
       let lost = Double(routing.lostPlaces(at: start + Scenario.bufferedOutage).count)
-      let share = isOriginDown ? 1 : lost / Double(topology.places.count)
+      let hit = kind.which.isEmpty ? 1 : Double(kind.which.count) / Double(type(of: kind).victims.count(scenario))
+      let share = kind.isBrownout ? hit : isLasting ? 1 : lost / Double(topology.places.count)
       let exposed = share * bytes(billed.filter { $0.overlaps(period) && $0.upperBound > playedUntil })
       return exposed > Self.leastExposedShare * month ? period : nil
     }

@@ -166,8 +166,10 @@ extension Topology {
       (sum[link].possible, sum[link].cross) = (row[link].possible, row[link].cross)
     }
     guard let routing else { return sum }
-    let lost = period.map { routing.lostPlaces(at: $0.lowerBound + ($0.upperBound - $0.lowerBound) / 2) } ?? []
-    let routes = routing.routes(of: sum, seconds: period?.seconds ?? TrafficAccounts.interval.seconds, without: lost)
+    let middle = period.map { $0.lowerBound + ($0.upperBound - $0.lowerBound) / 2 }
+    let lost = middle.map(routing.lostPlaces) ?? []
+    let routes = (middle.map(routing.at) ?? routing).routes(
+      of: sum, seconds: period?.seconds ?? TrafficAccounts.interval.seconds, without: lost)
     for site in sites { sum[site].unserved = max(sum[site].unserved, sum[site].demand * routes[site].unservedShare) }
     let wanted = zip(liveDemand(in: row), live).map { $0 + $1.demand }
     let routed = served(sum, by: routes)

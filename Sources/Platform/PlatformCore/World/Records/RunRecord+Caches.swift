@@ -8,7 +8,8 @@ extension RunRecord {
     let endOfWarmup = origin.snapshots.map(\.at).endOfWarmup(scenario.warmup)
     let curves = CacheCurves(usesPredictions: (fastMode?.sampling.rate ?? 1) > 1, endOfWarmup: endOfWarmup)
     let moments = origin.snapshots.map(\.at)
-    let faults = scenario.health(of: .origin).faults.compactMap(\.hindrance)
+    let faults = scenario.faults.filter { $0.target == .origin || $0.effect.isBrownout && !$0.target.servesViewers }
+      .compactMap(\.hindrance)
     let originFails = zip([.zero] + moments, moments).map { start, end in
       faults.contains { $0.lowerBound < end && start < $0.upperBound }
     }
