@@ -30,6 +30,7 @@ struct ExampleList {
         "hot-titles": "A vendor serves only the popular titles",
       ],
       "Outages": [
+        "brownout": "A live final at two vendors, for trying remedies",
         "cdn-outage": "Each tier of the CDN fails in turn",
         "cold-region": "A region returns with empty caches",
         "europe": "The largest of 40 sites fails at the peak",

@@ -15,21 +15,24 @@ enum WhatIfVerb {
     .repeated("change", "PATH=VALUE", "Any other key, such as cdn.edge.disk_factor=2; --set changes both sides."),
     .value("growth", "SHARE", "More viewers in every audience, such as 40%, or fewer, such as -20%."),
     .value("bitrates", "SHARE", "All video bit rates at this share of today's, such as 75%."),
-    .value("top-rung", "RATE", "Drop the rungs above this bit rate, such as 4.5Mbps."),
+    .repeated(
+      "top-rung", "RATE[:...]",
+      "Drop the rungs above this bit rate, such as 4.5Mbps. With a time, as in 2Mbps:at=21:03, it is an action in the "
+        + "failure, up to its end or for=10min."),
     .repeated(
       "codec", "NAME[:...]",
       "A codec, such as av1:devices=40%,rate=0.65. By default all devices play it, and the rate is 0.65 for av1, 0.7 "
         + "for h265 and 0.75 for vp9."),
     .repeated(
-      "split", "NAME=SHARE,...",
+      "split", "NAME=SHARE,...[:...]",
       "The share of the viewers at a vendor, such as elm=60%, or at own sites; own=0 closes these. The others share "
-        + "the rest in proportion."),
+        + "the rest in proportion. With a time, as in oak=0:at=21:03, it is an action, which can also drain a site."),
     .repeated("event", "VIEWERS[:...]", "A live event, such as 33000:at=20:00,for=3h,on=saturday; 2 h by default."),
     .repeated(
       "outage", "NAME[:...]",
       "A failure of a site, a vendor, a regional cache, the shield or the origin, such as south:at=20:30,for=30min; "
         + "1 h by default. With south:server=0, only that server fails. The name all stands for every own site, so "
-        + "all:for=10s is a restart with empty caches."),
+        + "all:for=10s is a restart with empty caches. With slow=5s, errors=10% or remaining=30%, the part stays up."),
   ]
 
   static let verb = Verb(
@@ -39,7 +42,8 @@ enum WhatIfVerb {
       once a month, by default at the busiest time of the platform or of what fails. Unless only prices change, players are \
       simulated too: through that event or outage, or else in the scenario's own failure and in the busiest hour. \
       Writes difference.csv, the scenarios today.json and changed.json, the tables of both runs, the runs with players \
-      in played/, and report.html, in which prices can be edited.
+      in played/, and report.html, in which prices can be edited. With actions, it plays waiting, each action and all of them \
+      together, ranks them by the viewing hours lost, and writes remedies.csv.
       """,
     operands: [
       Operand("SCENARIO", "Today's scenario, and optionally a changed one.", count: 1...2, completion: .file)
@@ -56,6 +60,9 @@ enum WhatIfVerb {
       Example(
         "simrun init buyer && simrun what-if buyer.json --growth 50% --codec av1:devices=40%",
         "More viewers, some of them with AV1."),
+      Example(
+        "simrun init broadcaster && simrun what-if broadcaster.json --outage south:slow=5s,at=21:00,for=10min "
+          + "--split south=0:at=21:02", "A site is slow: wait, or drain it?"),
     ], action: run)
 
   @Sendable static func run(_ commandLine: Invocation) throws -> ExitStatus {
@@ -82,12 +89,17 @@ enum WhatIfVerb {
       change = ScenarioChange(other, name: paths[1].split(separator: "/").last.map(String.init))
     }
     let finished = try StudyOptions.run(.whatIf, named: "\(today.scenario.name)-what-if", invocation) {
-      scheduler, writer in
+      scheduler, writer -> (screen: Screen, warnings: [RunWarning]) in
       // A step may already simulate.
       for name in WhatIfStudy.scenarioNames { try OpenedFiles.checkWritable(writer.directory.path(of: name)) }
       for (origin, step) in steps {
         change.origin = origin
         try step(&change, (today, scheduler))
+      }
+      if change.hasRemedies {
+        let study = try RemedyStudy(today: today, change: change)
+        ScenarioOptions.warnOfUnusedOverrides(in: [study.month], checksKeys: false)
+        return (try study.run(on: scheduler, writer: writer).screen, [])
       }
       var study = try WhatIfStudy(today: today, change: change)
       if !invocation.flag("play") {
@@ -95,13 +107,14 @@ enum WhatIfVerb {
       }
       try PluginOptions.checkUse(invocation, by: study.sides.flatMap(\.scenario.cachePolicies))
       ScenarioOptions.warnOfUnusedOverrides(in: study.sides, checksKeys: false)
-      return try study.run(on: scheduler, writer: writer)
+      let answer = try study.run(on: scheduler, writer: writer)
+      return (answer.screen(isVerbose: invocation.flag("verbose")), answer.allWarnings)
     }
     guard let (answer, folder, _) = finished else { return .interrupted }
     if invocation.flag("quiet") {
-      answer.allWarnings.show()
+      answer.warnings.show()
     } else {
-      SummaryOption.show(answer.screen(isVerbose: invocation.flag("verbose")), folder: folder, invocation)
+      SummaryOption.show(answer.screen, folder: folder, invocation)
     }
     return .success
   }
@@ -127,14 +140,39 @@ enum WhatIfVerb {
       throw invocation.error("change", "both sides have the same '\(key)'", suggestion: "use --set")
     }
     var steps: [(origin: String, step: Step)] = [("--change", { change, _ in try change.set(overrides) })]
+    var actions: [(origin: String, step: Step)] = []
     for option in questions.dropFirst().map(\.name) where invocation.isGiven(option) {
       // The order of the device classes decides which viewer gets which.
-      let texts = option == "codec" ? invocation.texts(option).sorted() : invocation.texts(option)
-      for text in option == "split" ? [texts.joined(separator: ",")] : texts {
+      var texts = option == "codec" ? invocation.texts(option).sorted() : invocation.texts(option)
+      if ["top-rung", "split"].contains(option) {
+        for text in texts.withoutRepeats where text.contains(timeOfAction) {
+          actions.append(
+            ("--\(option) \(text)", try action(OptionValue(option: option, text: text, invocation: invocation))))
+        }
+        texts.removeAll { $0.contains(timeOfAction) }
+      }
+      for text in option == "split" && !texts.isEmpty ? [texts.joined(separator: ",")] : texts {
         steps.append(("--\(option) \(text)", try step(OptionValue(option: option, text: text, invocation: invocation))))
       }
     }
-    return steps
+    return steps + actions
+  }
+
+  private static var timeOfAction: Regex<Substring> { #/: *\w+=/# }
+
+  private static func action(_ value: OptionValue) throws -> Step {
+    var (subject, parameters) = (value, [String: OptionValue]())
+    (subject.text, parameters) = try value.parameters(["at", "for"])
+    let time: ScenarioChange.ActionTime = try (
+      parameters["at"].map { .nanoseconds(try $0.quantity(.clockTime)) },
+      parameters["for"].map { .nanoseconds(try $0.quantity(.duration)) }
+    )
+    guard value.option == "split" else {
+      let rate = try subject.quantity(.bitRate)
+      return { change, _ in try change.cap(at: rate, time) }
+    }
+    let shares = try subject.assignments().map { (name: $0.name, share: try $0.value.share(in: 0...1)) }
+    return { change, _ in try change.move(shares, time) }
   }
 
   private static func step(_ value: OptionValue) throws -> Step {
@@ -164,7 +202,7 @@ enum WhatIfVerb {
       }
       return { try $0.addEvent(viewers: viewers, time, today: $1) }
     default:
-      let (name, parameters) = try value.parameters(["at", "for", "on", "server"])
+      let (name, parameters) = try value.parameters(["at", "for", "on", "server", "slow", "errors", "remaining"])
       let time = try time(parameters, hours: 1)
       let server = try parameters["server"].map { server in
         guard let number = Int(server.text) else {
@@ -172,7 +210,11 @@ enum WhatIfVerb {
         }
         return number
       }
-      return { try $0.addOutage(of: name, server: server, time, today: $1) }
+      var brownout = Brownout()
+      brownout.slowNs = try parameters["slow"]?.quantity(.duration)
+      brownout.errors = try parameters["errors"]?.share(in: 0...1)
+      brownout.remaining = try parameters["remaining"]?.share(in: 0...1)
+      return { [brownout] in try $0.addOutage(of: name, server: server, brownout: brownout, time, today: $1) }
     }
   }
 

@@ -18,13 +18,17 @@ from simrun.values import takes_numpy
 
 @dataclass(frozen=True)
 class WhatIf:
-    """The answer of ``what_if``; ``played`` has what viewers see of an event or an outage, if that was simulated."""
+    """The answer of ``what_if``; ``played`` has what viewers see of an event or an outage, if that was simulated.
+
+    ``remedies`` ranks waiting and the actions, if the question has any.
+    """
 
     answer: str
     difference: pd.DataFrame
     played: pd.DataFrame | None
     scenario: Path
     page: Path
+    remedies: pd.DataFrame | None = None
 
     def __repr__(self) -> str:
         return self.answer
@@ -40,8 +44,8 @@ def what_if(
     outage: str | Sequence[str] | None = None,
     codec: str | Sequence[str] | None = None,
     bitrates: float | str | None = None,
-    top_rung: str | None = None,
-    split: Mapping[str, float | str] | str | None = None,
+    top_rung: str | Sequence[str] | None = None,
+    split: Mapping[str, float | str] | str | Sequence[str] | None = None,
     play: bool = False,
     both: Mapping[str, object] | None = None,
     plugins: Mapping[str, Path | str] | None = None,
@@ -67,10 +71,11 @@ def what_if(
     arguments = options(out=folder, play=play, jobs=jobs, force=force) + plugin_options(plugins)
     answer = source.call("what-if", *question, *arguments, progress=Progress.wanted())
     pass_on(folder)
-    played = read_table(folder / "played.csv") if (folder / "played.csv").exists() else None
-    return WhatIf(
-        answer, read_table(folder / "difference.csv"), played, folder / "changed.json", folder / "report.html"
+    played, remedies = (
+        read_table(path) if path.exists() else None for path in (folder / "played.csv", folder / "remedies.csv")
     )
+    difference = read_table(folder / "difference.csv")
+    return WhatIf(answer, difference, played, folder / "changed.json", folder / "report.html", remedies)
 
 
 def _percent(share: float | str | None) -> str | None:

@@ -138,6 +138,12 @@ extension ComparisonResults {
   ///
   /// It is the first result in which they differ. A design that loses data does not win by its speed.
   var partCriterion: Metric? {
+    // What the operator does in a failure hardly changes the bill.
+    if !decidingPaths.isEmpty, decidingPaths.allSatisfy({ $0.hasPrefix("actions") || $0.hasPrefix("failures") }),
+      isKnownForAll(Metrics.playback.hoursPlayed), isKnownForAll(Metrics.playback.rebufferRatio)
+    {
+      return Metrics.playback.hoursPlayed
+    }
     if variesChannelsOnly, isKnownForAll(Metrics.live.median),
       !differs(in: Metrics.monthlyCost.total, by: Tolerance.bill.bounds.relative)
     {

@@ -24,7 +24,7 @@ package struct DataPackage: Sendable {
   package static let simulation: DataPackage = {
     let answers: [TableSchema] = [
       .ranking, AdviceFiles.recommendationSchema, .compare, Savings.schema, .headroom, .failures, GrowthReport.schema,
-      GrowthReport.billSchema, .find, RunDifference.schema, RunDifference.playedSchema,
+      GrowthReport.billSchema, .find, RunDifference.schema, RunDifference.playedSchema, RemedyRanking.schema,
     ]
     let ofRuns: [TableSchema] = [
       .summary, .timeseries, .bill, .clusterEvents, .ingest, CacheTable.schema, SessionTables.sessions, .audience,

@@ -2,7 +2,7 @@ import Platform
 import Reporting
 package import Runs
 package import ScenarioFiles
-import Scenarios
+package import Scenarios
 package import SimEngine
 package import TextFormats
 
@@ -34,7 +34,9 @@ extension ScenarioChange {
   }
 
   /// - Parameter server: the number of the one server of a site that fails.
-  package mutating func addOutage(of name: String, server: Int?, _ time: EventTime, today: Today) throws {
+  package mutating func addOutage(
+    of name: String, server: Int?, brownout: Brownout = Brownout(), _ time: EventTime, today: Today
+  ) throws {
     let kinds: [(failure: any FailureKind.Type, link: PlatformLink.Kind)] = [
       (EdgeSiteFailure.self, .edge), (ProviderFailure.self, .provider), (RegionalCacheFailure.self, .regional),
       (ShieldFailure.self, .shield), (OriginFailure.self, .origin),
@@ -58,7 +60,23 @@ extension ScenarioChange {
     let isNamed = target.kind.victims.name != nil && !isAll
     var failure: JSONValue = ["what": .text(server == nil ? target.kind.name : EdgeServerFailure.name)]
     if isNamed { failure["which"] = [.text(name)] }
-    var words = isAll ? "all sites down" : "\(isNamed ? "" : "the ")\(name) down"
+    guard server == nil || brownout.isDown else { throw error("only a whole site can have a brownout, not one server") }
+    let states = [
+      brownout.slowNs.map { "\(DisplayNumber.duration(Double($0) / 1e9)) slower" },
+      brownout.errors.map { "failing \(DisplayNumber.percent($0)) of the requests" },
+      brownout.remaining.map { "at \(DisplayNumber.percent($0)) of the capacity" },
+    ].compactMap(\.self)
+    let part = isAll ? "all sites" : "\(isNamed ? "" : "the ")\(name)"
+    var words = "\(part) \(brownout.isDown ? "down" : states.joined(separator: " and "))"
+    failure["slow"] = brownout.slowNs.map { .text(Quantity.text(baseUnits: $0, .duration)) }
+    failure["errors"] = brownout.errors.map { .number($0) }
+    failure["remaining"] = brownout.remaining.map { .number($0) }
+    if target.link == .origin, brownout.remaining != nil {
+      guard states.count == 1 else {
+        throw error("the origin's link and its service fail separately", "give remaining= in an --outage of its own")
+      }
+      failure["what"] = .text(OriginLinkFailure.name)
+    }
     if let server {
       guard target.link == .edge else { throw error("only the servers of a site can fail one by one") }
       let sites = isAll ? 0..<scenario.cdn.edge.sites : target.number..<target.number + 1
@@ -70,7 +88,7 @@ extension ScenarioChange {
       words = "server \(server) of \(words)"
     }
     try add(
-      failure, as: "failures.\(scenario.failures.count)", timeKeys: ("at", "duration"), time,
+      failure, as: "failures.\(scenario.statedFailures.count)", timeKeys: ("at", "duration"), time,
       atPeakOf: .init(target.link, name), words, today: today)
   }
 

@@ -14,6 +14,7 @@ package struct ScenarioChange {
   var remarks: [String] = []
   /// Edits that today's side gets too, and that leave its month as it is.
   var sharedEdits = ScenarioEdits()
+  var remedies: [Remedy] = []
   /// The option that is being applied, for messages.
   package var origin = ""
 

@@ -34,13 +34,16 @@ struct WhatIfReport {
       .init("The monthly bill", [.prices(answer.month.priceSheet)]),
       .init("Files", [.links(scenarios + DataPackage.simulation.links(to: folder.contains))], isFolded: true),
     ]
-    let command = ArgumentLine.text(["simrun"] + (folder.manifest?["argv"]?.listItems ?? []).map(\.plainText))
-    let identity = [("command", command), ("simrun", folder.manifest?["tool_version"]?.plainText ?? "")]
-    let page = ReportPage(title: "\(sides[0].name): what if", identity: identity, sections: sections)
+    let page = ReportPage(title: "\(sides[0].name): what if", identity: Self.identity(of: folder), sections: sections)
     let charts: [ReportFiles.NamedChart?] = [
       chart.map { .init(name: "busiest-day", chart: $0) }, incident.map { .init($0) },
     ]
     try ReportFiles.write(page, charts.compactMap(\.self), to: directory)
+  }
+
+  static func identity(of folder: ResultFolder) -> [(String, String)] {
+    let command = ArgumentLine.text(["simrun"] + (folder.manifest?["argv"]?.listItems ?? []).map(\.plainText))
+    return [("command", command), ("simrun", folder.manifest?["tool_version"]?.plainText ?? "")]
   }
 
   /// The day of the first new outage or event, or else the busiest, with each vendor against its capacity.

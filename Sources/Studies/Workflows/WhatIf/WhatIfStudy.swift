@@ -166,7 +166,7 @@ package struct WhatIfStudy {
   /// Saves the scenarios of both sides.
   ///
   /// - Parameter path: the folder that they will be in, which their relative paths start from.
-  private static func write(_ files: [ScenarioFile], to folder: OutputDirectory, for path: String) throws {
+  static func write(_ files: [ScenarioFile], to folder: OutputDirectory, for path: String) throws {
     for (name, file) in zip(scenarioNames, files) {
       var root = file.document.root.value
       if name != scenarioNames[0] { root["today"] = nil }
