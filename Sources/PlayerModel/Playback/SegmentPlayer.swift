@@ -55,9 +55,13 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   /// Whether a part of the segment under way is in the buffer already.
   private var hasPart = false
   /// Whether the last segment ended a stall.
-  private var hasJustResumed = false
+  private var hasJustResumed: Bool { sinceLastSegment & Self.resumed != 0 }
   /// Whether the buffer has been full since the last segment, for a player that then waits for its refill level.
-  private var isDraining = false
+  private var isDraining: Bool { sinceLastSegment & Self.draining != 0 }
+  /// A bit for each of these two, so that the player takes no more bytes.
+  private var sinceLastSegment: UInt8 = 0
+  private static var resumed: UInt8 { 1 }
+  private static var draining: UInt8 { 2 }
   private let firstQuality: Int8
   /// The highest quality that it may request for now.
   package var ceiling = Int8.max
@@ -150,7 +154,7 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
     if let byteLimit { capacity = cut(capacity, to: byteLimit, isDashJs: settings.abr == .dashJs, at: now, title) }
     var excess = buffer.level(at: now) + title.duration(ofSegment: segment) - capacity
     if let refillLevel = settings.parameters.refillBelow, excess > .zero || isDraining {
-      isDraining = true
+      sinceLastSegment |= Self.draining
       excess = max(excess, buffer.level(at: now) - refillLevel)
     }
     guard excess > .zero else { return nil }
@@ -356,8 +360,7 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
       statistics.replaced(quality: transfer.quality, end: end, segmentDuration: title.segmentDuration)
     }
     hasPart = false
-    isDraining = false
-    hasJustResumed = if case .resumed = transition { true } else { false }
+    sinceLastSegment = if case .resumed = transition { Self.resumed } else { 0 }
     nextSegment = Int32(transfer.segment + 1)
     if rule.learnsFromSegments {
       rule.downloaded(outcome(transfer, .completed, isReplacement: growth <= .zero, at: now, title))
