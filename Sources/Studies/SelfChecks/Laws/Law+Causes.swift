@@ -100,8 +100,13 @@ extension Law {
 
   private static func capacityNeedsFullLink(_ trial: LawTrial) throws {
     let drill = Drill(trial)
-    let outage = "\(drill.part.name):at=20:32,on=\(drill.platform.weekday),for=\(drill.length)"
-    let answer = try trial.simrun("what-if", drill.platform, set: drill.settings, with: ["--outage", outage, "--play"])
+    // In every other seed, dash.js runs out of retries and plays its buffer, so viewers leave when the origin is back.
+    let leavesLate = drill.platform.seed % 2 == 1
+    let (part, length) = leavesLate ? ("origin", "20s") : (drill.part.name, drill.length)
+    let late = ["cdn.history=0s", "player.abr=dash.js", "network.origin_link=20Gbit/s", "cdn.edge.disk=10GB"]
+    let outage = "\(part):at=20:32,on=\(drill.platform.weekday),for=\(length)"
+    let answer = try trial.simrun(
+      "what-if", drill.platform, set: leavesLate ? late : drill.settings, with: ["--outage", outage, "--play"])
     let played = CommandResults(folder: "\(answer.folder)/played", output: answer.output)
     for results in [played, try drill.run(trial, failure: drill.failure)] {
       guard let advice = results.output.firstMatch(of: #/[Aa]dd (?:the )?capacity|Cause capacity/#) else { continue }
