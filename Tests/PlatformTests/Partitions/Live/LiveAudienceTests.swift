@@ -89,7 +89,8 @@ struct LiveAudienceTests {
         #"failures=[{"at": "20:02", "what": "edge-site", "which": [0], "duration": "9min"}]"#,
       ])
     let (watching, missing) = (series("concurrency", of: results), series("missing_viewers", of: results))
-    #expect(abs(missing[10] / 500 - 1) < 0.12)
+    // Of the 500 viewers of the failed site, about 15 % outwait the time-shift window, and then do not give up.
+    #expect(abs(missing[10] / 425 - 1) < 0.12)
     #expect(abs((watching[10] + missing[10]) / watching[1] - 1) < 0.03)
     #expect(missing[14] == 0 && abs(watching[14] / watching[1] - 1) < 0.02, "\(watching)")
     #expect(abs(results.value("missing_viewers_peak") / missing[10] - 1) < 0.02)

@@ -18,7 +18,7 @@ struct UpstreamErrorTests {
   private static let live = ["viewers.memberships=0", #"live=[{"name": "news", "audience": {"viewers": 60}}]"#]
 
   @Test(
-    "players give up during an outage, unless the edge holds their requests",
+    "players give up during an outage; if the edge holds their requests, by their timeouts",
     arguments: [
       [errors], [errors, "fidelity=fast"], [errors, #"cdn.regional={"count": 1, "disk": "20MB"}"#], [silence],
       [errors, "player.abr=hls.js@1.6"] + live,
@@ -26,7 +26,7 @@ struct UpstreamErrorTests {
   func outage(overrides: [String]) throws {
     let passed = try TestPlatform.run(Self.platform + overrides)
     let held = try TestPlatform.run(Self.platform + overrides + ["cdn.origin.on_error=retry"])
-    #expect(passed.value("fatal_errors") > 25 && held.value("fatal_errors") == 0)
+    #expect(passed.value("fatal_errors") > 25 && held.value("unanswered_requests") > 25)
   }
 
   @Test("retries hide an outage of a second")
@@ -131,15 +131,15 @@ struct UpstreamErrorTests {
   }
 
   @Test(
-    "a failed fetch of a live segment fails all who share it, or one behind a lock, and nobody is left waiting",
+    "while only some fetches of live segments fail, each error reaches one request, and nobody is left waiting",
     arguments: [
-      ("cdn.edge.live.coalescing=streamed", true), ("cdn.edge.live.coalescing=locked", false),
-      ("cdn.edge.live.coalescing=none", false), (#"cdn.regional={"count": 1, "disk": "20MB"}"#, true),
+      "cdn.edge.live.coalescing=streamed", "cdn.edge.live.coalescing=locked", "cdn.edge.live.coalescing=none",
+      #"cdn.regional={"count": 1, "disk": "20MB"}"#,
     ])
-  func liveWaiters(cache: String, sharesErrors: Bool) throws {
+  func liveWaiters(cache: String) throws {
     let results = try Self.run("shaka@5.2", outage: "2min", remaining: 0.8, Self.live + [cache, "cdn.edge.sites=2"])
     let failed = (results.requests ?? []).count { $0.ending == .givenUp && (180..<301).contains($0.at.seconds) }
-    #expect(failed > 0 && (Double(failed) > results.value("origin_failures") + 2) == sharesErrors)
+    #expect(failed > 0 && Double(failed) <= results.value("origin_failures") + 2)
     #expect(results.value("rebuffer_ratio") < 0.005 && results.value("fatal_errors") == 0)
   }
 }

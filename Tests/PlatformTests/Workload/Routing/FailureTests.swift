@@ -121,7 +121,10 @@ struct FailureTests {
       keys[name] = members.map(\.key)
     }
     #expect(keys.count == FailureSettings.kinds.count)
-    #expect(keys["edge-site"] == ["what", "at", "day", "duration", "which", "keeps_content"])
+    #expect(
+      keys["edge-site"] == [
+        "what", "at", "day", "duration", "which", "keeps_content", "slow", "errors", "remaining", "ramp",
+      ])
     #expect(keys["origin-link"] == ["what", "at", "day", "duration", "remaining", "ramp"])
     #expect(keys["workers"] == ["what", "at", "day", "duration", "share", "ramp"])
   }

@@ -112,7 +112,7 @@ struct OutageTests {
     arguments: [
       (#"failures=[{ "at": "20:01", "what": "edge-site", "which": [9], "duration": "1min" }]"#, "no edge site 9"),
       (
-        #"failures=[{ "at": "20:01", "what": "edge-site", "remaining": 0.5, "duration": "1min" }]"#,
+        #"failures=[{ "at": "20:01", "what": "edge-server", "remaining": 0.5, "duration": "1min" }]"#,
         "has no 'remaining'"
       ),
       (#"failures=[{ "at": "20:01", "what": "regional-cache", "duration": "1min" }]"#, "no regional cache"),
