@@ -66,8 +66,7 @@ public struct Scenario: SettingsGroup, Equatable {
     _read { yield storedIngest.value }
     _modify { yield &storedIngest.value }
   }
-  /// What fails, and when.
-  /// The operator's actions follow them; see `Action`.
+  /// What fails and when, followed by the operator's actions; see `Action`.
   package var failures: [FailureSettings] = []
   /// The cluster that keeps sessions and resume offsets; without one viewers start at once.
   @inlinable package var cluster: ClusterTable? {

@@ -70,7 +70,7 @@ extension Steering {
     guard let phase = actions.phase(at: lookup) else { return nil }
     if place == shares.provider(ofSite: home, draw: draw(viewer, .always)) ?? home {
       let (before, after) = (shares.all(ofSite: home), phase.shares.all(ofSite: home))
-      let gains: VisitRouting.Route = after.map { ($0.place, $0.share - before.share(of: $0.place)) }
+      let gains: [(place: Int, share: Double)] = after.map { ($0.place, $0.share - before.share(of: $0.place)) }
         .filter { $0.share > 1e-9 && !isDropped($0.place, at: lookup) }
       if draw(viewer, .share) * before.share(of: place) >= after.share(of: place), let last = gains.last {
         var left = draw(viewer, .gainer) * gains.total
