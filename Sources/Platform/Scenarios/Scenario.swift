@@ -66,7 +66,7 @@ public struct Scenario: SettingsGroup, Equatable {
     _read { yield storedIngest.value }
     _modify { yield &storedIngest.value }
   }
-  /// What fails, and when.
+  /// What fails and when, followed by the operator's actions; see `Action`.
   package var failures: [FailureSettings] = []
   /// The cluster that keeps sessions and resume offsets; without one viewers start at once.
   @inlinable package var cluster: ClusterTable? {
@@ -162,10 +162,12 @@ public struct Scenario: SettingsGroup, Equatable {
       .optionalGroup("ingest", \.ingest, "Upload, encoding and publication of titles.")
       .marked(.choice)
       .value(
-        "failures", \.failures,
+        "failures", \.statedFailures,
         FailureList.codec, "Scheduled failures."
       )
       .marked(.assumption, .prefix("failure"))
+      .list("actions", \.actions, 0...1_000, "What the operator does, and when: cap the bit rate, or move viewers.")
+      .marked(.choice, .prefix("action"))
       .optionalGroup("cluster", \.cluster, "The Redis-like cluster that stores sessions and resume positions.")
       .marked(.choice)
       .optionalGroup(

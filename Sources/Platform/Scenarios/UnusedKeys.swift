@@ -65,15 +65,20 @@ package struct UnusedKeys {
 
   private var hasLiveViewers: Bool { scenario.hasLiveViewers }
   private var hasOriginFailure: Bool {
-    scenario.failures.contains { $0.kind is OriginFailure || $0.kind.cutsOffOrigin }
+    scenario.hasLateFirstBytes || scenario.failures.contains { $0.kind.failsFetches || $0.kind.hindersSomeFetches }
   }
   private var hasRefusedSegments: Bool { scenario.live.contains { $0.tooEarly == .refused } }
-  private var hasDowntime: Bool { scenario.failures.contains { $0.kind.cutsOffSites || $0.kind is ProviderFailure } }
+  private var hasDowntime: Bool { scenario.failures.contains(where: \.kind.cutsOffViewers) }
+  private var mayTimeOut: Bool {
+    scenario.hasLateFirstBytes
+      || scenario.failures.contains { $0.kind.cutsOffViewers || $0.kind.isBrownout || $0.kind.has(.lessCapacity) }
+  }
 
   private mutating func addModes() {
     let servesViewers = scenario.originProvider != nil
-    // A live event may be played for the bill, with the delays of steering.
-    for (key, reason) in scenario.omittedKeys where !(scenario.hasLiveEvent && key.hasPrefix("cdn.steering.")) {
+    // A live event may be played for the bill, with the delays of steering and of its viewers' returns.
+    let played = scenario.hasLiveEvent ? ["cdn.steering.", "viewers.patience.return_delay"] : []
+    for (key, reason) in scenario.omittedKeys where !played.contains(where: key.hasPrefix) {
       add([key], reason)
     }
     add(
@@ -84,8 +89,11 @@ package struct UnusedKeys {
     }
     add(["on_error", "retry_after"], in: "cdn.origin", "the origin does not fail", if: !hasOriginFailure)
     add(
-      ["cdn.origin.timeout"], "the origin's link does not fail",
-      if: !scenario.failures.contains { $0.kind is OriginLinkFailure })
+      ["cdn.origin.timeout"], "the origin's link does not fail, and nothing above the edge is slow",
+      if: !scenario.hasLateFirstBytes
+        && !scenario.failures.map(\.kind).contains {
+          $0.target == .origin && $0.has(.lessCapacity) || $0.delay > .zero && !$0.target.servesViewers
+        })
     add(
       ["cdn.origin.retry_after"], "the edge passes errors on, unless cdn.origin.on_error is retry",
       if: scenario.cdn.origin.onError == .pass && !scenario.cdn.edge.placesFiles)
@@ -118,7 +126,7 @@ package struct UnusedKeys {
     add(["edge_server", "per_circuit", "by_site", "setup", "sites_month"], in: "cdn.prices.owned", reason)
     add(["edge_link", "edge_link_factor", "shared_links", "cross_traffic", "edge_trace"], in: "network", reason)
     add(["network.backhaul_link"], reason)
-    add(["cdn.regional"] + scenario.failuresLeftOut.map { "failures[\($0)]" }, reason)
+    add(["cdn.regional"] + scenario.failuresLeftOut.map(scenario.key(ofFailure:)), reason)
   }
 
   private mutating func addSteering() {
@@ -128,11 +136,15 @@ package struct UnusedKeys {
     let used = Set(sites.flatMap(scenario.usedProviderPoints).map { points[$0].number })
     let measuresLoad = cdn.overflow != nil || !scenario.network.sharedLinks.isEmpty
     let (isAlone, hasThreshold) = (scenario.simulatedEdgeSites < 2 || !cdn.edge.ownsSites, cdn.steering?.above != nil)
+    let movesViewers =
+      hasDowntime || scenario.actions.contains { $0.share != nil }
+      || cdn.steering?.by == .manifest
+        && scenario.failures.contains { $0.kind.isBrownout && $0.kind.target.servesViewers }
     let relievesProviders = hasThreshold && scenario.limitsProviders
     add(
       [group], "there is no second site to steer to",
-      if: isAlone && !measuresLoad && !relievesProviders && (used.isEmpty || !hasDowntime))
-    add([group], "no site fails, and 'above' is not set", if: !hasDowntime && !hasThreshold && !measuresLoad)
+      if: isAlone && !measuresLoad && !relievesProviders && (used.isEmpty || !movesViewers))
+    add([group], "no site fails, and 'above' is not set", if: !movesViewers && !hasThreshold && !measuresLoad)
     add(["candidates", "extra_round_trip"], in: group, "there is no second site to steer to", if: isAlone)
     add(
       ["above"], in: group, "there is no second site, and no vendor has a capacity", if: isAlone && !relievesProviders
@@ -145,7 +157,9 @@ package struct UnusedKeys {
       ["extra_round_trip"], in: group, "the sites have coordinates", if: cdn.edge.listed.contains { $0.latitude != nil }
     )
     for (number, provider) in cdn.providers.enumerated() {
-      let isUsed = used.contains(number) || !cdn.edge.ownsSites && (hasDowntime || relievesProviders)
+      let isUsed =
+        used.contains(number) || !cdn.edge.ownsSites && (movesViewers || relievesProviders)
+        || scenario.actions.contains { $0.names.contains(provider.name) }
       let key = "cdn.providers[\(number)]"
       add(
         ["hit_ratio", "extra_round_trip", "origin_latency", "origin_per_gb"], in: key,
@@ -278,6 +292,9 @@ package struct UnusedKeys {
       add(
         ["column", "channel", "time_zone"], in: key + ".audience", "the audience has no table",
         if: !channel.audience.hasTable)
+      add(
+        ["drop_out"], in: key + ".audience", "a channel without a length keeps its viewers",
+        if: !hasCurve && !channel.isEvent)
       add(["stay", "kick_off"], in: key + ".audience", "the audience has no curve", if: !hasCurve)
       let readsPlaylists = players.map { $0.readsPlaylists(on: channel.streamProtocol.format) }
       add(
@@ -300,12 +317,12 @@ package struct UnusedKeys {
     add(["player.buffer"], "every player states its own", if: stated.allSatisfy { $0.buffer != nil })
     add(["player.startup_buffer"], "every player states its own", if: stated.allSatisfy { $0.startupBuffer != nil })
     add(["player.inference"], "no player has a learned ABR algorithm", if: !isLearned)
-    add(["player.request_timeout"], "no site or vendor fails", if: !hasDowntime)
-    add(["player.request_retries"], "no request fails", if: !hasDowntime && !hasOriginFailure && !hasRefusedSegments)
+    add(["player.request_timeout"], "nothing fails or is slow", if: !mayTimeOut)
+    add(["player.request_retries"], "no request fails", if: !mayTimeOut && !hasOriginFailure && !hasRefusedSegments)
     add(["viewers.services"], "there are no 'services'", if: scenario.services == nil)
     add(
-      ["viewers.patience.return_delay"], "'viewers.patience.return_share' is 0",
-      if: scenario.viewers.patience.returnShare == 0)
+      ["viewers.patience.return_delay"], "'viewers.patience.return_share' is 0, and nobody watches live",
+      if: scenario.viewers.patience.returnShare == 0 && !hasLiveViewers)
     add(
       ["viewers.services.resume_write_interval"], "cluster.resume sets that interval", if: scenario.cluster != nil)
     for number in scenario.viewers.devices.indices {

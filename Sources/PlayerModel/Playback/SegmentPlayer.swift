@@ -55,10 +55,16 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   /// Whether a part of the segment under way is in the buffer already.
   private var hasPart = false
   /// Whether the last segment ended a stall.
-  private var hasJustResumed = false
+  private var hasJustResumed: Bool { sinceLastSegment & Self.resumed != 0 }
   /// Whether the buffer has been full since the last segment, for a player that then waits for its refill level.
-  private var isDraining = false
+  private var isDraining: Bool { sinceLastSegment & Self.draining != 0 }
+  /// A bit for each of these two, so that the player takes no more bytes.
+  private var sinceLastSegment: UInt8 = 0
+  private static var resumed: UInt8 { 1 }
+  private static var draining: UInt8 { 2 }
   private let firstQuality: Int8
+  /// The highest quality that it may request for now.
+  package var ceiling = Int8.max
   /// The player's limit in bytes, if a buffer of this title can reach it.
   private let byteLimit: ByteLimit?
   /// The target that dash.js has left at the highest quality after it met that limit, in tenths of a second.
@@ -148,7 +154,7 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
     if let byteLimit { capacity = cut(capacity, to: byteLimit, isDashJs: settings.abr == .dashJs, at: now, title) }
     var excess = buffer.level(at: now) + title.duration(ofSegment: segment) - capacity
     if let refillLevel = settings.parameters.refillBelow, excess > .zero || isDraining {
-      isDraining = true
+      sinceLastSegment |= Self.draining
       excess = max(excess, buffer.level(at: now) - refillLevel)
     }
     guard excess > .zero else { return nil }
@@ -195,6 +201,7 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
       at: now, believing: throughputKbps, latencyMs: latencyMs, settings: settings, title: title)
     var decision = rule.choose(context)
     if opened == 0, let remembered { decision = Decision(quality: remembered) }
+    if decision.quality > Int(ceiling) { decision = Decision(quality: Int(ceiling)) }
     if decision.replacesLower { replaceLower(than: decision.quality, at: now, title) }
     let delay =
       decision.delayMs == 0 ? .zero : SimDuration.nanoseconds(Int64((decision.delayMs * 1e6).rounded()))
@@ -353,8 +360,7 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
       statistics.replaced(quality: transfer.quality, end: end, segmentDuration: title.segmentDuration)
     }
     hasPart = false
-    isDraining = false
-    hasJustResumed = if case .resumed = transition { true } else { false }
+    sinceLastSegment = if case .resumed = transition { Self.resumed } else { 0 }
     nextSegment = Int32(transfer.segment + 1)
     if rule.learnsFromSegments {
       rule.downloaded(outcome(transfer, .completed, isReplacement: growth <= .zero, at: now, title))

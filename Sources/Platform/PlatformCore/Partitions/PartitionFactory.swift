@@ -32,7 +32,7 @@ struct PartitionFactory {
             scenario: scenario, publications: plan.publications, scale: plan.scale, directory: directory, site: index,
             board: board,
             run: identity),
-          steering: plan.steering,
+          steering: plan.steering, health: PlaceHealth(ofPlace: index, in: topology, of: scenario),
           capacitySchedule: CapacitySchedule(scenario: scenario, site: index, trace: plan.edgeTrace, run: identity),
           replays: FrameReplays(scenario: scenario, pattern: plan.pattern.frames), run: identity))
       site.state.backhaul = plan.backhaul(ofSite: index).map {
@@ -49,7 +49,7 @@ struct PartitionFactory {
     var plain = scenario
     // The settings that are removed here may be what keeps the run in exact mode.
     if !scenario.runsFast { plain.fidelity = .exact }
-    // What fails is ours, and so are the tables.
+    // The failures come with the health of each place, and the tables are those of the own sites.
     plain.failures = []
     (plain.cdn.edge, plain.cdn.regional) = (EdgeSettings(), nil)
     var sites: [EdgeSite] = []
@@ -59,7 +59,8 @@ struct PartitionFactory {
         upstream: upstream(of: index))
       let capacity = point.provider.capacityBitsPerSecond.map { Double($0) * plan.scale.keptShare }
       let link = CapacitySchedule(
-        .constant(BitRate(bitsPerSecond: capacity ?? 1e15 * scenario.scale.viewers)), faults: [])
+        .constant(BitRate(bitsPerSecond: capacity ?? 1e15 * scenario.scale.viewers)),
+        faults: scenario.health(ofLink: index, in: topology).courses(of: .lessCapacity))
       sites.append(
         EdgeSite(
           EdgeSiteState(
@@ -72,7 +73,7 @@ struct PartitionFactory {
             sessionSetup: SessionSetup(
               scenario: scenario, publications: nil, scale: plan.scale, directory: directory, site: index, board: board,
               run: identity),
-            steering: plan.steering,
+            steering: plan.steering, health: PlaceHealth(ofPlace: index, in: topology, of: scenario),
             capacitySchedule: link,
             replays: FrameReplays(scenario: scenario, pattern: plan.pattern.frames), run: identity)))
     }
@@ -92,7 +93,9 @@ struct PartitionFactory {
           : DownstreamClients(latency: regional.originLatency, sites: scenario.latenciesToOrigin(directory)),
         link: plan.upstreamLink(link))
       return MidTierPartition(
-        EgressPartition(position, scenario: scenario, cache: cache, run: identity))
+        EgressPartition(
+          position, health: scenario.health(ofLink: link, in: topology), scenario: scenario, cache: cache, run: identity
+        ))
     }
   }
 
@@ -131,9 +134,10 @@ struct PartitionFactory {
       beyond: beyond.map { (PartitionIndex($0), plan.latency(above: link) + plan.latency(above: parent)) })
     if let beyond, beyond != topology.origin {
       upstream.lastResort = (
-        directory.origin, scenario.outages(of: ShieldFailure.self, at: 0).map { $0.start..<$0.end }
+        directory.origin, scenario.health(of: .shield).outages
       )
     }
+    upstream.partialErrors = PlaceHealth(ofPlace: link, in: topology, of: scenario).upstream.courses(of: .errors)
     return upstream
   }
 

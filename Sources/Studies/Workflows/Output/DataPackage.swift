@@ -24,11 +24,11 @@ package struct DataPackage: Sendable {
   package static let simulation: DataPackage = {
     let answers: [TableSchema] = [
       .ranking, AdviceFiles.recommendationSchema, .compare, Savings.schema, .headroom, .failures, GrowthReport.schema,
-      GrowthReport.billSchema, .find, RunDifference.schema, RunDifference.playedSchema,
+      GrowthReport.billSchema, .find, RunDifference.schema, RunDifference.playedSchema, RemedyRanking.schema,
     ]
     let ofRuns: [TableSchema] = [
       .summary, .timeseries, .bill, .clusterEvents, .ingest, CacheTable.schema, SessionTables.sessions, .audience,
-      .incidents, .effects, .popularity, .sites, .hotTitles, SessionTables.requests, .frames, .frameStages,
+      .incidents, .effects, .causes, .popularity, .sites, .hotTitles, SessionTables.requests, .frames, .frameStages,
       .serviceEvents, .subsamples, .load, .clusterSlots, .clusterReplies, .sessionTrace, .incidentSeries,
     ]
     let others: [TableSchema] = [

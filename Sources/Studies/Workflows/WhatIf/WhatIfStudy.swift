@@ -149,7 +149,7 @@ package struct WhatIfStudy {
         try DataPackage.simulation.write(to: subfolder, in: Currency(of: scenario))
         if writer.hasPage, !events.isEmpty {
           incident = IncidentPicture(
-            played: try ResultFolder(subfolder, title: path, holding: played.results),
+            played: try ResultFolder(subfolder, title: path, holding: played.results), incident: answer.incident,
             timelines: played.pair.files.map { ScenarioTimeline(scenario: Scenario.settings.resolved($0.scenario)) },
             dataFile: "\(Self.playedFolder)/\(TableSchema.timeseries.fileName)")
         }
@@ -166,7 +166,7 @@ package struct WhatIfStudy {
   /// Saves the scenarios of both sides.
   ///
   /// - Parameter path: the folder that they will be in, which their relative paths start from.
-  private static func write(_ files: [ScenarioFile], to folder: OutputDirectory, for path: String) throws {
+  static func write(_ files: [ScenarioFile], to folder: OutputDirectory, for path: String) throws {
     for (name, file) in zip(scenarioNames, files) {
       var root = file.document.root.value
       if name != scenarioNames[0] { root["today"] = nil }

@@ -1,4 +1,4 @@
-// Requests that the edge answers with an HTTP error, because the origin has failed or a live segment does not exist.
+// Requests that the edge answers with an HTTP error, because some part has failed or a live segment does not exist.
 
 import PlayerModel
 import SimEngine
@@ -14,7 +14,7 @@ struct HTTPErrorState: BitwiseCopyable {
 
 extension Viewer {
   /// Whether the last attempt to load a segment has timed out or failed.
-  var isRetrying: Bool { timeouts > 0 || download.errors.action != nil }
+  var isRetrying: Bool { download.timeouts > 0 || download.errors.action != nil }
 }
 
 extension SiteAudience {
@@ -51,10 +51,15 @@ extension EdgeSiteState {
   ///   - hasVideo: whether only the separate audio has failed.
   ///   - audioErrors: its consecutive errors.
   mutating func requestFails(_ viewer: ViewerHandle, hasVideo: Bool = false, audioErrors: Int = 0, at now: SimTime) {
+    audience.noteFault(of: viewer, at: now)
     giveUpRequest(of: viewer, at: now)
     viewer.download.awaitsRetry()
     let receivedAt = now + viewer.halfRoundTrip
     var state = viewer.download.errors
+    if retries(of: viewer).sharesAttempts, !hasVideo {
+      state.counts.video = UInt8(clamping: Int(state.counts.video) + Int(viewer.download.timeouts))
+      viewer.download.timeouts = 0
+    }
     let renditions = audience.profile.title(of: viewer.choice).ladder.count
     var excluded =
       (state.hasExclusions ? audience.exclusions[viewer.slot] : nil) ?? ExcludedRenditions(renditions: renditions)

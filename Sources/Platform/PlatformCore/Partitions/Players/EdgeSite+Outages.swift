@@ -56,7 +56,7 @@ extension EdgeSiteState {
   private mutating func reconnect(_ viewer: ViewerHandle, at now: SimTime) {
     // The servers of a lost site fail before `isLost` is set.
     if viewer.download.phase == .onLink, steering.outage(of: index, at: now) != nil {
-      viewer.cutOffWaitS = cutOffWaitS(of: viewer, at: now)
+      viewer.download.cutOffWaitS = cutOffWaitS(of: viewer, at: now)
     }
     guard giveUpRequest(of: viewer, at: now) else { return }
     audience.observer.totals.brokenDownloads += 1
@@ -72,16 +72,16 @@ extension EdgeSiteState {
   func failoverConcerns(_ viewer: ViewerHandle, at now: SimTime) -> Bool {
     let left = viewer.displacedFrom
     return isLost || viewer.isRetrying || viewer.download.errors.hasExclusions
-      || left != Viewer.stays && !steering.isLost(Int(left), at: now)
+      || left != Viewer.stays && !steering.isLost(Int(left), at: now) || steering.followsActions(at: now)
   }
 
   /// Handles a request that the site does not serve, because it has failed or the viewer goes elsewhere.
   ///
   /// - Returns: `false` for any other request.
   mutating func divertsRequest(of viewer: ViewerHandle, at now: SimTime) -> Bool {
-    let cutOffWaitS = viewer.cutOffWaitS
-    viewer.cutOffWaitS = 0
-    if isLost, steering.playersFailOver, viewer.timeouts > 0, retries(of: viewer).repeatsURL {
+    let cutOffWaitS = viewer.download.cutOffWaitS
+    viewer.download.cutOffWaitS = 0
+    if isLost, steering.playersFailOver, viewer.download.timeouts > 0, retries(of: viewer).repeatsURL {
       awaitTimeout(viewer, at: now)
       return true
     }
@@ -90,11 +90,16 @@ extension EdgeSiteState {
       viewer.goesTo = left
       if Int(left) == index { (viewer.goesTo, viewer.displacedFrom) = (Viewer.stays, Viewer.stays) }
     }
+    if viewer.goesTo == Viewer.stays, !isLost, let place = steering.diversion(of: viewer.state, from: index, at: now) {
+      if viewer.displacedFrom == Viewer.stays { viewer.displacedFrom = UInt16(index) }
+      viewer.goesTo = UInt16(place)
+    }
     if viewer.goesTo != Viewer.stays, !audience.isWithinSegment(viewer) {
       move(viewer, to: Int(viewer.goesTo), after: sessionSetup.latency, at: now)
       return true
     }
     guard isLost else { return false }
+    audience.noteFault(of: viewer, at: now)
     if !steering.manifestDrops(index, for: viewer.state, at: now) || !failOver(viewer, at: now) {
       awaitTimeout(viewer, cutOffWaitS: cutOffWaitS, at: now)
     }

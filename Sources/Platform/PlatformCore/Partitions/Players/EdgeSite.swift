@@ -43,9 +43,6 @@ struct EdgeSiteState: PartitionState {
   /// Next episodes that are not in the queue yet, and those that are.
   var unscheduledEpisodes: [NextEpisode] = []
   var scheduledEpisodes = Slab<NextEpisode>()
-  var vacancies = Vacancies()
-  /// The interval at which `vacancies` looks at the link.
-  private let observationStep: SimDuration
   /// The way in: services, cluster, and a title that is not there yet.
   var sessionSetup: SessionSetup
   /// How viewers seek; `nil` where nobody does.
@@ -53,8 +50,6 @@ struct EdgeSiteState: PartitionState {
   let steering: Steering
   /// Whether the site does not respond.
   var isLost = false
-  /// When the origin fails some or all requests.
-  let originFaults: [ClosedRange<SimTime>]
   /// `nil` in exact mode.
   var windows: SiteWindows?
   private let observation: ObservationSchedule
@@ -65,7 +60,8 @@ struct EdgeSiteState: PartitionState {
     index: Int, name: String, scenario: Scenario, profile: PlayerProfile, node: CacheFetcher,
     demand: [SiteDemand],
     earlier: EarlierViewers?,
-    sessionSetup: SessionSetup, steering: Steering, capacitySchedule: CapacitySchedule, replays: FrameReplays,
+    sessionSetup: SessionSetup, steering: Steering, health: PlaceHealth, capacitySchedule: CapacitySchedule,
+    replays: FrameReplays,
     run: RunIdentity
   ) {
     self.index = index
@@ -73,12 +69,11 @@ struct EdgeSiteState: PartitionState {
     requests = EdgeRequests(node, scenario: scenario)
     self.sessionSetup = sessionSetup
     self.steering = steering
-    originFaults = scenario.originFaults
     arrivals = Arrivals(demand, earlier: earlier, run: run)
     arrivals.tracedShare = profile.tracedShare
     seekModel = SeekModel(scenario: scenario, site: index, run: run)
     audience = SiteAudience(
-      profile: profile,
+      profile: profile, health: health,
       clock: LinkClock(
         capacitySchedule, caps: profile.linkCaps(at: index), buffer: profile.edgeBuffer, backing: run.queue),
       observer: SiteObserver(
@@ -86,7 +81,6 @@ struct EdgeSiteState: PartitionState {
         isPredicted: scenario.runsFast, titleRouting: steering.titles), mode: scenario.runsFast ? .predicted : .exact)
     if scenario.runsFast { windows = SiteWindows(capacitySchedule, backing: run.queue) }
     observation = ObservationSchedule(scenario: scenario)
-    observationStep = scenario.observationStep
     outbox = Outbox(of: PartitionIndex(index))
     record = EventRecord("edge", named: "site \(index)", at: outbox.address, run: run)
     audience.clock.applyCapacitySchedule(at: .zero, next: .linkChange)
@@ -95,6 +89,7 @@ struct EdgeSiteState: PartitionState {
       audience.clock.queue.schedule(.siteFails, at: outage.lowerBound)
       audience.clock.queue.schedule(.siteReturns, at: outage.upperBound)
     }
+    for time in steering.actions.changesOfCap { audience.clock.queue.schedule(.capChanges, at: time) }
   }
 
   /// The run begins: who came before it is there, and others come from now on.
@@ -144,6 +139,8 @@ struct EdgeSiteState: PartitionState {
       if !audience.awaitsLine(viewer, at: now) { windowSent(viewer, at: now) }
       note(SiteEvent.sent(slot: slot), at: now)
     case .event(let event, let now):
+      // Nearly every timeout is void, and so is no event of the run.
+      if case .timesOut(let ref, let number) = event, timedViewer(ref, number) == nil { return }
       handle(event, at: now)
       note(event.mark, at: now)
     }
@@ -186,7 +183,7 @@ struct EdgeSiteState: PartitionState {
     case .lockExpires(let ref, let number):
       if let viewer = requester(ref, number, .atCache), !viewer.download.isStreamed { lockExpires(viewer, at: now) }
     case .timesOut(let ref, let number):
-      if let viewer = waitingViewer(ref, number), isUnanswered(viewer, at: now) { requestTimesOut(viewer, at: now) }
+      if let viewer = timedViewer(ref, number) { checkTimeout(of: viewer, at: now) }
     case .seek(let ref): if let viewer = audience.viewers[ref] { viewerSeeks(viewer, at: now) }
 
     case .response(let reply): receiveResponse(reply, at: now)
@@ -222,6 +219,7 @@ struct EdgeSiteState: PartitionState {
       windows?.capacityChanged(to: audience.clock.link.capacity)
     case .siteFails: siteFails(at: now)
     case .siteReturns: isLost = false
+    case .capChanges: audience.setCap(kbps: steering.actions.capKbps(at: now))
     case .snapshot:
       audience.clock.queue.schedule(.snapshot, at: observation.next(after: now))
       takeSnapshot(at: now)
@@ -282,9 +280,6 @@ struct EdgeSiteState: PartitionState {
     audience.observer.totals.bypasses = node.upstream.bypasses + (audience.live?.upstream.bypasses ?? 0)
     audience.observer.totals.staleOnError = node.counters.staleOnError
     audience.observer.totals.fetchesGivenUp = node.counters.fetchesGivenUp
-    if audience.live != nil, now.nanoseconds.isMultiple(of: observationStep.nanoseconds) {
-      vacancies.observe(loadReport(at: now))
-    }
     audience.snapshot(at: now)
     checkInvariants(at: now)
   }

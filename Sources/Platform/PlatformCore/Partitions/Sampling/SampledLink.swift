@@ -14,6 +14,8 @@ struct SampledLink {
     let possibleBytes: Double
     /// Whether the live visits follow their own players, so that only a full link says anything about the others.
     var followsLivePlayers = false
+    /// Whether a brownout of the place holds its viewers back, whatever the link carries.
+    var hasBrownout = false
   }
 
   /// The downloads that players have completed, and those that they have given up for a lower quality.
@@ -40,6 +42,7 @@ struct SampledLink {
     var deliveredBytes: Int64 = 0
     var onDemand = Downloads()
     var live = Downloads()
+    /// Of the players on demand.
     var gaveUp: Int64 = 0
     var steeredAway: Int64 = 0
   }
@@ -58,7 +61,7 @@ struct SampledLink {
 
   /// The players' part of the link in this window; `nil` while it cannot fill.
   private(set) var playersPart: Double?
-  /// The share of the visits that gives up at the start of the next window.
+  /// The share of the visits on demand that gives up at the start of the next window.
   private(set) var leavingShare = 0.0
   /// The highest load of any window, relative to the capacity.
   private(set) var peakLoad = 0.0
@@ -128,7 +131,7 @@ struct SampledLink {
     let liveShare = demand.visits.liveShare
     let mayFill =
       Self.peak(of: wantedRate, inFlowsOf: lineRate) + burst > demand.leastCapacity || use.ofShare > Self.nearlyFullFrom
-    guard mayFill, demand.possibleBytes > 0 else {
+    guard mayFill || demand.hasBrownout, demand.possibleBytes > 0 else {
       (playersPart, recent) = (nil, Recent())
       return nil
     }
@@ -150,7 +153,7 @@ struct SampledLink {
     // On a small link, players are also held back at a lower utilisation; that shows once it exceeds chance.
     let chance = (rate / Double(max(1, demand.visits.present))).squareRoot()
     let isLimiting =
-      use.ofPart > Self.limitingFrom
+      use.ofPart > Self.limitingFrom || demand.hasBrownout
       || !demand.followsLivePlayers && (liveShare > Self.burstyFrom || recent.played < (1 - chance) * recent.wanted)
     if isLimiting, recent.wanted > 0, recent.possible > 0 {
       // The first holds while the demand rises, and the second while it falls.
@@ -161,7 +164,7 @@ struct SampledLink {
 
   /// Ends the window, when the players have reached its end.
   ///
-  /// - Parameter present: the players who are still there.
+  /// - Parameter present: the players on demand who are still there.
   mutating func end(_ totals: Players, present: Int, isLost: Bool) {
     guard let demand else { return }
     defer { players = totals }
@@ -186,8 +189,9 @@ struct SampledLink {
     let hazard = exposed > 0 ? gaveUp / exposed : isLost ? 1 : 0
     let visits = demand.visits
     let due =
-      hazard * Double(visits.active + visits.gaveUp + visits.displaced) - Double(visits.gaveUp) - excessDepartures
-    leavingShare = max(0, due) / Double(max(1, visits.active + visits.displaced))
+      hazard * Double(visits.activeOnDemand + visits.gaveUp + visits.displaced) - Double(visits.gaveUp)
+      - excessDepartures
+    leavingShare = max(0, due) / Double(max(1, visits.activeOnDemand + visits.displaced))
     excessDepartures = max(0, -due)
   }
 }

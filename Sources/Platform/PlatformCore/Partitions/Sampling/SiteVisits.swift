@@ -1,6 +1,7 @@
 import CDNModel
 import NetModel
 import PlayerModel
+import Scenarios
 import SimEngine
 
 /// The visits at a site or a provider at which a sample of the viewers is played, and what they have counted.
@@ -23,6 +24,8 @@ final class SiteVisits {
     var carriedBytes: Int64 = 0
   }
 
+  /// The sampling rate of the sessions that arrive here.
+  let rate: Int
   private(set) var weights: PlayerWeights
   /// The bytes of abandoned downloads by the end of the last window: of the players, and estimated for the visits.
   private var abandoned = (players: Int64(0), visits: Int64(0))
@@ -47,11 +50,8 @@ final class SiteVisits {
   private var fetchedLive = SegmentRanges()
   /// If the last window was exact: its live players, whether they were many, and its length and its live visits.
   private var followed: (players: LiveCensus, areMany: Bool, length: SimDuration, seats: Int)?
-  var missingLiveShare: Double? { followed?.players.vacantShare }
   /// The present window if it is exact: what the live visits were counted for, and the totals at its start.
   private var exactWindow: (logged: LoggedVisits, players: LiveCensus.Traffic, fetched: Transfers)?
-  /// The live players who have given up, and those among them whom only the live visits have followed.
-  private var liveDepartures = (all: Int64(0), followed: Int64(0))
   private var totals: Totals
   /// The totals at each snapshot of the site.
   private var snapshots: [Totals] = []
@@ -60,7 +60,7 @@ final class SiteVisits {
 
   /// - Parameter siteRates: as `ViewerSample.mixedRates`.
   init(_ sessions: VisitSessions, playedOneIn rate: Int, siteRates: [Int], model: VisitModel) {
-    self.sessions = sessions
+    (self.sessions, self.rate) = (sessions, rate)
     weights = PlayerWeights(rate: rate, siteRates: siteRates)
     profile = model.profile
     live = model.live
@@ -105,7 +105,9 @@ final class SiteVisits {
     var schedule = windows.capacitySchedule
     let demand = SampledLink.Demand(
       seconds: window.seconds, visits: batch.audience, leastCapacity: windows.leastCapacity.bitsPerSecond,
-      possibleBytes: schedule.possibleBytes(in: window), followsLivePlayers: isExact)
+      possibleBytes: schedule.possibleBytes(in: window), followsLivePlayers: isExact,
+      hasBrownout: batch.audience.activeOnDemand > 0
+        && site.audience.health.own.brownouts.hinders(during: window.lowerBound...window.lowerBound))
     let allowed = link.begin(demand, playersWeight: { site.audience.weight })
     if case let played = link.downloads, allowed != nil || played.live.abandoned > 0 {
       // Runs still sleep in the first window of a link that fills unforeseen. Their excess counts for the next one.
@@ -169,15 +171,15 @@ final class SiteVisits {
     return 1 - DeterministicMath.exp(-requests * (segment / followed.length))
   }
 
-  /// Behind a full link, viewers fall behind the live edge, and the visits ask as late as the first players last did.
+  /// Behind a full link or a slow tier, viewers fall behind the live edge, and the visits ask as late as the first players last did.
   func lagBehindFullLink(in file: SegmentKey, at place: Int) -> SimDuration? {
-    guard let followed, followed.areMany, routes[place].shortHops != 0 else { return nil }
+    guard let followed, followed.areMany, routes[place].shortHops != 0 || routes[place].isSlow else { return nil }
     return followed.players.lag(in: file)
   }
 
   /// The live players of the exact window that ends.
-  func liveCensus(at site: borrowing EdgeSiteState) -> LiveCensus {
-    exactWindow.map { site.liveCensus(since: $0.players) } ?? LiveCensus()
+  func liveCensus(at site: borrowing EdgeSiteState, waiting: Int) -> LiveCensus {
+    exactWindow.map { site.liveCensus(since: $0.players, waiting: waiting) } ?? LiveCensus()
   }
 
   /// Replaces the traffic that the live visits would have had in a calm window by that of the players.
@@ -224,8 +226,6 @@ final class SiteVisits {
     abandoned = (own.abandonedBytes, abandonedByVisits(besides: own.abandonedBytes))
     weights.observe(homes: players.homes)
     link.rate = weights.current
-    if followed != nil { liveDepartures.followed += own.live.gaveUp - liveDepartures.all }
-    liveDepartures.all = own.live.gaveUp
     link.end(
       SampledLink.Players(
         carriedBytes: own.carriedBytes, deliveredBytes: own.segmentBytes,
@@ -235,9 +235,10 @@ final class SiteVisits {
         live: .init(
           completed: Double(own.live.segments), abandoned: Double(own.live.abandoned),
           abandonedBytes: Double(own.live.abandonedSegmentBytes)),
-        gaveUp: own.lostAtStartup + own.lostInStall + own.lostAfterJump - liveDepartures.followed,
-        steeredAway: own.steeredAway),
-      present: players.viewers.count, isLost: isLost)
+        gaveUp: own.lostAtStartup + own.lostInStall + own.lostAfterJump - own.live.gaveUp,
+        steeredAway: own.steeredAway - own.live.steeredAway),
+      present: live == nil ? players.viewers.count : players.viewers.present.count { !players.isLive($0) },
+      isLost: isLost)
   }
 
   // MARK: - Results

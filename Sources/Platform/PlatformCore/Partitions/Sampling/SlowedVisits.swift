@@ -48,7 +48,9 @@ final class SlowedVisits: @unchecked Sendable {
             source.needsOrigin = route.needsOrigin(forAudio: file, beside: key, after: last, at: time)
           }
           let bytes = Double(min(end, Int(source.end)) - segment) * Double(run.segmentBytes)
-          if source.hops != 0 || source.needsOrigin { misses[index].append((slot, bytes, source)) }
+          if source.hops != 0 || source.needsOrigin || route.hinders(source) {
+            misses[index].append((slot, bytes, source))
+          }
           sum += source.crossed * bytes
           segment = Int(source.end)
         }
@@ -70,7 +72,7 @@ final class SlowedVisits: @unchecked Sendable {
     for (index, found) in misses.enumerated() {
       let place = site.drawn[index].place
       let route = routes[place]
-      guard route.shortHops != 0 || route.originFails else { continue }
+      guard route.shortHops != 0 || route.isImpaired else { continue }
       // By slot, the position in `firstRuns`.
       var positions = [Int32](repeating: -1, count: site.sessions.slotCount)
       var firstRuns: [VisitRun?] = []
@@ -148,6 +150,7 @@ final class SlowedVisits: @unchecked Sendable {
     site.sessions.end(session, at: time, unwatched: ending.isWatched ? nil : visit.unwatched(at: time))
     batch.counters.sessionNs -= Double((end - time).nanoseconds)
     batch.audience.active -= 1
+    batch.audience.activeOnDemand -= 1
     if !ending.isWatched { batch.audience.gaveUp += 1 }
     visit.session = nil
     return visit.isFetching

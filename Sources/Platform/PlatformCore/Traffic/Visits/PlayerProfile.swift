@@ -37,6 +37,7 @@ final class PlayerProfile: Sendable {
   let episodes: EpisodeChains?
   let returns: Returns?
   let stallMean: SimDuration
+  let returnDelay: SimDuration
   /// The share of all sessions whose steps are kept for the page.
   let tracedShare: Double
 
@@ -73,6 +74,7 @@ final class PlayerProfile: Sendable {
     episodes = EpisodeChains(scenario.viewers, catalog)
     returns = Returns(scenario.viewers.patience, catalog)
     stallMean = scenario.viewers.patience.stallMean
+    returnDelay = scenario.viewers.patience.returnDelay
     tracedShare = Self.tracedShare(in: scenario)
   }
 
@@ -128,6 +130,11 @@ final class PlayerProfile: Sendable {
   func weight(title: Int, codec: Int, qualities: Int, access: Int) -> Double {
     let ladder = catalog.view(title: title, codec: codec, qualities: qualities).ladder
     return min(ladder.bitrateKbps(ladder.top), 0.7 * accessKbps[access])
+  }
+
+  /// The highest quality that a cap on the bit rate leaves a viewer.
+  func ceiling(of choice: Viewer.Choice, _ capKbps: Double?) -> Int8 {
+    capKbps.map { Int8(title(of: choice).ladder.highestRung(atMostKbps: $0)) } ?? .max
   }
 
   /// The title of a viewer as the player sees it.

@@ -3,8 +3,8 @@
 //   it stops responding --detection--> the steering service drops it --up to ttl--> a viewer's lookup says so
 //   it recovers         --detection--> it is listed again            --up to ttl--> the viewer returns
 
-package import Scenarios
-package import SimEngine
+import Scenarios
+import SimEngine
 import TextFormats
 
 extension Steering {
@@ -14,15 +14,16 @@ extension Steering {
   /// Whether a place does not respond at a time.
   func isLost(_ place: Int, at time: SimTime) -> Bool { outage(of: place, at: time) != nil }
 
-  /// The next moment after `time` at which a place fails or recovers.
+  /// The next moment after `time` at which a place fails or recovers, or an action begins or ends.
   func nextChange(after time: SimTime) -> SimTime {
-    outages.joined().reduce(.distantFuture) { next, outage in
+    outages.joined().reduce(actions.nextChange(after: time)) { next, outage in
       outage.upperBound <= time ? next : min(next, outage.lowerBound > time ? outage.lowerBound : outage.upperBound)
     }
   }
 
   /// Whether the steering service leaves a place out of its answers; it misses outages shorter than the detection time.
   func isDropped(_ place: Int, at time: SimTime) -> Bool {
+    if actions.drains(place, at: time) { return true }
     guard failsOver, let outage = outage(of: place, at: time - timing.detection) else { return false }
     return outage.upperBound - outage.lowerBound > timing.detection
   }
@@ -73,6 +74,7 @@ extension Steering {
 
   /// The places that have failed at a time, and those to which their viewers may move.
   func placesInFailover(at time: SimTime) -> Set<Int> {
+    if followsActions(at: time) { return Set(outages.indices) }
     let lost = outages.indices.filter { isLost($0, at: time) }
     guard let last = lost.last else { return [] }
     // The viewers of a provider may come from any site.
@@ -85,40 +87,6 @@ extension Steering {
     let lookup = lastLookup(by: viewer, at: now)
     if viewer.returnsFromS > 0, (lookup - viewer.arrivedAt).seconds < Double(viewer.returnsFromS) { return false }
     return !outages[place].contains { $0.lowerBound <= now && $0.upperBound + timing.detection > lookup }
-  }
-}
-
-extension Scenario {
-  /// When a site does not respond: it has failed, or its link has no capacity left.
-  func downtimes(ofSite site: Int) -> [Range<SimTime>] {
-    Self.merged(faults(of: EdgeSiteFailure.self, at: site) + faults(of: EdgeLinkFailure.self, at: site))
-  }
-
-  func downtimes(ofProvider number: Int) -> [Range<SimTime>] {
-    Self.merged(faults(of: ProviderFailure.self, at: number))
-  }
-
-  /// When the origin does not respond, or its link has no capacity left.
-  package var originDowntimes: [Range<SimTime>] {
-    Self.merged(faults(of: OriginFailure.self) + faults(of: OriginLinkFailure.self))
-  }
-
-  /// When the origin fails some or all requests.
-  var originFaults: [ClosedRange<SimTime>] {
-    failureSpans.filter { number, _ in
-      let kind = failures[number].kind
-      return kind is OriginFailure || kind is OriginLinkFailure && kind.loss.remaining == 0
-    }.map(\.during)
-  }
-
-  /// When the origin's link has no capacity left.
-  var originLinkDowntimes: [Range<SimTime>] { Self.merged(faults(of: OriginLinkFailure.self)) }
-
-  private static func merged(_ faults: [FaultCourse]) -> [Range<SimTime>] {
-    faults.compactMap(\.totalLoss).sortedOutOfLine { $0.lowerBound < $1.lowerBound }.reduce(into: []) {
-      merged, outage in
-      guard let last = merged.last, outage.lowerBound <= last.upperBound else { return merged.append(outage) }
-      merged[merged.count - 1] = last.lowerBound..<max(last.upperBound, outage.upperBound)
-    }
+      && diversion(of: viewer, from: place, at: now) == nil
   }
 }
