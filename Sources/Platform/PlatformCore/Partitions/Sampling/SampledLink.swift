@@ -57,6 +57,8 @@ struct SampledLink {
     /// The players' own downloads.
     var onDemand = Downloads()
     var live = Downloads()
+    /// The bytes of these downloads.
+    var ownBytes = 0.0
   }
 
   /// The players' part of the link in this window; `nil` while it cannot fill.
@@ -112,6 +114,12 @@ struct SampledLink {
 
   /// The players' recent downloads; live players all ask at the same moment, and so give up far more of theirs.
   var downloads: (onDemand: Downloads, live: Downloads) { (recent.onDemand, recent.live) }
+
+  /// The mean size of the players' recent segments; `nil` if they got none.
+  var playersSegmentBytes: Double? {
+    let segments = recent.onDemand.completed + recent.live.completed
+    return segments > 0 ? recent.ownBytes / segments : nil
+  }
 
   /// Whether the link would not fill at some capacity, even if the demand of the last window grew by a tenth.
   func hasHeadroom(at capacity: Double) -> Bool {
@@ -180,7 +188,8 @@ struct SampledLink {
         wanted: recent.wanted * kept + Double(demand.visits.wantedBytes),
         possible: recent.possible * kept + demand.possibleBytes * (1 - share) / wireFactor,
         onDemand: recent.onDemand.keeping(kept, adding: totals.onDemand, since: players.onDemand),
-        live: recent.live.keeping(kept, adding: totals.live, since: players.live))
+        live: recent.live.keeping(kept, adding: totals.live, since: players.live),
+        ownBytes: recent.ownBytes * kept + Double(totals.deliveredBytes - players.deliveredBytes))
     }
     displacedPlayers = isLost ? displacedPlayers + totals.steeredAway - players.steeredAway : 0
     guard playersPart != nil || isLost else { return (leavingShare, excessDepartures) = (0, 0) }

@@ -113,8 +113,14 @@ final class SiteVisits {
       // Runs still sleep in the first window of a link that fills unforeseen. Their excess counts for the next one.
       let all = Double(max(1, batch.audience.wantedBytes))
       let wanted = max(1, all - Double(batch.steady.transfers.bytes))
-      BitRateCeiling(profile, windowStart: window.lowerBound).lower(
-        &batch.runs, from: wanted, to: (allowed ?? all) * (wanted / all),
+      let (ceiling, target) = (
+        BitRateCeiling(profile, windowStart: window.lowerBound), (allowed ?? all) * (wanted / all)
+      )
+      let kept =
+        demand.hasBrownout
+        ? ceiling.stall(&batch.runs, from: wanted, to: target, playersSegmentBytes: link.playersSegmentBytes) : 1
+      ceiling.lower(
+        &batch.runs, from: max(1, wanted * kept), to: target,
         abandonedShare: played.onDemand.abandonedShare,
         live: played.live)
     }

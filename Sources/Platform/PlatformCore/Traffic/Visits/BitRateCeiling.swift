@@ -20,6 +20,8 @@ struct BitRateCeiling {
   ///
   /// Live players all download at the same moment, and have little buffer. The others also use the time in between.
   private static let largestAdvantage = 2.3
+  /// The segments of a sample of players may be this much smaller than those of the visits by chance.
+  private static let likeSizes = 0.85
   /// So many runs fit the ceiling within half a percent.
   private static let fittedRuns = 20_000
 
@@ -102,6 +104,17 @@ struct BitRateCeiling {
       abandoned.append(attempt)
     }
     runs += abandoned
+  }
+
+  /// Drops runs as far as players get fewer segments, and not smaller ones; returns the share that stays.
+  ///
+  /// A slow place makes some players stall in their rendition, whereas a full link lowers it.
+  func stall(_ runs: inout [VisitRun], from wanted: Double, to target: Double, playersSegmentBytes: Double?) -> Double {
+    let segments = runs.reduce(0.0) { $0 + ($1.isAbandoned ? 0 : Double($1.count) * Double($1.weight)) }
+    let atTheirRate = playersSegmentBytes.map { $0 * segments } ?? wanted
+    let kept = min(1, target / max(1, atTheirRate < Self.likeSizes * wanted ? atTheirRate : wanted))
+    runs.removeAll { Double(StreamKey.mixed(~draw(for: $0)) >> 11) * 0x1p-53 >= kept }
+    return kept
   }
 
   /// Finds the ceiling that leaves a share of the bytes, from a sample of the runs.
