@@ -87,6 +87,24 @@ struct WhatIfTests {
     #expect(try column("today") != column("changed"))
   }
 
+  @Test("waiting and the actions are ranked by the viewing hours that they lose")
+  func remedies() throws {
+    let outage = "--outage oak:slow=12s,at=20:30,on=tuesday,for=20min"
+    let text = try run("what-if tv.json \(outage) --top-rung 1Mbps:at=20:31 --split oak=0:at=20:31 -j 1 -o out")
+    let rows = try scratch.rows("out/remedies.csv")
+    let options = rows.map { $0["options"] ?? "" }
+    let hours = rows.compactMap { $0["hours_lost"].flatMap(Double.init) }
+    #expect(options.map { $0.contains("--split") } == [true, true, false, false], "\(options)")
+    #expect(!options[0].contains("--top-rung") && hours[0] < hours[2] / 2, "\(hours)")
+    #expect(text.contains("slow first bytes from oak") && !text.contains("month"), "\(text)")
+  }
+
+  @Test("an action needs a failure to act on")
+  func actionWithoutFailure() throws {
+    let result = try call("what-if tv.json --split oak=0:at=20:31 -o out")
+    #expect(result.status != 0 && result.errors.contains("add --outage"))
+  }
+
   @Test("each option gives the figures of two plain runs", .long, arguments: Platform.allCases, options)
   func releaseTierEachOption(platform: Platform, option: String) throws {
     try ask(option, about: platform)

@@ -97,9 +97,8 @@ enum WhatIfVerb {
         try step(&change, (today, scheduler))
       }
       if change.hasRemedies {
-        let study = try RemedyStudy(today: today, change: change)
-        ScenarioOptions.warnOfUnusedOverrides(in: [study.month], checksKeys: false)
-        return (try study.run(on: scheduler, writer: writer).screen, [])
+        ScenarioOptions.warnOfUnusedOverrides(in: [today], checksKeys: false)
+        return (try RemedyStudy(today: today, change: change).run(on: scheduler, writer: writer).screen, [])
       }
       var study = try WhatIfStudy(today: today, change: change)
       if !invocation.flag("play") {

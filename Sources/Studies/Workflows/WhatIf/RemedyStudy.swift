@@ -11,7 +11,7 @@ import TextFormats
 /// `simrun what-if` with actions: one period played without the failure, with waiting, with each action, and with all.
 package struct RemedyStudy {
   /// The month with the failure and all actions.
-  package let month: ScenarioFile
+  private let month: ScenarioFile
   private let change: ScenarioChange
 
   private static let calm = "no failure"
