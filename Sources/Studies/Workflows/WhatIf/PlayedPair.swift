@@ -40,7 +40,9 @@ struct PlayedPair {
 
   /// The players at once and the longest period; a later pair is taken if an earlier one would take too long.
   private static let efforts = [(800.0, PlayedPeriod.longest), (300, PlayedPeriod.longest), (300, PlayedPeriod.hour)]
-  /// On a large platform, they may take as long as its cache runs so many times.
+  /// The work up to which everyone is played.
+  private static let mostForEveryone = Work.share / 2
+  /// On a large platform, the played runs may take as long as its cache runs so many times.
   private static let mostCacheRuns = 7.0
   /// Audiences are alike if their shares of live sessions are at most this far apart.
   private static let likeLiveShares = 0.02
@@ -61,7 +63,7 @@ struct PlayedPair {
     -> PlayedPair?
   {
     // Everyone is played only if that is quick, because a sample already shows what viewers would notice.
-    let everyone = (players: Double.infinity, limit: PlayedPeriod.longest, budget: min(budget, Work.share))
+    let everyone = (players: Double.infinity, limit: PlayedPeriod.longest, budget: min(budget, mostForEveryone))
     for (players, limit, most) in [everyone] + efforts.map({ ($0.0, $0.1, budget) }) {
       var pair = try PlayedPair(subject, of: month, overloads: overloads, players: players, limit: limit)
       guard pair.work <= most else { continue }
