@@ -181,9 +181,9 @@ struct PictureTests {
   func digest(fidelity: String) throws {
     let digests = try ["0", "1"].map { share in
       let text = try output(
-        "simrun run \(Self.smoke) -o o\(share) --no-html --until 7min --set fidelity=\(fidelity) --set output.session_sample=\(share)"
+        "simrun run \(Self.smoke) -o o\(share) -v --no-html --until 7min --set fidelity=\(fidelity) --set output.session_sample=\(share)"
       )
-      return try #require(text.firstMatch(of: #/digest (\w+)/#)).1
+      return try #require(text.firstMatch(of: #/digest +(\w+)/#)).1
     }
     #expect(digests[0] == digests[1])
     try output("test -f o1/session_trace.csv && test ! -f o0/session_trace.csv")

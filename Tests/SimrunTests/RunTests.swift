@@ -198,8 +198,8 @@ struct RunTests {
     let media = Tool.path("scenarios/media/manifest.mpd")
     let copy = try scratch.write(
       resolved.output.replacingOccurrences(of: "media/manifest.mpd", with: media), to: "copy.json")
-    let first = try Tool.call(smoke, "--until", "6min", "--out", "\(scratch.path)/a")
-    let second = try Tool.call(copy, "--until", "6min", "--out", "\(scratch.path)/b")
+    let first = try Tool.call(smoke, "--until", "6min", "-v", "--out", "\(scratch.path)/a")
+    let second = try Tool.call(copy, "--until", "6min", "-v", "--out", "\(scratch.path)/b")
     let digest = { (result: Tool.Result) in result.output.split(separator: "\n").first { $0.contains("digest") } }
     #expect(digest(first) != nil)
     #expect(digest(first) == digest(second))

@@ -141,7 +141,7 @@ struct SampledViewersTests {
         ] + Self.wideEdge + Self.wideOrigin)
       #expect(
         result.output.unwrapped.contains("search took")
-          && result.output.unwrapped.contains("1 in 20 viewers, at 4 sites") == (rate > 1))
+          && result.output.unwrapped.contains("1 in 20 viewers") == (rate > 1))
       return try String(contentsOfFile: "\(scratch.path)/\(rate)/summary.csv", encoding: .utf8)
     }
     for metric in ["search,all,requests", "search,all,waiting_mean", "gateway,all,late_answers"] {

@@ -54,7 +54,7 @@ struct StarterTests {
   private func answers(_ scenario: Any) throws -> [Answer] {
     try JSONSerialization.data(withJSONObject: scenario).write(to: URL(fileURLWithPath: "\(scratch.path)/s.json"))
     // A fifth of the viewers of each site, and coarse samples, give the same answers sooner.
-    let quick = "--set scale.viewers=0.2 --set cdn.sample_rate=499 -j 1 --no-html -o out"
+    let quick = "--set scale.viewers=0.2 --set cdn.sample_rate=499 -v -j 1 --no-html -o out"
     let vary = "--vary cdn.edge.owned=true,false --vary cdn.edge.disk_factor=1,8 --replications 1"
     return try ["run --days 2", "headroom", "compare --days 2 \(vary)"].map { command in
       let result = try scratch.shell("rm -rf out; simrun \(command) s.json \(quick)")

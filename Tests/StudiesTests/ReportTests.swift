@@ -233,6 +233,18 @@ struct ReportTests {
     #expect(facts.map(\.text) == ["B (b); in row 1: A (a), C (c), D (d)"])
   }
 
+  @Test("an ordinary summary names three defaults, and first the one that the question is about")
+  func threeDefaults() throws {
+    let scratch = try TemporaryFolder()
+    let figures = MetricSummary(folder: try folder(scratch, summary: [["viewers,all,sessions,,1"]]), runs: [0])
+    let defaults =
+      ["a", "b", "c", "d"].map { AssumedDefault(key: $0, words: $0.uppercased()) }
+      + [AssumedDefault(key: "ttl", words: "a TTL", topics: [.steering])]
+    let assumptions = Assumptions(
+      designs: [.init(figures: figures, defaults: defaults)], topics: [.steering], hasBill: false)
+    #expect(assumptions.facts(isBrief: true).map(\.text) == ["a TTL (ttl), A (a), B (b), and 2 more with --verbose"])
+  }
+
   @Test("devices, codecs and frames have their figures where a run tells about them")
   func devicesAndFrames() throws {
     let scratch = try TemporaryFolder()

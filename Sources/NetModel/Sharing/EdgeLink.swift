@@ -168,6 +168,13 @@ public struct EdgeLink: ~Copyable {
     }
   }
 
+  /// Shows `body` the owners of most flows that will be complete by `time`, so that their state can be prefetched.
+  package func peekCompletions(through time: SimTime, _ body: (UInt32) -> Void) {
+    for index in 0..<classCount where dues[index] <= time.nanoseconds {
+      flows.groups[index].peek(through: time.nanoseconds, body)
+    }
+  }
+
   /// Takes out one flow that is complete at `time`; to be called until it returns `nil`.
   ///
   /// Complexity: O(classes + log n).

@@ -130,6 +130,16 @@ struct FairGroup {
     isDueStale = true
   }
 
+  /// Calls `body` with the owners in the top three levels of the heap that finish by `time` at the present rate.
+  @inline(__always)
+  func peek(through time: Int64, _ body: (UInt32) -> Void) {
+    guard let heap else { return }
+    let reach = rate * Double(time - reference)
+    for index in 0..<min(Int(heapCount), 1 + 4 + 16) where Double(heap[index].finish &- clock) <= reach {
+      body(heap[index].owner)
+    }
+  }
+
   // MARK: - Rate
 
   /// Sets every member's rate from `now` on.

@@ -133,6 +133,13 @@ public struct EventQueue<Event: BitwiseCopyable>: ~Copyable {
     return heap.count > 0 ? SimTime(nanoseconds: heap.first.time) : nil
   }
 
+  /// Shows `body` the events that are due no later than `limit`, so that a model can prefetch what they will read.
+  ///
+  /// It is only a hint: the order is arbitrary, cancelled events may be included, and ``QueueBacking/heap`` shows none.
+  @inlinable
+  @inline(__always)
+  package func peek(through limit: SimTime, _ body: (Event) -> Void) { radix.peek(through: limit.nanoseconds, body) }
+
   /// Moves ``now`` to `time` without an event, for a model whose clock is also moved by other queues.
   ///
   /// `time` must lie neither before ``now`` nor after the next pending event.

@@ -219,6 +219,32 @@ struct RadixHeap<Event: BitwiseCopyable>: ~Copyable {
     }
   }
 
+  /// Calls `body` with the entries that are due no later than `limit`, cancelled ones included.
+  @inlinable
+  @inline(__always)
+  func peek(through limit: Int64, _ body: (Event) -> Void) {
+    var words = occupiedWords
+    while words != 0 {
+      var bits = occupied[words.trailingZeroBitCount]
+      while bits != 0 {
+        let bucket = buckets[words.trailingZeroBitCount &* 64 &+ bits.trailingZeroBitCount]
+        if bucket.minimum > limit { return }
+        var (chunk, first) = (bucket.head, Int(bucket.headIndex))
+        while true {
+          let isLast = chunk == bucket.tail
+          for position in first..<(isLast ? Int(bucket.tailCount) : ChunkPool<Event>.chunkCapacity)
+          where chunk[position].time <= limit {
+            body(chunk[position].event)
+          }
+          if isLast { break }
+          (chunk, first) = (ChunkPool<Event>.next(of: chunk), 0)
+        }
+        bits &= bits &- 1
+      }
+      words &= words &- 1
+    }
+  }
+
   /// Removes the first entry of a level-0 bucket.
   @inlinable
   mutating func dropFirst(_ index: Int) {

@@ -23,6 +23,9 @@ package struct Assumptions {
   /// That of the unchanged scenario, if it is not the first design.
   package var today: TodayCheck?
 
+  private static let mostNamed = 3
+  /// The topics that are a question themselves, so that their defaults are named first.
+  private static let questions: Set<AnswerTopic> = [.steering, .cacheChoice, .codecChoice, .ladderChoice, .ownOrVendor]
   /// A part of the bill above this share is worth naming.
   private static let notableShare = 0.05
   /// Designs whose byte hit ratios are further apart use their caches differently, whatever was varied.
@@ -66,7 +69,7 @@ package struct Assumptions {
 
   /// Empty if no default matters.
   ///
-  /// - Parameter isBrief: whether it describes only two defaults, and lists the keys of the rest.
+  /// - Parameter isBrief: whether it names only the defaults that matter most, and counts the rest.
   package func facts(isBrief: Bool = false) -> [Fact] {
     let settled = settledKeys
     let effects = priceEffects
@@ -89,16 +92,19 @@ package struct Assumptions {
       return (words: words, keys: same.map(\.key), scope: same[0].scope)
     }
     let texts = groups.map { "\($0.words) (\(Self.list($0.keys)))" }
-    if isBrief, groups.count > 3 {
+    if isBrief, groups.count > Self.mostNamed {
       // What costs nothing can decide a comparison by itself, so it follows the price with the largest effect.
       let free = groups.indices.filter {
         groups[$0].words.hasPrefix("free ") || groups[$0].words.hasPrefix(Self.unconverted)
       }
       let largest = effects[ordered[0]] == nil ? [] : [0]
-      let order = (largest + free + Array(groups.indices)).withoutRepeats
-      let rest = order.dropFirst(2).sorted().flatMap { groups[$0].keys }
-      let brief = order.prefix(2).map { texts[$0] } + ["more defaults (\(Self.list(rest)))"]
-      return [Fact("Assumed", brief.joined(separator: ", "))]
+      let asked = topics.intersection(Self.questions)
+      let ofQuestion = groups.indices.filter { index in
+        groups[index].keys.contains { byKey[$0]?.contains { !asked.isDisjoint(with: $0.assumed.topics) } == true }
+      }
+      let named = (largest + ofQuestion + free + Array(groups.indices)).withoutRepeats.prefix(Self.mostNamed)
+      let rest = "and \(groups.count - named.count) more with --verbose"
+      return [Fact("Assumed", (named.map { texts[$0] } + [rest]).joined(separator: ", "))]
     }
     // Designs that have three or more defaults of their own are named once, before all of these.
     let shared = groups.map(\.scope).withoutRepeats.filter { scope in

@@ -14,14 +14,10 @@ extension RankedChoices {
 
   /// - Parameter isVerbose: whether everything is shown that one screen leaves out.
   package func screen(name: String, isVerbose: Bool = false, width: Int = Screen.width()) -> Screen {
-    .fitting(isVerbose: isVerbose) { screen(name: name, isVerbose: isVerbose, isBrief: $0, width: width) }
-  }
-
-  private func screen(name: String, isVerbose: Bool, isBrief: Bool, width: Int) -> Screen {
     var screen = Screen(width: width)
     screen.paragraph("\(name): \(title)" + (extent.map { "; \($0)" } ?? ""))
     screen.gap()
-    addAnswer(to: &screen, isVerbose: isVerbose, assumed: assumed(isBrief: isBrief))
+    addAnswer(to: &screen, isVerbose: isVerbose, assumed: assumed(isBrief: !isVerbose))
     screen.gap()
     let shown = isVerbose ? Array(rows.indices) : shownRows
     let preferred: [ObjectionDetail] = isVerbose ? [.figures] : [.figures, .kinds]

@@ -43,6 +43,8 @@ package struct RunManifest: Sendable {
   /// The placement plan that was read from the output folder.
   package var previousPlan: JSONValue?
   package var warnings: [RunWarning] = []
+  /// Where the segment sizes come from.
+  package var media: String?
   /// Clock, processor time and memory; differs between runs.
   package var machine: ProcessMeasure
 
@@ -158,6 +160,7 @@ package struct RunManifest: Sendable {
         "host": .text(machine.host), "system": .text(machine.system), "program": .text(machine.program),
       ],
     ]
+    if let media { json["media"] = .text(media) }
     if let previousPlan { json["previous_plan"] = previousPlan }
     return json.text(indented: true) + "\n"
   }

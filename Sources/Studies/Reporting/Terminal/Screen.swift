@@ -46,12 +46,6 @@ package struct Screen: Sendable {
     return (width < Self.defaultWidth ? 36 : 32) - 2 - earlier.lineCount - lineCount
   }
 
-  /// The whole form of a result if it fits one screen, and otherwise its brief form.
-  package static func fitting(isVerbose: Bool, _ make: (_ isBrief: Bool) -> Screen) -> Screen {
-    let whole = make(false)
-    return isVerbose || whole.room >= 0 ? whole : make(true)
-  }
-
   package mutating func append(_ other: Screen) { text += other.text }
 
   /// Adds lines as they are, unless they are too wide.

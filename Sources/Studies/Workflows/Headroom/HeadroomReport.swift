@@ -261,16 +261,12 @@ package struct HeadroomReport {
   ///
   /// - Parameter isVerbose: whether everything is shown that one screen leaves out.
   package func screen(isVerbose: Bool = false, width: Int = Screen.width()) -> Screen {
-    .fitting(isVerbose: isVerbose) { screen(isVerbose: isVerbose, isBrief: $0, width: width) }
-  }
-
-  private func screen(isVerbose: Bool, isBrief: Bool, width: Int) -> Screen {
     var screen = Screen(width: width)
     screen.paragraph(subtitle)
     screen.gap()
     study.growth?.add(to: &screen, isVerbose: isVerbose)
     screen.paragraph(headline, hanging: 2)
-    screen.facts((purchase?.fullPrice.map { [Fact("Costs", $0)] } ?? []) + facts(isBrief: isBrief), indent: 2)
+    screen.facts((purchase?.fullPrice.map { [Fact("Costs", $0)] } ?? []) + facts(isBrief: !isVerbose), indent: 2)
     screen.gap()
     let short = study.links.filter { !study.orders(at: $0.link).isEmpty }
     let links = short + study.links.filter { study.orders(at: $0.link).isEmpty }

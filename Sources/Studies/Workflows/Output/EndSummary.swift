@@ -38,13 +38,12 @@ package struct EndSummary: Sendable {
 
   /// - Parameter isVerbose: whether everything is shown that one screen leaves out.
   package func screen(isVerbose: Bool = false, width: Int = Screen.width()) -> Screen {
-    let usual = Screen.fitting(isVerbose: isVerbose) { screen(isVerbose: isVerbose, isBrief: $0, width: width) }
-    guard !isVerbose, usual.room < 0 else { return usual }
-    return screen(isVerbose: false, isBrief: true, width: width, omitting: ["Media", "Steering"])
+    let whole = screen(isVerbose: isVerbose, isBrief: false, width: width)
+    return isVerbose || whole.room >= 0 ? whole : screen(isVerbose: false, isBrief: true, width: width)
   }
 
-  /// - Parameter topics: the labels of the lines that are left to the page.
-  private func screen(isVerbose: Bool, isBrief: Bool, width: Int, omitting topics: [String] = []) -> Screen {
+  /// - Parameter isBrief: whether more is left to the page, because the usual summary does not fit one screen.
+  private func screen(isVerbose: Bool, isBrief: Bool, width: Int) -> Screen {
     var screen = Screen(width: width)
     let figures = MetricSummary(replications).ofMonth
     let edge = scenario.cdn.edge
@@ -70,10 +69,9 @@ package struct EndSummary: Sendable {
       .filter { !$0.text.isEmpty }
     let today =
       interruption != nil || isChanged ? [] : TodayCheck(figures).facts()
-    // Beside a failover and a failure that viewers noticed, the advice needs the room more than the defaults do.
-    let isCrowded = !isVerbose && failover != nil && effects.isNoticed
-    let assumed = Assumptions.ofRun(figures, defaults: defaults).facts(isBrief: isBrief || isCrowded)
-    screen.facts(summary.topics.filter { !topics.contains($0.label) } + today + facts + assumed)
+    let assumed = Assumptions.ofRun(figures, defaults: defaults).facts(isBrief: !isVerbose)
+    let omitted = isVerbose ? [] : isBrief ? ["Media", "Steering"] : ["Media"]
+    screen.facts(summary.topics.filter { !omitted.contains($0.label) } + today + facts + assumed)
     screen.gap()
 
     var end = Screen(width: width)
@@ -82,8 +80,7 @@ package struct EndSummary: Sendable {
       if figures.hasSamplingErrors { end.paragraph("Intervals are 95 % sampling errors.") }
       end.gap()
     }
-    end.paragraph((summary.doubts + method(figures)).joined(separator: " "))
-    end.facts([Fact("digest", RunManifest.text(digest: ResultFiles.digest(of: replications)))], indent: 2)
+    end.paragraph((summary.doubts + method(figures, isVerbose: isVerbose)).joined(separator: " "))
     for line in warnings.lines() { end.paragraph(line, hanging: 2) }
 
     let room = screen.room - end.lineCount
@@ -124,7 +121,7 @@ package struct EndSummary: Sendable {
   }
 
   /// How the figures were obtained, a short sentence each.
-  private func method(_ figures: MetricSummary) -> [String] {
+  private func method(_ figures: MetricSummary, isVerbose: Bool) -> [String] {
     let count = replications.count
     let reused = replications.count(where: \.isReused)
     let fallbacks = Metrics.engine.all.filter { $0.name.hasSuffix("_found_s") || $0.name == "turns_from_s" }
@@ -133,11 +130,19 @@ package struct EndSummary: Sendable {
       precision.map { "Precision: \($0.text)" },
       reused > 0 ? "Reused \(reused) of \(count) replications from the output folder" : nil,
       scenario.settingThatNeedsExactMode.map { "Mode: exact, because fast mode does not support \($0)" },
-      modeNotes.first.map { "Mode: \($0)" }, figures.line(.playedForBill).map { "Played for the bill: \($0)" },
-      figures.line(.fidelity, of: fallbacks).map { "Mode: \($0)" }, played(figures).map { "Simulated players: \($0)" },
+      modeNotes.first.map { "Mode: \($0)" },
+      isVerbose ? figures.line(.playedForBill).map { "Played for the bill: \($0)" } : nil,
+      figures.line(.fidelity, of: fallbacks).map { "Mode: \($0)" },
+      (isVerbose ? played(figures) : sample(figures)).map { "Simulated players: \($0)" },
       "The run took \(DisplayNumber.duration(machine.wallSeconds))",
     ]
     return sentences.compactMap { $0.map { $0 + "." } }
+  }
+
+  /// The sampling rate, unless everyone was played.
+  private func sample(_ figures: MetricSummary) -> String? {
+    let metrics = Metrics.viewerSample
+    return figures.mean(metrics.sampledSites) ?? 0 > 0 ? figures.line(.played, of: [metrics.rate]) : nil
   }
 
   /// Who was played; the sites of a platform that owns none only stand for its viewers.
@@ -150,6 +155,6 @@ package struct EndSummary: Sendable {
     let events = DisplayNumber.scaled(replications.reduce(0) { $0 + Double($1.events) })
     // A run of the caches has no events.
     let work = (scenario.runsCachesOnly ? "" : "\(events) events, ") + "\(machine.peakMemoryBytes / 1_000_000) MB"
-    return [Fact("run", work)]
+    return [Fact("run", work), Fact("digest", RunManifest.text(digest: ResultFiles.digest(of: replications)))]
   }
 }

@@ -125,6 +125,7 @@ package struct ResultWriter {
     manifest.tables = tables
     manifest.configurations = (content.configurations + content.references).map(\.json)
     manifest.inputs = content.files.withoutRepeats.map(\.json)
+    manifest.media = content.sources.first?.file.mediaDescription?.text
     manifest.previousPlan = previousPlan?.json
     manifest.warnings = WarningLog.all + content.warnings
     manifest.runs = zip(content.configurations, content.sources).flatMap { configuration, source in

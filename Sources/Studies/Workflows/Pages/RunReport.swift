@@ -310,6 +310,7 @@ package struct RunReport {
     let names = [
       ("seed", "seed"), ("replications", "replications"), ("digest", "digest"), ("events", "event_count"),
       ("simrun", "tool_version"), ("source", "git_revision"), ("scenario SHA-256", "scenario_sha256"),
+      ("media", "media"),
     ]
     return names.compactMap { name, key in manifest[key].map { (name, $0.plainText) } }
       + changes.map { ("override", $0) }

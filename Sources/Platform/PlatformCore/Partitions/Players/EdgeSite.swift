@@ -55,6 +55,9 @@ struct EdgeSiteState: PartitionState {
   private let observation: ObservationSchedule
   var outbox: Outbox
   var record: EventRecord
+  /// The end of the time whose memory has been loaded ahead, and buffers for that.
+  var preloadedThrough = SimTime.zero
+  var preloaded: (requesters: [ViewerRef], keys: [SegmentKey]) = ([], [])
 
   init(
     index: Int, name: String, scenario: Scenario, profile: PlayerProfile, node: CacheFetcher,
@@ -126,8 +129,10 @@ struct EdgeSiteState: PartitionState {
   mutating func run(before limit: SimTime) {
     if runsCallersOnly, let callers { return callers.run(before: limit, &outbox) }
     record.windowBegins()
-    while let step = audience.clock.next(before: limit) { take(step) }
-
+    while let step = audience.clock.next(before: limit) {
+      if audience.clock.queue.now > preloadedThrough { preload(after: audience.clock.queue.now) }
+      take(step)
+    }
   }
 
   /// Handles one step, from the site's clock or from the event list of a predicted viewer.

@@ -3,6 +3,18 @@ internal import CPrefetch
 import PlayerModel
 import SimEngine
 
+/// Where the records of viewers lie; it reads none of them.
+struct ViewerAddresses {
+  let first: UnsafeMutablePointer<Viewer>
+
+  /// Loads a record into the processor's cache.
+  @inline(__always)
+  func prefetch(slot: UInt32) {
+    let record = UnsafeRawPointer(first + Int(slot))
+    for line in 0...MemoryLayout<Viewer>.size / 64 { prefetch_line(record + line &* 64) }
+  }
+}
+
 /// A viewer at a site, through which its `Viewer` record is read and changed in place.
 ///
 /// A handle is valid until its viewer leaves, or the site's table inserts another viewer. So functions pass handles,
@@ -38,9 +50,7 @@ struct ViewerHandle {
 
   /// Loads the record into the processor's cache.
   @inline(__always)
-  func prefetch() {
-    for line in 0...MemoryLayout<Viewer>.size / 64 { prefetch_line(UnsafeRawPointer(record) + line &* 64) }
-  }
+  func prefetch() { ViewerAddresses(first: record).prefetch(slot: 0) }
 
   // MARK: - Members of the record
 

@@ -64,6 +64,9 @@ struct ViewerTable {
   @inline(__always)
   private func handle(_ ref: ViewerRef) -> ViewerHandle { ViewerHandle(ref, at: slots + Int(ref.slot), epoch) }
 
+  /// The place of the records until the next `insert`, for loading them ahead.
+  @inline(__always) var addresses: ViewerAddresses { ViewerAddresses(first: slots) }
+
   /// Whether the viewer that an event names is still there.
   @inline(__always)
   func isPresent(_ ref: ViewerRef) -> Bool { generations[Int(ref.slot)] == ref.generation }
