@@ -133,7 +133,7 @@ struct CapacityPlanTests {
 
   @Test("every design's free traffic and large default prices are named")
   func priceDoubts() throws {
-    let vary = ["--vary", "cdn.edge.owned=true,false", "--replications", "1"]
+    let vary = ["--vary", "cdn.edge.owned=true,false", "--replications", "1", "--verbose"]
     let changes = ["--set", "cdn.providers.0.contracts=[]", "--set", "cdn.prices.egress_per_gb=0.085"]
     let output = try call(["compare", own] + changes + vary, into: "c")
     #expect(

@@ -101,7 +101,7 @@ struct DefaultsTests {
 
   @Test("a default is named with the sites and the designs that use it")
   func reach() throws {
-    let tier = #"--vary 'cdn.regional=null,{"count":1,"disk":"1TB","link":"1Gbps"}' --replications 1"#
+    let tier = #"--vary 'cdn.regional=null,{"count":1,"disk":"1TB","link":"1Gbps"}' --replications 1 -v"#
     let output = try call("compare", without: [#""name": "b", "disk": "50GB","#], tier)
     #expect(output.contains("disks of 2 TB at edge-1 (cdn.edge.sites[].disk)"), "\(output)")
     #expect(

@@ -108,9 +108,9 @@ struct IncidentTests {
     arguments: ["--exact", "--set viewers.sample_rate=3"])
   func admittedLater(mode: String) throws {
     // 600 arrive in a minute, and 300 are admitted in it.
-    try simrun("run gate.json --set services.gateway.rate_limit=5/s --set duration=7min \(mode)")
+    try simrun("run gate.json --set services.gateway.rate_limit=5/s --set duration=15min \(mode)")
     #expect(try (230...370).contains(value("missing_viewers_peak")))
-    #expect(try value("people_gave_up") > 300 && value("people_returned") == value("people_gave_up"))
+    #expect(try (230...370).contains(value("people_gave_up")) && value("people_returned") == value("people_gave_up"))
     #expect(try value("people_lost") == 0)
   }
 

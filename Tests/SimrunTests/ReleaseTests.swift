@@ -65,7 +65,7 @@ struct ReleaseTests {
     let scratch = try Scratch.withReleases()
     func digest(_ keys: String) throws -> String {
       let failure = #"{"at": "20:01", "duration": "30s", "what": "edge-link"\#(keys)}"#
-      return try scratch.shell("\(Self.run) --set 'failures=[\(failure)]' | grep digest").output
+      return try scratch.shell("\(Self.run) --set 'failures=[\(failure)]' -v | grep digest").output
     }
     let all = try digest("")
     #expect(try !all.isEmpty && digest(#", "which": [], "servers": [], "share": 1"#) == all)

@@ -114,7 +114,7 @@ struct TodayTests {
     try call("test ! -e m.json")
   }
 
-  @Test("without viewers on demand, the live audience is scaled", arguments: ["", #", "viewing_hours": 37000"#])
+  @Test("without viewers on demand, the live audience is scaled", arguments: ["", #", "viewing_hours": 35700"#])
   func liveOnly(hours: String) throws {
     let text = """
       {"name": "s", "fidelity": "caches", "duration": "2d", "warmup": "1d", "today": {"traffic": "50TB"\(hours)},

@@ -158,7 +158,7 @@ struct FairGroup {
   /// Brings `due` up to date.
   ///
   /// Complexity: O(1), amortised O(log n) for every cancelled or extended flow.
-  @inline(__always)
+  @inline(always)
   mutating func settle(at now: Int64, in slab: inout FlowSlab) {
     guard isDueStale else { return }
     isDueStale = false

@@ -102,7 +102,7 @@ struct GroupedFlows {
   // MARK: - One group
 
   /// Brings a group's first completion up to date, and answers it.
-  @inline(__always)
+  @inline(always)
   mutating func settle(group: Int, at now: Int64) -> Int64 {
     groups[group].settle(at: now, in: &slab)
     return groups[group].due

@@ -17,7 +17,7 @@ public struct TitleView: BitwiseCopyable {
   /// Real segment sizes, if known.
   @usableFromInline package var sizes: SegmentSizes?
   /// Where every segment starts, `segmentCount` of them, if segments differ.
-  private var starts: UnsafePointer<SimDuration>?
+  @usableFromInline var starts: UnsafePointer<SimDuration>?
 
   /// A title of `duration` cut into segments of the ladder's duration, the last one shorter.
   /// - Precondition: the duration is positive.
@@ -35,6 +35,7 @@ public struct TitleView: BitwiseCopyable {
 
   /// A title of so many whole segments.
   /// - Precondition: there is a segment.
+  @inlinable
   public init(ladder: LadderView, segmentDuration: SimDuration, segmentCount: Int, sizes: SegmentSizes? = nil) {
     precondition(segmentCount > 0 && segmentDuration > .zero, "a title lasts longer than zero")
     self.ladder = ladder

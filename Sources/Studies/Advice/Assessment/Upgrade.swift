@@ -39,7 +39,7 @@ package struct Upgrade {
     purchase = Purchase(for: runs)
     let heldBack = exceeded.contains { $0.resource == .link } ? figures.mean(Metrics.heldBack.monthly) ?? 0 : 0
     let isShown = heldBack > Tolerance.bill.amount(at: figures.mean(Metrics.monthlyCost.total) ?? 0)
-    traffic = (heldBack, isShown ? ", and \(figures.currency.text(heldBack)) for the traffic that then fits" : "")
+    traffic = isShown ? (heldBack, ", and \(figures.currency.text(heldBack)) for the traffic that then fits") : (0, "")
     let costsMoney = hasPrices && purchase?.price != nil
     let overloads = exceeded.flatMap { resource, metric -> [(String, Double)] in
       let kinds = Self.unpricedKinds(of: resource, measuredBy: metric, in: figures)

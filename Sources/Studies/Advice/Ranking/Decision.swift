@@ -264,7 +264,7 @@ package struct Decision {
   var scores: [Double] { isByCost ? rankedCosts : figures(of: criterion.metric) }
 
   /// Whether the repetitions include the best candidate; they may have shown that the finalists need upgrades.
-  package var isSettled: Bool {
+  private var isSettled: Bool {
     isRepeated && eligible.prefix(1).allSatisfy { runs[$0].count == runs[reference].count }
   }
 
@@ -330,7 +330,9 @@ package struct Decision {
 
   /// The candidates that are worth further runs: the reference, the best two, the best with fewer changes, those
   /// that win beyond the nearest break-even prices, and further rivals.
-  package var finalists: [Int] {
+  package var finalists: [Int] { finalists(with: rivals) }
+
+  private func finalists(with rivals: [Int]) -> [Int] {
     guard let winner else { return [] }
     let successors = BreakEven.nearest(in: BreakEven.all(of: self), within: .infinity).map(\.limit.winner)
     let wanted: [[Int]] = [
@@ -339,7 +341,22 @@ package struct Decision {
     return wanted.joined().withoutRepeats.prefix(Self.mostFinalists).sorted()
   }
 
+  /// The finalists that need other catalogs next; further rivals need them only once an interval shows them to be close.
+  package var finalistsToRepeat: [Int] {
+    guard isRepeated else { return finalists(with: firstRanking.hasIntervals ? rivals : twins) }
+    return isSettled ? finalists.filter(rivals.contains) : finalists
+  }
+
+  /// Whether the repetitions leave no rival, and give the winner's gain precisely enough.
+  package var isClear: Bool {
+    guard let winner, !hasOpenRivals else { return false }
+    guard winner != reference else { return true }
+    guard let gain = change(criterion.metric, to: winner)?.difference, let error = gain.halfWidth else { return false }
+    return error <= Self.clearError * abs(gain.mean)
+  }
+
+  private static let clearError = 0.2
   package static let mostFinalists = 5
-  /// The replications of each finalist, with the first run.
-  package static let finalistReplications = 4
+  /// The replications of each finalist, with the first run: those of a clear decision, and those of any other.
+  package static let finalistReplications = (least: 3, most: 4)
 }

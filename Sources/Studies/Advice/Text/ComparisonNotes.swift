@@ -94,6 +94,7 @@ extension RankedChoices {
     let finalists = decisions.filter(\.isRepeated).flatMap { decision in
       decision.runs.indices.filter { decision.runs[$0].count > results.replications }.map(decision.name)
     }
+    let catalogs = decisions.flatMap(\.runs).map(\.count).max() ?? 0
     if decisions.contains(where: { $0.shapes != nil }) {
       return "The finalists also ran with a sharp and a flat head of popularity, which both give today's hit ratio."
     }
@@ -101,13 +102,13 @@ extension RankedChoices {
       decisions.contains(where: { $0.isFromFirstRun($0.criterion.metric) })
     {
       return "The bills are those of the first catalog. For the intervals, \(subject(finalists)) ran with "
-        + "\(Decision.finalistReplications) catalogs. Significance is at 95 %."
+        + "\(catalogs) catalogs. Significance is at 95 %."
     }
     if !finalists.isEmpty {
       if subject(finalists) == "all designs" {
-        return "Each design ran with \(Decision.finalistReplications) catalogs. Significance is at 95 %."
+        return "Each design ran with \(catalogs) catalogs. Significance is at 95 %."
       }
-      return "Each design ran once, and \(subject(finalists)) ran with \(Decision.finalistReplications) catalogs. The "
+      return "Each design ran once, and \(subject(finalists)) ran with \(catalogs) catalogs. The "
         + "figures of the other designs are scaled, so that they keep their distance from these. Significance is at 95 %."
     }
     if results.replications > 1 {

@@ -1,4 +1,3 @@
-import CDNModel
 import Platform
 import Scenarios
 import TextFormats
@@ -94,13 +93,8 @@ package struct ModeChoice {
   }
 
   private mutating func chooseCacheRate() {
-    func isDistorted(_ scenario: Scenario) -> Bool {
-      scenario.samplesCaches
-        && scenario.cdn.tiers.contains {
-          $0.cache.samplingRisk != .none && ($0.cache.samplingRisk != .aboveEdge || $0.key != "cdn.edge")
-        }
-    }
-    guard runs.contains(where: { isDistorted($0.scenario) }), !files.contains(where: { $0.states("cdn.sample_rate") })
+    guard runs.contains(where: { $0.scenario.samplesCaches && $0.scenario.hasPolicyThatSamplingDistorts }),
+      !files.contains(where: { $0.states("cdn.sample_rate") })
     else { return }
     let usual = runs.map { SegmentSample.rate(scenario: $0.scenario, catalog: $0.catalog) }.min() ?? 1
     let limit = min(budget, work() + Self.cacheShare * budget)

@@ -226,7 +226,8 @@ package struct CompareStudy {
       some.played = nil
       return some
     }
-    let repetitions = (repeatsFinalists ? Decision.finalistReplications - 1 : 0) + (stresses ? Stress.general.count : 0)
+    let repetitions =
+      (repeatsFinalists ? Decision.finalistReplications.least - 1 : 0) + (stresses ? Stress.general.count : 0)
     let recordParts = RecordPart.all(of: configurations[0].file).count
     return [(request, 1), (first(Decision.mostFinalists), repetitions), (first(2), recordParts)]
   }

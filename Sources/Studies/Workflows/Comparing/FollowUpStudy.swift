@@ -95,26 +95,37 @@ struct FollowUpStudy {
     }
   }
 
+  /// The decisions whose intervals come from other catalogs.
+  private var withCatalogs: [Decision] { decisions.filter { $0.shapes == nil && !$0.firstRanking.isSame } }
+
   private mutating func repeatFinalists() throws {
-    var tried: Set<String> = []
-    // A second round is needed only if the best finalists exceed a limit with the other catalogs.
+    let (least, most) = Decision.finalistReplications
+    var rounds: [[String]] = []
+    // A second round is needed only for close rivals, or if the best finalists exceed a limit with the other catalogs.
     while true {
-      let open = decisions.filter { !$0.isSettled && $0.shapes == nil && !$0.firstRanking.isSame }
-      let names = open.flatMap { $0.finalists.map($0.name) }.filter { tried.insert($0).inserted }
-      if names.isEmpty { return }
-      let finalists = names.compactMap { known[$0] }
-      let rate = coarserRate(for: finalists.map(\.file))
-      let redrawn = finalists.map { finalist in
-        finalist.with(
-          finalist.file.changed {
-            $0.catalog.isRedrawn = true
-            $0.cdn.chosenSampleRate = rate ?? $0.cdn.chosenSampleRate
-          })
+      let open = withCatalogs
+      let names = open.flatMap { $0.finalistsToRepeat.map($0.name) }.withoutRepeats.filter {
+        !rounds.joined().contains($0)
       }
-      try simulate(
-        redrawn, study.replications..<Decision.finalistReplications, for: "other catalogs",
-        leader: open.count == 1 ? Self.leader(of: open[0]) : nil)
+      if names.isEmpty { break }
+      rounds.append(names)
+      try redraw(names, study.replications..<least, leader: open.count == 1 ? Self.leader(of: open[0]) : nil)
     }
+    guard !withCatalogs.allSatisfy(\.isClear) else { return }
+    for names in rounds { try redraw(names, least..<most) }
+  }
+
+  private mutating func redraw(_ names: [String], _ numbers: Range<Int>, leader: String? = nil) throws {
+    let finalists = names.compactMap { known[$0] }
+    let rate = coarserRate(for: finalists.map(\.file))
+    let redrawn = finalists.map { finalist in
+      finalist.with(
+        finalist.file.changed {
+          $0.catalog.isRedrawn = true
+          $0.cdn.chosenSampleRate = rate ?? $0.cdn.chosenSampleRate
+        })
+    }
+    try simulate(redrawn, numbers, for: "other catalogs", leader: leader)
   }
 
   /// A coarser sample for the repetitions of a large comparison; `nil` if the user has chosen one, or none is coarser.

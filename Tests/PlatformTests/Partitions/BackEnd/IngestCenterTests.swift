@@ -52,7 +52,7 @@ struct IngestCenterTests {
   @Test("a platform without ingest is what it was, and one with it changes nothing for its viewers but the premiere")
   func apart() throws {
     let without = try TestPlatform.plainRun.get()
-    #expect(without.componentTables.map(\.name) == ["audience", "popularity", "bill"])
+    #expect(without.componentTables.map(\.name) == ["audience", "causes", "popularity", "bill"])
     #expect(without.summary.allSatisfy { $0.component != "ingest" })
     let with = try run(["ingest.planned=[]"])
     #expect(Array(with.partitionDigests.prefix(3)) == without.partitionDigests)

@@ -328,17 +328,26 @@ struct AheadTests {
   @Test(
     "a run stops where viewers would have waited for what they cannot see from ahead, be it in its last minute",
     arguments: [
-      (["cdn.origin.service=3s", "catalog.titles=2", "cdn.edge.prefill=empty"], AheadObstacle.waitingFetches),
+      (
+        ["cdn.origin.service=3s", "cdn.origin.service_cv=0.3", "catalog.titles=2", "cdn.edge.prefill=empty"],
+        AheadObstacle.waitingFetches
+      ),
       (
         [#"services={"object_store": {"prefixes": 1, "requests_per_prefix": "1/s", "request_burst": 1}}"#],
         .waitingFetches
       ),
       (
-        [#"failures=[{"at": "20:03:10", "what": "origin-link", "remaining": 0.0001, "duration": "20s"}]"#],
+        [
+          "network.origin_link=500Mbit/s",
+          #"failures=[{"at": "20:03:10", "what": "origin-link", "remaining": 0.02, "duration": "20s"}]"#,
+        ],
         .fullLink(from: .seconds(180))
       ),
       (
-        [#"failures=[{"at": "20:09:10", "what": "origin-link", "remaining": 0.0001, "duration": "20s"}]"#],
+        [
+          "network.origin_link=500Mbit/s",
+          #"failures=[{"at": "20:09:10", "what": "origin-link", "remaining": 0.02, "duration": "20s"}]"#,
+        ],
         .fullLink(from: .seconds(540))
       ),
       (
@@ -382,7 +391,11 @@ struct AheadTests {
 
   @Test("a slow origin sends minute by minute what it does event by event, and not when it is asked")
   func slowOrigin() throws {
-    let slow = ["viewers.memberships=6000", "viewers.premiere=null", "cdn.origin.service=2s", "output.interval=60s"]
+    // No first byte is late enough for a timeout, which would make every window exact.
+    let slow = [
+      "viewers.memberships=6000", "viewers.premiere=null", "cdn.origin.service=2s", "cdn.origin.service_cv=0.3",
+      "output.interval=60s",
+    ]
     let pairs = try (1...3).map { try both(slow, seed: $0, tolerance: 1) }
     let (exact, fast) = pairs[0]
     func minutes(_ results: PlatformResults) -> [Double] {
@@ -401,8 +414,8 @@ struct AheadTests {
   @Test("who waits for a tier when turns end is served by it, so that viewers of a slow origin go on as event by event")
   func waitsOverTheEnd() throws {
     let (exact, fast) = try bothPastFullLinks([
-      "viewers.memberships=6000", "network.origin_link=2Gbit/s", "cdn.origin.service=3s", "cdn.origin.service_cv=0",
-      "failures=[\(Self.originFails)]",
+      "viewers.memberships=6000", "network.origin_link=1Gbit/s", "cdn.origin.service=3s", "cdn.origin.service_cv=0",
+      #"failures=[{"at": "20:04", "what": "origin-link", "remaining": 0.02, "duration": "3min"}]"#,
     ])
     #expect(fast.value("repeated_share") < 0.9)
     for (metric, share) in [

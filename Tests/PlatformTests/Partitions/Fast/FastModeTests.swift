@@ -101,7 +101,7 @@ struct FastModeTests {
     let (exact, fast) = (try run(outage), try run(outage + ["fidelity=fast"]))
     #expect(fast.isComplete)
     for metric in ["edge_bytes", "fetched_gbps", "startup_mean_s"] {
-      #expect(abs(fast.value(metric) / exact.value(metric) - 1) < 0.005, "\(metric)")
+      #expect(abs(fast.value(metric) - exact.value(metric)) <= 0.005 * exact.value(metric), "\(metric)")
     }
   }
 

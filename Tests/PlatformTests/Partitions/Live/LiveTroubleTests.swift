@@ -74,12 +74,12 @@ struct LiveTroubleTests {
 
   @Test("nothing is sent while the origin is down, the audience returns, and threads change no result")
   func outage() throws {
-    let overrides = [Self.failure("origin", "1min"), "viewers.sample_rate=10", "output.interval=30s", "duration=6min"]
+    let overrides = [Self.failure("origin", "1min"), "viewers.sample_rate=10", "output.interval=30s", "duration=8min"]
     let (alone, together) = (try run(overrides), try run(overrides, jobs: 3))
     #expect(alone.digest == together.digest && alone.value("viewer_sampled_sites") == 2)
     #expect(alone.timeseries.map(\.value.bitPattern) == together.timeseries.map(\.value.bitPattern))
     let traffic = alone.timeseries.filter { $0.metric == "edge_gbps" && $0.entity == "all" }.map(\.value)
-    #expect(traffic[5] < 0.02 * traffic[3] && abs(traffic[11] / traffic[3] - 1) < 0.05)
+    #expect(traffic[5] < 0.02 * traffic[3] && abs(traffic[15] / traffic[3] - 1) < 0.05)
   }
 
   @Test("visits keep to the clock after a long failure of the encoder")
@@ -98,7 +98,7 @@ struct LiveTroubleTests {
       LiveTrouble(try scenario(overrides), pattern: TestPlatform.pattern).periods
     }
     #expect(try periods().isEmpty && periods(Self.failure("edge-site")).isEmpty)
-    #expect(try periods(Self.failure("encoder")) == [SimTime.seconds(120)..<SimTime.seconds(212)])
+    #expect(try periods(Self.failure("encoder")) == [SimTime.seconds(120)..<SimTime.seconds(330)])
     #expect(try periods("network.fetch_rate=6Mbit/s").first?.contains(.seconds(299)) == true)
   }
 

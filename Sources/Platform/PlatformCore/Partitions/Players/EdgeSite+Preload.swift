@@ -1,16 +1,13 @@
 import CDNModel
-import Glibc
 import NetModel
 import SimEngine
-
-nonisolated(unsafe) let tuning = getenv("TUNE").map { Int(atoi($0)) } ?? 243
 
 // A large site spends most of an exact window waiting for memory: each event reads another viewer, and each request
 // other records of the cache. Loading those of the next milliseconds together lets the waits overlap. No result changes.
 
 extension EdgeSiteState {
   /// Slots of 2^24 ns, or 17 ms, are buckets of the event queue.
-  private static var slotMask: Int64 { (1 << Int64(tuning / 10)) - 1 }
+  private static var slotMask: Int64 { 1 << 24 - 1 }
   /// Fewer viewers stay in the processor's cache.
   private static var leastViewers: Int { 200 }
 
@@ -19,7 +16,7 @@ extension EdgeSiteState {
   mutating func preload(after now: SimTime) {
     let end = SimTime(nanoseconds: now.nanoseconds | Self.slotMask)
     preloadedThrough = end
-    guard audience.viewers.count >= Self.leastViewers, tuning % 10 > 0 else { return }
+    guard audience.viewers.count >= Self.leastViewers else { return }
     let viewers = audience.viewers.addresses
     var requesters: [ViewerRef] = []
     swap(&requesters, &preloaded.requesters)
@@ -28,7 +25,7 @@ extension EdgeSiteState {
       if let ref = event.watcher { viewers.prefetch(slot: ref.slot) }
     }
     audience.clock.link.peekCompletions(through: end) { viewers.prefetch(slot: $0) }
-    if requests.predictor == nil, tuning % 10 > 1 { preloadRequests(of: requesters) }
+    if requests.predictor == nil { preloadRequests(of: requesters) }
     requesters.removeAll(keepingCapacity: true)
     swap(&requesters, &preloaded.requesters)
   }
@@ -45,6 +42,6 @@ extension EdgeSiteState {
       if let audio = viewer.choice.audioFile(cache.catalog) { preloaded.keys.append(key.inFile(audio)) }
     }
     for key in preloaded.keys { cache.catalog.preloadSize(of: key) }
-    if tuning % 10 > 2 { cache.servers.preloadRequests(&preloaded.keys) }
+    cache.servers.preloadRequests(&preloaded.keys)
   }
 }
