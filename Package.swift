@@ -178,7 +178,7 @@ let package = Package(
     // Ground truth: its files, and the one place that knows where they lie.
     .target(
       name: "ReferenceData", dependencies: ["TextFormats"], path: "Tests/Reference",
-      exclude: ["README.md", "cache", "logs", "media", "net", "player", "quant", "real", "redis"],
+      exclude: ["README.md", "measurements.md", "cache", "logs", "media", "net", "player", "quant", "real", "redis"],
       swiftSettings: settings(isCold: false)),
     .target(name: "TestTiers", path: "Tests/TestTiers", swiftSettings: settings(isCold: true)),
 

@@ -8,7 +8,8 @@ struct DocumentationTests {
     let manual = try FileManager.default.subpathsOfDirectory(atPath: Tool.path("docs")).filter { $0.hasSuffix(".md") }
     return manual.sorted().map { "docs/\($0)" } + [
       "README.md", "CHANGELOG.md", "CONTRIBUTING.md", "python/README.md", "reports/README.md",
-      "scenarios/media/README.md", "Tests/Reference/README.md",
+      "scenarios/media/README.md", "Tests/Reference/README.md", "Tests/Reference/measurements.md",
+      "Benchmarks/README.md",
     ]
   }
 
