@@ -1,4 +1,4 @@
-// NetModel: links that flows share, and what TCP makes of them. See docs/models/network.md.
+// NetModel: links that flows share, and what TCP makes of them. See docs/models/cdn.md.
 //
 //   Sharing/   FlowNetwork, the one face of two engines: EdgeLink (access classes before one link, virtual time) and
 //              SharedNetwork (any topology, water-filling on the affected component); CompletionAlarm, their one event

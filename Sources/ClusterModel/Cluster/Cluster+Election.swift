@@ -1,4 +1,5 @@
 // A replica of a failed master asks for votes, and takes its master's place.
+// It first waits 500 ms, plus up to 500 ms at random, plus 1 s for each sibling with more data.
 
 import SimEngine
 

@@ -15,6 +15,9 @@ protocol SlotMoving {
 }
 
 /// Carries out a plan by imports of whole slots: a snapshot, a pause of the source's writes, and the target's takeover.
+///
+/// If the source fails during the snapshot, the target starts over every second; if the target does, the source keeps the
+/// slots. If the source dies in the pause, the target takes them. An import does not slow the target's other commands.
 package struct AtomicSlotMover: SlotMoving {
   package private(set) var nextStep: SimTime?
   package private(set) var movedSlots = 0

@@ -12,6 +12,8 @@ public import SimEngine
 /// A drop-tail buffer in front of a link that many share.
 ///
 /// What `DropTailQueue` says of a burst on an idle link, this says of a link that others keep busy.
+/// With n other flows and a buffer that drains in B, `meanWindow` x (RTT + B) x n / (n + 1) is in flight, and the wait is
+/// what exceeds the RTT. With only one or two other flows, that is too long.
 public struct StandingQueue: Hashable, Sendable {
   /// How long the buffer takes to drain when it is full; zero: there is none.
   var length: SimDuration

@@ -6,4 +6,4 @@
 //            [ObjectStore]                     segments: request rates by prefix, durability
 //
 // Each part is a value. Its owner holds a `BackendQueue` for the timers of all parts, hands each one back to the part
-// that set it, and decides what a reply leads to; no part knows another. docs/models/backend.md has the formulas.
+// that set it, and decides what a reply leads to; no part knows another. docs/models/backend.md gives an overview.

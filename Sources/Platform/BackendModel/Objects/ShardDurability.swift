@@ -4,7 +4,8 @@ import SimEngine
 ///
 /// Devices fail independently, at a constant rate each; a failed device is rebuilt on a spare after the repair time. A
 /// group with more lost shards than it has parity is lost for good. With one group, n = parity + 1 devices and
-/// exponential repairs this is the birth-death chain whose mean time to data loss is in docs/models/backend.md.
+/// exponential repairs this is a birth-death chain. For two copies with failure rate a and repair rate b, its mean time
+/// to data loss is (3a + b) / (2a^2).
 struct ShardDurability: Sendable {
   private let settings: DurabilitySettings
   /// Groups with a shard on each device.

@@ -162,7 +162,10 @@ package struct PublishingSettings: SettingsGroup, Equatable {
       )
       .fraction(
         "watch_highlights", \.watchHighlights,
-        "Share of the viewers who watch a title's highlights if these are encoded and the title is not yet published."
+        """
+        Share of the viewers who watch a title's highlights if these are encoded and the title is not yet published. \
+        They are a clip without seeks, which shares the title's cache objects.
+        """
       )
       .marked(.assumption)
   }

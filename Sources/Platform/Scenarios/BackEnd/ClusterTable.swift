@@ -95,7 +95,13 @@ public import TextFormats
         "node_timeout", \.nodeTimeout.nanoseconds, 10_000_000...(3_600 * second),
         "cluster-node-timeout: how long a node may be unresponsive before it is suspected."
       )
-      .choice("rules", \.rules, "Node behaviour: Redis 7.0.15 as released, or without its known defects.")
+      .choice(
+        "rules", \.rules,
+        """
+        Node behaviour: Redis 7.0.15 as released, or without its known defects. These are a manual failover without a \
+        vote soon after a won election, and a replica of a replica after crossing failovers.
+        """
+      )
       .flag(
         "full_coverage", \.requiresFullCoverage,
         "cluster-require-full-coverage: one unserved slot takes the cluster down."
@@ -112,7 +118,12 @@ public import TextFormats
           + "for election; 0: it always does."
       )
       .choice(
-        "persistence", \.persistence, "What a restarted node has: every write, all but the last second, or nothing."
+        "persistence", \.persistence,
+        """
+        What a restarted node has: every write, all but the last second, or nothing. These are appendfsync always, \
+        appendfsync everysec when the host crashes, and no persistence. cluster_lost_writes counts only writes of the \
+        run.
+        """
       )
       .assumed("durable writes", under: .any, if: .clusterRestart)
     let network =
@@ -134,17 +145,32 @@ public import TextFormats
       )
       .duration(
         "client_timeout", \.clientTimeout.nanoseconds, 1_000_000...(3_600 * second),
-        "How long an instance waits for a node, as socket_timeout in redis-py."
+        """
+        How long an instance waits for a node, as socket_timeout in redis-py. For its versions 4.6 to 7.4, which have \
+        none, set 1h.
+        """
       )
       .integer(
         "client_retries", \.clientRetries, 0...100,
-        "Retries after a timeout, a refused connection or CLUSTERDOWN, as Retry in redis-py."
+        """
+        Retries after a timeout, a refused connection or CLUSTERDOWN, as Retry in redis-py. Retry n waits a random \
+        share of 10 ms times 2^n, and at most 1 s.
+        """
       )
       .duration("service", \.service.nanoseconds, 0...second, "Service time of one command.")
       .integer("keys", \.keys, 0...10_000_000_000, "Keys in the store; 0: one per membership.")
       .marked(.assumption)
-      .integer("wait_replicas", \.waitReplicas, 0...10, "Replicas that must have a write before it is acknowledged.")
-      .integer("pipeline", \.pipeline, 1...10_000, "Keys moved by one MIGRATE.")
+      .integer(
+        "wait_replicas", \.waitReplicas, 0...10,
+        """
+        Replicas that must have a write before it is acknowledged. Without them it fails after 100 ms, but may \
+        persist.
+        """
+      )
+      .integer(
+        "pipeline", \.pipeline, 1...10_000,
+        "Keys moved by one MIGRATE. It blocks both nodes for 0.5 ms plus 20 us a key."
+      )
       .bytes("key_bytes", \.keyBytes, 1...1_000_000_000, "Size of a key with its value.")
       .choice("migration", \.migration, "How slots migrate: key by key as with redis-cli, or atomically as in Redis 8.")
       .bitRate("bandwidth", \.bandwidth, 1_000_000...10_000_000_000_000, "Bandwidth for migrations between two nodes.")
@@ -290,7 +316,10 @@ package struct ClusterHappening: SettingsGroup, Equatable {
       .marked(.choice)
       .choice(
         "mode", \.mode,
-        "Option of CLUSTER FAILOVER: default needs the master, force only a majority of the masters, and takeover nobody."
+        """
+        Option of CLUSTER FAILOVER: default needs the master, force only a majority of the masters, and takeover \
+        nobody. Only default loses no writes. It is given up after 5 s.
+        """
       )
       .marked(.choice)
       .required("at", "action")

@@ -122,10 +122,15 @@ package struct CacheSettings: SettingsGroup, Equatable {
       .choice("spread", \.spread, "Unit that consistent hashing distributes over the servers.")
       .fraction(
         "replica_share", \.replicaShare, 0...1,
-        "Share of the bytes that hot-title-placement uses for extra replicas of the most popular files; 0: one copy "
-          + "of each file."
+        """
+        Share of the bytes that hot-title-placement uses for extra replicas of the most popular files; 0: one copy of \
+        each file. Replicas even out the servers; 0.1 to 0.2 is reasonable.
+        """
       )
-      .bytes("memory", \.memoryBytes, 0...1_000_000_000_000_000, "Size of the memory tier in front of the disk.")
+      .bytes(
+        "memory", \.memoryBytes, 0...1_000_000_000_000_000,
+        "Size of the memory tier in front of the disk. It holds copies, which go when the disk evicts."
+      )
       .integer("promotion_hits", \.promotionHits, 1...2, "Disk hits that promote a segment to memory.")
       .duration(
         "disk_latency", \.diskLatency.nanoseconds, 0...10_000_000_000,
@@ -133,12 +138,17 @@ package struct CacheSettings: SettingsGroup, Equatable {
       )
       .duration(
         "ttl", \.timeToLive.nanoseconds, 0...2_592_000_000_000_000,
-        "Time to live, after which a stored segment is revalidated upstream; 0s: never revalidate."
+        """
+        Time to live, after which a stored segment is revalidated upstream; 0s: never revalidate. Initial ages are \
+        uniform, and placed files do not expire.
+        """
       )
       .flag(
         "revalidate", \.revalidates,
-        "Whether an expired segment is revalidated. With false, it misses and is fetched whole, as in nginx without "
-          + "proxy_cache_revalidate."
+        """
+        Whether an expired segment is revalidated. With false, it misses and is fetched whole, as in nginx without \
+        proxy_cache_revalidate. It is then never served stale.
+        """
       )
       .marked(.called("{} revalidation"))
       .duration(
@@ -148,7 +158,10 @@ package struct CacheSettings: SettingsGroup, Equatable {
       )
       .duration(
         "stale_if_error", \.staleIfError.nanoseconds, 0...2_592_000_000_000_000,
-        "Time after 'ttl' in which a segment is served when its revalidation fails."
+        """
+        Time after 'ttl' in which a segment is served when its revalidation fails. It stays stale in the tiers below, \
+        whereas a fresh one starts a full 'ttl' in each.
+        """
       )
       .flag(
         "coalescing", \.coalesces,
@@ -158,8 +171,11 @@ package struct CacheSettings: SettingsGroup, Equatable {
       .value(
         "lock_timeout", \.lockTimeout,
         .optional(.quantity(.duration, 1_000_000...600_000_000_000), initial: 5_000_000_000),
-        "Time after which a coalesced request goes upstream itself, as with nginx's proxy_cache_lock_timeout. If "
-          + "omitted, there is none, or 5 s for \"locked\" live requests."
+        """
+        Time after which a coalesced request goes upstream itself, as with nginx's proxy_cache_lock_timeout. If \
+        omitted, there is none, or 5 s for "locked" live requests. With it, a request waits for the whole segment, \
+        revalidates by itself, and shares one new fetch after an error.
+        """
       )
       .integer(
         "prefix_segments", \.prefixSegments, 0...100_000,

@@ -114,7 +114,10 @@ package struct EdgeSettings: SettingsGroup, Equatable {
       .clock("fill_start", \.fillStart.nanoseconds, "Local time of day at which nightly placement begins to fill.")
       .duration(
         "fill_window", \.fillWindow.nanoseconds, 1_000_000_000...86_400_000_000_000,
-        "Time for the fills of nightly placement, each day."
+        """
+        Time for the fills of nightly placement, each day. The first placement is free, and a run of under a day pays \
+        for its share of the last night's fill, except under a percentile contract.
+        """
       )
       .duration(
         "fill_payback", \.fillPayback.nanoseconds, 3_600_000_000_000...31_536_000_000_000_000,

@@ -31,15 +31,26 @@ package struct HotTitleSettings: SettingsGroup, Equatable {
   package func uses(_ name: String) -> Bool { usedSides.contains { self[$0] == name } }
 
   package static var settings: SettingsTable<HotTitleSettings> {
-    SettingsTable<HotTitleSettings>("Routing of on-demand sessions by the popularity of their title.")
-      .fraction(
-        "share", \.share, "Share of the titles that are hot: those with the most plays in the nightly forecast."
-      )
-      .marked(.called("share of hot titles"))
-      .text("hot", \.hot, "Who serves the hot titles: \"edge\", \"origin\" or the name of one of 'cdn.providers'.")
-      .text("rest", \.rest, "Who serves the other titles: \"edge\", \"origin\" or the name of one of 'cdn.providers'.")
-      .clock("at", \.at.nanoseconds, "Local time of day at which the hot titles are chosen.")
-      .required("share")
+    SettingsTable<HotTitleSettings>(
+      """
+      Routing of on-demand sessions by the popularity of their title. A session keeps its route. A title without \
+      forecast plays is hot only if 'share' is 1.
+      """
+    )
+    .fraction(
+      "share", \.share, "Share of the titles that are hot: those with the most plays in the nightly forecast."
+    )
+    .marked(.called("share of hot titles"))
+    .text("hot", \.hot, "Who serves the hot titles: \"edge\", \"origin\" or the name of one of 'cdn.providers'.")
+    .text("rest", \.rest, "Who serves the other titles: \"edge\", \"origin\" or the name of one of 'cdn.providers'.")
+    .clock(
+      "at", \.at.nanoseconds,
+      """
+      Local time of day at which the hot titles are chosen. Keep it at or before cdn.edge.fill_start, because \
+      placement fills only the titles that are then on the edge.
+      """
+    )
+    .required("share")
   }
 }
 

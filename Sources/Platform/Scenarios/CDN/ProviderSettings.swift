@@ -36,14 +36,19 @@ package struct ProviderSettings: SettingsGroup, Equatable {
       .text("name", \.name, "Name in the results.")
       .fraction(
         "hit_ratio", \.hitRatio, 0...1,
-        "Byte hit ratio of its caches, without premieres and live channels. Misses go to the origin, or to the shield "
-          + "with 'cdn.shield.for_providers'."
+        """
+        Byte hit ratio of its caches, without premieres and live channels. Misses go to the origin, or to the shield \
+        with 'cdn.shield.for_providers'. In an origin outage, it has either the whole of a title or none of it.
+        """
       )
       .marked(.assumption)
       .assumed("a hit ratio of {} at vendors", under: .vendorMisses)
       .duration(
         "extra_round_trip", \.extraRoundTrip.nanoseconds, 0...10_000_000_000,
-        "Round-trip time added to that of the viewer's own site."
+        """
+        Round-trip time added to that of the viewer's own site. A visit draws it by the vendors' shares, so the \
+        traffic of vendors at very different distances is divided inexactly.
+        """
       )
       .duration(
         "origin_latency", \.originLatency.nanoseconds, 100_000...10_000_000_000,

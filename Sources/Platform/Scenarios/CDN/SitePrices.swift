@@ -12,15 +12,20 @@ package struct SitePrices: SettingsGroup, Equatable {
   package init() {}
 
   package static var settings: SettingsTable<SitePrices> {
-    SettingsTable<SitePrices>("Prices of some edge sites; omitted keys come from their region, or from 'owned'.")
-      .texts("sites", \.sites, 0...10_000, "Names of the sites.")
-      .texts("regions", \.regions, 0...1_000, "Regions, for all their sites.")
-      .value("edge_server", \.edgeServer, .optional(.number(0...1e9), initial: 0), "Purchase price of a server.")
-      .value(
-        "server_month", \.serverMonth, .optional(.number(0...1e9), initial: 0), "Operation of a server, per month."
-      )
-      .value("port_per_gbps", \.portPerGbps, .optional(.number(0...1e6), initial: 0), "Monthly price per Gbit/s.")
-      .optionalGroup("peering", \.peering, "One contract for the traffic from these sites to viewers; {} is free.")
+    SettingsTable<SitePrices>(
+      """
+      Prices of some edge sites; omitted keys come from their region, or from 'owned'. A site's name goes before its \
+      region.
+      """
+    )
+    .texts("sites", \.sites, 0...10_000, "Names of the sites.")
+    .texts("regions", \.regions, 0...1_000, "Regions, for all their sites.")
+    .value("edge_server", \.edgeServer, .optional(.number(0...1e9), initial: 0), "Purchase price of a server.")
+    .value(
+      "server_month", \.serverMonth, .optional(.number(0...1e9), initial: 0), "Operation of a server, per month."
+    )
+    .value("port_per_gbps", \.portPerGbps, .optional(.number(0...1e6), initial: 0), "Monthly price per Gbit/s.")
+    .optionalGroup("peering", \.peering, "One contract for the traffic from these sites to viewers; {} is free.")
   }
 }
 

@@ -95,7 +95,11 @@ public import TextFormats
       .assumed("{} titles", under: .any, if: .drawnTitles)
       .group("popularity", \.popularity, "Popularity distribution of the titles.")
       .list(
-        "lengths", \.lengths, 0...16, "Mixture of title lengths; required unless a table or packaged titles give them."
+        "lengths", \.lengths, 0...16,
+        """
+        Mixture of title lengths; required unless a table or packaged titles give them. If whole segments would change \
+        a length by over 2 %, the title's segments are shortened instead.
+        """
       )
       .value(
         "rungs", \.rungs,
@@ -130,7 +134,10 @@ public import TextFormats
       .marked(.choice, .prefix("codec"))
       .number(
         "complexity_cv", \.complexityCV, 0...3,
-        "Spread of bit rates between titles (lognormal); weighted by viewing time, the mean is the stated rate."
+        """
+        Spread of bit rates between titles (lognormal); weighted by viewing time, the mean is the stated rate. \
+        Premieres and live channels have none.
+        """
       )
       .flag(
         "redrawn", \.isRedrawn,
@@ -175,8 +182,10 @@ package struct RungSettings: SettingsGroup, Equatable {
       .value("rate", \.bitsPerSecond, rate, "Mean bit rate in H.264.")
       .value(
         "quality", \.quality, .optional(.number(0...100), initial: 80),
-        "Measured VMAF at this rate (20 bad, 60 fair, 100 excellent), for every codec; if omitted, estimated from "
-          + "the rate and the height."
+        """
+        Measured VMAF at this rate (20 bad, 60 fair, 100 excellent), for every codec; if omitted, estimated from the \
+        rate and the height. Under rate_factor, 100 / quality - 1 grows as that of the estimate does.
+        """
       )
       .marked(.assumption)
       .required("rate")

@@ -14,21 +14,23 @@ package struct ReleaseSettings: SettingsGroup, Equatable {
   package init() {}
 
   package static var settings: SettingsTable<ReleaseSettings> {
-    SettingsTable<ReleaseSettings>("New titles; each takes the rank of a random older one, and is boosted at first.")
-      .number("per_day", \.perDay, 0...20_000, "Titles released per day, on average.")
-      .number("boost", \.boost, 0...1_000_000, "Extra demand at the peak, in units of twice a title's mean demand.")
-      .number("boost_cv", \.boostCV, 0...10, "Spread of that extra demand between releases (lognormal).")
-      .duration("rise", \.rise.nanoseconds, 0...604_800_000_000_000, "Time from the release to the peak.")
-      .duration(
-        "half_life", \.halfLife.nanoseconds, 3_600_000_000_000...1_209_600_000_000_000,
-        "Time in which the extra demand halves after the peak."
-      )
-      .fraction("announced", \.announced, "Share of the releases whose extra demand placement knows in advance.")
-      .number(
-        "announced_cv", \.announcedCV, 0...10,
-        "Error of nightly placement's estimate for an announced release or a premiere (lognormal, mean 1)."
-      )
-      .required("per_day")
+    SettingsTable<ReleaseSettings>(
+      "New titles; each takes the rank of a random older one, and is boosted at first. It exists in every codec."
+    )
+    .number("per_day", \.perDay, 0...20_000, "Titles released per day, on average.")
+    .number("boost", \.boost, 0...1_000_000, "Extra demand at the peak, in units of twice a title's mean demand.")
+    .number("boost_cv", \.boostCV, 0...10, "Spread of that extra demand between releases (lognormal).")
+    .duration("rise", \.rise.nanoseconds, 0...604_800_000_000_000, "Time from the release to the peak.")
+    .duration(
+      "half_life", \.halfLife.nanoseconds, 3_600_000_000_000...1_209_600_000_000_000,
+      "Time in which the extra demand halves after the peak."
+    )
+    .fraction("announced", \.announced, "Share of the releases whose extra demand placement knows in advance.")
+    .number(
+      "announced_cv", \.announcedCV, 0...10,
+      "Error of nightly placement's estimate for an announced release or a premiere (lognormal, mean 1)."
+    )
+    .required("per_day")
   }
 }
 
@@ -40,13 +42,18 @@ package struct NextEpisodeSettings: SettingsGroup, Equatable {
   package init() {}
 
   package static var settings: SettingsTable<NextEpisodeSettings> {
-    SettingsTable<NextEpisodeSettings>("Viewers who go on to the next episode of a series.")
-      .fraction("share", \.share, "Share of those who finish an episode and start the next one.")
-      .duration(
-        "pause", \.pause.nanoseconds, 60_000_000_000...86_400_000_000_000,
-        "Time between two episodes; at least a minute, which is the longest window of fast mode."
-      )
-      .required("share")
+    SettingsTable<NextEpisodeSettings>(
+      """
+      Viewers who go on to the next episode, with their line, device and vendor. In sessions.csv, each episode adds \
+      1,000,000,000 to the session number.
+      """
+    )
+    .fraction("share", \.share, "Share of those who finish an episode and start the next one.")
+    .duration(
+      "pause", \.pause.nanoseconds, 60_000_000_000...86_400_000_000_000,
+      "Time between two episodes; at least a minute, which is the longest window of fast mode."
+    )
+    .required("share")
   }
 }
 

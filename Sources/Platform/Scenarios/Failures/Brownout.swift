@@ -22,7 +22,10 @@ package struct Brownout: SettingsGroup, Equatable {
     .value("errors", \.errors, .optional(.fraction(0...1), initial: 0.1), "Share of the requests that get a 503.")
     .value(
       "remaining", \.remaining, .optional(.fraction(0...1), initial: 0.5),
-      "Share of its link's capacity that remains. For the origin it is 1 - errors; its link is origin-link."
+      """
+      Share of its link's capacity that remains. For the origin it is 1 - errors; its link is origin-link. A vendor \
+      needs a capacity, and at most one contract.
+      """
     )
     .duration(
       "ramp", \.ramp.nanoseconds, 0...2_592_000_000_000_000, "Time over which these set in, and go away afterwards.")

@@ -4,7 +4,7 @@ package import TextFormats
 /// One kind of failure, with its own settings.
 ///
 /// A new kind is a type of its own in this folder and a line in `FailureSettings.kinds`. The simulation sees only its
-/// target and its effects, as `Fault`s.
+/// target and its effects, as `Fault`s. CONTRIBUTING.md says what a new target or effect needs.
 package protocol FailureKind: SettingsGroup, Equatable {
   /// What follows `what` in a scenario.
   static var name: String { get }

@@ -28,12 +28,18 @@ package struct LiveEdgeSettings: SettingsGroup, Equatable {
     SettingsTable<LiveEdgeSettings>("Handling of live segments and playlists at the edge.")
       .choice(
         "coalescing", \.coalescing,
-        "Request coalescing for a segment in flight: streamed (later requests share it, as in Varnish), locked "
-          + "(they wait until it is complete, as with nginx's proxy_cache_lock), none (each goes to the origin)."
+        """
+        Request coalescing for a segment in flight: streamed (later requests share it, as in Varnish), locked (they \
+        wait until it is complete, as with nginx's proxy_cache_lock), none (each goes to the origin). With locked, a \
+        request polls every 0.5 s, and misses after lock_timeout.
+        """
       )
       .duration(
         "playlist_ttl", \.playlistLife.nanoseconds, 0...3_600_000_000_000,
-        "TTL of playlists; players may get a stale one. At 0, coalescing locked and none send every request upstream."
+        """
+        TTL of playlists; players may get a stale one. At 0, coalescing locked and none send every request upstream. \
+        Such requests are billed, but do not load the origin. Playlists do not count in hit ratios.
+        """
       )
       .duration(
         "not_found_ttl", \.notFoundLife.nanoseconds, 0...3_600_000_000_000,

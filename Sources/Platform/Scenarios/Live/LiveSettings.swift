@@ -126,8 +126,10 @@ package struct LiveChannelSettings: SettingsGroup, Equatable {
       )
       .choice(
         "protocol", \.streamProtocol,
-        "hls: every player reloads playlists; dash: every player finds segments by the clock; auto: HLS for hls.js, "
-          + "and DASH for the others."
+        """
+        hls: every player reloads playlists; dash: every player finds segments by the clock; auto: HLS for hls.js, and \
+        DASH for the others. A player that lacks the protocol is refused.
+        """
       )
       .choice(
         "delivery", \.delivery,
@@ -136,8 +138,10 @@ package struct LiveChannelSettings: SettingsGroup, Equatable {
       )
       .choice(
         "parts", \.parts,
-        "Addressing of low-latency HLS parts: objects (own URLs, cached separately from the segment) or ranges "
-          + "(byte ranges of the segment, fetched once)."
+        """
+        Addressing of low-latency HLS parts: objects (own URLs, cached separately from the segment) or ranges (byte \
+        ranges of the segment, fetched once). Only the last three segments have parts, and hit ratios count parts.
+        """
       )
       .duration(
         "clock_error", \.clockError.nanoseconds, 0...60_000_000_000,
@@ -274,8 +278,11 @@ package struct LiveAudienceSettings: SettingsGroup, Equatable {
       )
       .list(
         "curve", \.curve, 0...AudiencePoint.mostPoints,
-        "Simultaneous viewers by time of day, in order and within 24 hours; it replaces the single wave. Without a "
-          + "'length', it repeats every day."
+        """
+        Simultaneous viewers by time of day, in order and within 24 hours; it replaces the single wave. Without a \
+        'length', it repeats every day. Viewers who are there when it or the run begins arrive within 4 s, or half of \
+        the warm-up, up to two minutes.
+        """
       )
       .text(
         "table", \.table,
@@ -309,7 +316,10 @@ package struct LiveAudienceSettings: SettingsGroup, Equatable {
       .duration(
         "fall", \.fall.nanoseconds, 1_000_000_000...86_400_000_000_000, "Time from the peak arrival rate to zero."
       )
-      .fraction("drop_out", \.dropOut, "Share of them who leave before the end of an event, at any time.")
+      .fraction(
+        "drop_out", \.dropOut,
+        "Share of them who leave before the end of an event, at any time. A continuous channel ignores it."
+      )
       .optionalGroup("half_time", \.halfTime, "A break in which some viewers leave; optional.")
       .fraction(
         "from_beginning", \.fromBeginning,

@@ -39,8 +39,11 @@ package struct RecordSettings: SettingsGroup, Equatable {
       )
       .number(
         "audience", \.audience, 0.000_1...100_000,
-        "Factor on the number of sessions: 10 for an export of every tenth session, 1.3 for growth of 30 %. It also "
-          + "scales the live curves that fit wrote, unless they state audience.viewers."
+        """
+        Factor on the number of sessions: 10 for an export of every tenth session, 1.3 for growth of 30 %. It also \
+        scales the live curves that fit wrote, unless they state audience.viewers. An added session takes the title of \
+        another one within six hours; rare titles come from the whole record.
+        """
       )
       .check { record, places in
         record.date.isEmpty || record.day != nil

@@ -67,7 +67,10 @@ public import TextFormats
       .value(
         "backhaul_link", \.backhaulBitsPerSecond,
         .optional(.quantity(.bitRate, 1_000...1_000_000_000_000_000), initial: 10_000_000_000),
-        "Capacity of the link that carries the misses and fills of a site. If omitted, it is unlimited."
+        """
+        Capacity of the link that carries the misses and fills of a site. If omitted, it is unlimited. A fill shares \
+        it as one fetch, and what it cannot load within its window is missed.
+        """
       )
       .bitRate(
         "fetch_rate", \.fetchBitsPerSecond, 1_000...1_000_000_000_000, "Maximum rate of one upstream fetch."
@@ -107,7 +110,7 @@ public import TextFormats
   }
 }
 
-/// TCP between players and edge: slow start in a fluid network (docs/models/network.md).
+/// TCP between players and edge: slow start in a fluid network (docs/models/cdn.md).
 package struct TCPSettings: SettingsGroup, Equatable {
   /// Segments that a new connection may send before the first acknowledgement.
   var initialWindow: Int64 = 10

@@ -96,12 +96,18 @@ public struct PlayerSettings: SettingsGroup, Equatable {
       )
       .fraction(
         "frame_sample", \.frameSample, 0...1,
-        "Share of sessions replayed at frame level through the player pipeline, up to their first seek."
+        """
+        Share of sessions replayed at frame level through the player pipeline, up to their first seek. That changes \
+        the digest, but no other metric.
+        """
       )
       .marked(.assumption)
       .fraction(
         "cmcd_sample", \.cmcdSample, 0...1,
-        "Share of sessions whose requests cmcd.csv lists, with CMCD keys (CTA-5004) and cache status."
+        """
+        Share of sessions whose requests cmcd.csv lists, with CMCD keys (CTA-5004) and cache status. It has only \
+        requests that reach an edge, with version 1, or version 2 for live streams.
+        """
       )
       .marked(.assumption)
       .check { player, places in

@@ -75,7 +75,10 @@ import ViewingData
       .assumed("{} sessions a day per member", under: .any, if: .drawnViewers)
       .value(
         "diurnal", \.diurnal, DailyCurve.codec(count: 24...24),
-        "Daily curve: a name, or the relative arrival rate at each full hour, midnight first, linear in between."
+        """
+        Daily curve: a name, or the relative arrival rate at each full hour, midnight first, linear in between. \
+        evening peaks at 21:00 with 2.6 times the mean, and daytime at 10:00 and 14:00.
+        """
       )
       .assumed("a flat day", under: .peak, if: .dailyCurve)
       .numbers(
@@ -99,8 +102,11 @@ import ViewingData
       .optionalGroup("premiere", \.premiere, "A release that draws a burst of sessions.")
       .value(
         "earlier", \.earlierNanoseconds, .optional(.quantity(.duration, 0...86_400_000_000_000), initial: 0),
-        "Time before the run whose viewers are still watching when it starts. If omitted, it is three hours, or more "
-          + "for longer titles; 0s: the run starts empty."
+        """
+        Time before the run whose viewers are still watching when it starts. If omitted, it is three hours, or more \
+        for longer titles; 0s: the run starts empty. They are no new sessions, and their downloads in flight cause no \
+        traffic.
+        """
       )
       .text(
         "sessions", \.sessions,
