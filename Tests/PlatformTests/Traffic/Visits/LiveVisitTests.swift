@@ -43,7 +43,7 @@ struct LiveVisitTests {
       return try run(slow + ["viewers.sample_rate=5"]).value("rebuffer_ratio") / run(slow).value("rebuffer_ratio")
     }
     #expect(try abs(rebufferingRatio(firstByte: "1700ms") - 1) < 0.25)
-    // Behind an origin that is slower than the stream, the sample errs on the high side (docs/validation.md).
+    // Behind an origin that is slower than the stream, the sample errs on the high side.
     #expect(try rebufferingRatio(firstByte: "2500ms") > 0.75)
   }
 
