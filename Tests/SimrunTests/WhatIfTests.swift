@@ -37,6 +37,15 @@ struct WhatIfTests {
     _ = try scratch.write(Self.service, to: "tv.json")
   }
 
+  @Test("live coalescing has no effect without own sites, also in a played outage")
+  func coalescingWithoutSites() throws {
+    let result = try call(
+      "what-if tv.json --set cdn.edge.sites=0 --set cdn.providers.0.share=0.8 --change cdn.edge.live.coalescing=none "
+        + "--outage origin:for=2min --no-html -o out")
+    #expect(result.status == 0, "\(result.errors)")
+    #expect((result.output + result.errors).unwrapped.contains("has no effect"))
+  }
+
   private func call(_ line: String) throws -> Tool.Result {
     try Tool.call(line.split(separator: " ").map(String.init), in: scratch.path)
   }

@@ -46,9 +46,9 @@ struct CommandJob {
       """
     let python = size.choose("import simrun", "import simrun; simrun.Results('out').timeseries")
     return [
-      study("run, exact", "run", "--set fidelity=exact" + size.choose("", " --until 5min")),
+      study("run, exact", "run", "--set fidelity=exact" + size.choose("", " --until 40min")),
       study("run, fast", "run", "--set fidelity=fast --set viewers.sample_rate=1"),
-      study("compare", "compare"),
+      study("compare", "compare", size.choose("--set cdn.edge.sites.0.disk=30GB --days 6", "")),
       study("what-if --growth", "what-if", "--growth 40%"),
       study("what-if --outage", "what-if", "--outage site-1"),
       study("what-if --event", "what-if", "--event \(size.choose(500, 12_000))"),

@@ -234,7 +234,10 @@ package struct Recommendation {
   /// Numbers and quantities of which the winner has the lowest or the highest value that was tried, unless
   /// the key accepts none beyond it.
   private func endOfRange(_ best: Int) -> String? {
-    let settings = decision.settings
+    let (settings, scores) = (decision.settings, decision.scores)
+    // If a better design was ruled out, a limit has decided, and not the range.
+    let sign = decision.criterion.metric.better == .less ? 1.0 : -1
+    if decision.objections.keys.contains(where: { sign * scores[$0] < sign * scores[best] }) { return nil }
     let ends = settings.paths.indices.compactMap { key -> String? in
       let texts = settings.values.map { $0[key] }.enumerated()
         .filter { $0 < decision.members.count || $1.first?.isNumber == true }.map(\.element)

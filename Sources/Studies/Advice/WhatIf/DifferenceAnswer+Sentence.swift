@@ -38,6 +38,7 @@ extension DifferenceAnswer {
     if let played, played.sharesFailure, loss == nil, played.keptViewers == nil, !played.changes.isEmpty {
       effects.insert("about as many viewers give up in the failure", at: 0)
     }
+    if played == nil, playCommand != nil { effects.append("the effect on viewers is not known yet") }
     if omitsBill, doubt.isEmpty, !effects.isEmpty || overload != nil { return effects }
     return effects + [month.priceSheet.clause + doubt]
   }

@@ -302,6 +302,6 @@ extension PartitionFactory {
   }
 
   private func liveSettings(at place: Int) -> LiveEdgeSettings {
-    topology.sites.contains(place) ? scenario.cdn.edge.live : LiveEdgeSettings()
+    topology.sites.contains(place) && scenario.cdn.edge.ownsSites ? scenario.cdn.edge.live : LiveEdgeSettings()
   }
 }
