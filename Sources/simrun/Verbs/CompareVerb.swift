@@ -32,7 +32,7 @@ enum CompareVerb {
       .value(
         "replications", "N",
         "Replications of each configuration; by default the scenario's or 10, but 1 where viewers are sampled or only caches are simulated. "
-          + "Without this option, the finalists of a cache run are repeated with three other catalogs."
+          + "Without this option, the finalists of a cache run are repeated with up to three other catalogs."
       ),
       .value(
         "baseline", "V", "The baseline configuration, by its value; the first by default."),
