@@ -24,7 +24,7 @@ enum Simrun {
     examples: [
       Example("simrun init smoke && simrun run smoke.json", "Simulate a small platform, in seconds."),
       Example(
-        "simrun init smoke && simrun compare smoke.json --vary cdn.edge.policy=lru,s3fifo",
+        "simrun init smoke && simrun compare smoke.json --vary cdn.edge.policy=lru,s3fifo --replications 3",
         "Compare two cache policies with the same viewers."),
       Example(
         "simrun init views && simrun fit views.csv.gz -o mine/service.json",

@@ -187,6 +187,16 @@ import Testing
     }
   }
 
+  @Test("a peek shows exactly the events that are due by a time, and takes none out")
+  func peek() {
+    var queue = EventQueue<Int>()
+    for number in 0..<1_000 { queue.schedule(number, at: SimTime(nanoseconds: Int64(number * number * 50))) }
+    for _ in 0..<10 { _ = queue.popNext(before: .distantFuture) }
+    var seen: [Int] = []
+    queue.peek(through: SimTime(nanoseconds: 700 * 700 * 50)) { seen.append($0) }
+    #expect(seen.sorted() == Array(10...700) && queue.count == 990)
+  }
+
   @Test(
     "the clock can move on its own up to the next event, and time goes on from there", arguments: QueueBacking.allCases)
   func advance(backing: QueueBacking) {

@@ -29,13 +29,13 @@ struct AdviceTests {
     number(try scratch.rows("\(folder)/summary.csv").first { $0["metric"] == name && $0["entity"] == entity }?["value"])
   }
 
-  @Test("the default interval is that of four redrawn catalogs, whose runs stay out of the other tables", .long)
+  @Test("the default interval is that of redrawn catalogs, whose runs stay out of the other tables", .long)
   func slowTierRepetitions() throws {
     let repeated = try advice(disks)
-    let four = try advice(disks + ["--replications", "4", "--set", "catalog.redrawn=true"], into: "b")
-    // The saving is that of the first run, and the interval that of all four.
-    let factors = ["saving_per_year", "half_width_95"].map { number(repeated[$0]) / number(four[$0]) }
-    #expect(repeated["configuration"] == four["configuration"])
+    let three = try advice(disks + ["--replications", "3", "--set", "catalog.redrawn=true"], into: "b")
+    // The saving is that of the first run. It is clear after three runs, which give the interval.
+    let factors = ["saving_per_year", "half_width_95"].map { number(repeated[$0]) / number(three[$0]) }
+    #expect(repeated["configuration"] == three["configuration"])
     #expect(abs(factors[0] - 1) < 0.1 && abs(factors[1] - 1) < 0.02, "\(factors)")
     #expect(try abs(number(repeated["reference_cost_per_month"]) - metric("cost_per_month")) < 0.01)
     let single = try call("compare", disks + ["--replications", "1", "--verbose"], into: "c")
@@ -74,7 +74,8 @@ struct AdviceTests {
     #expect(try call("compare", ["--vary", "viewers.memberships=1000,4000"]).contains("No recommendation"))
     let ladders = #"catalog.rungs=["1Mbit/s","3Mbit/s"],["1Mbit/s","3Mbit/s","6Mbit/s"]"#
     for vary in ["cdn.edge.policy=hot-title-placement,lru", ladders, "player.abr=fixed:q=0,fixed:q=1"] {
-      let row = try advice(["--vary", vary])
+      let oracle = vary.contains("placement") ? ["--set", "cdn.edge.forecaster=demand"] : []
+      let row = try advice(["--vary", vary] + oracle)
       #expect(row["configuration"] == row["reference"], "\(vary)")
     }
     let codec = try advice([
@@ -89,9 +90,11 @@ struct AdviceTests {
   @Test(
     "a stress test equals a comparison under that assumption; its files are reproducible, and go when outdated", .long)
   func slowTierStress() throws {
-    let options = ["--vary", "cdn.edge.disk=50GB,200GB", "--stress"]
+    // The smallest disk of a comparison decides its sample.
+    let sample = ["--set", "cdn.sample_rate=7"]
+    let options = ["--vary", "cdn.edge.disk=50GB,200GB", "--stress"] + sample
     #expect(try call("compare", options + ["--jobs", "1"]).contains("wins in 7 of 7"))
-    let doubled = try advice(disks + ["--set", "catalog.titles=400", "--replications", "1"], into: "b")
+    let doubled = try advice(disks + sample + ["--set", "catalog.titles=400", "--replications", "1"], into: "b")
     #expect(
       try scratch.rows("a/stress.csv").first { $0["stress"] == "double-catalog" }?["saving_per_year"]
         == doubled["saving_per_year"])

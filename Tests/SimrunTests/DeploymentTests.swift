@@ -47,7 +47,7 @@ struct DeploymentTests {
   func slowTierBareComparison() throws {
     let common = #"s.json --replications 1 --set 'cdn.edge.sites=[{"name": "a; include x; }"}]'"#
     let output = try shell("simrun compare \(common) -o a").unwrapped
-    let options = try #require(output.firstMatch(of: /Options: (.*?) (warning|Report)/)).1.replacing(" \\ ", with: " ")
+    let options = try #require(output.firstMatch(of: /Options: (.*?) (warning|Report)/)).1.replacing("\\ ", with: "")
     #expect(output.contains("5 designs") && output.contains("proxy_cache_min_uses 3 and inactive=30d saves $"))
     try shell("simrun compare \(common) \(options) --no-html -o b; cmp a/ranking.csv b/ranking.csv")
     try shell("simrun report a; grep -q nginx-edge.conf a/report.html; test -s a/placement.csv")

@@ -47,13 +47,14 @@ struct IncidentTests {
     return try #require(row?["value"].flatMap(Double.init), "\(metric)")
   }
 
-  @Test("a restart of all sites is played until the origin link is free again, and run reproduces that", .long)
+  @Test("a restart of all sites is played for as long as it overloads the origin link, and run reproduces that", .long)
   func slowTierRecovery() throws {
     let answer = try simrun("what-if twin.json --outage all:for=10s")
     let minutes = try #require(
       answer.firstMatch(of: /the origin link is overloaded for (\d+) min/).flatMap { Int($0.1) })
     #expect((45...105).contains(minutes))
-    #expect(answer.contains("Cause capacity") && answer.contains("normal again at 21:"), "\(answer)")
+    // Refilling 270 GB over that link takes three hours, so it is still full.
+    #expect(answer.contains("Cause capacity") && answer.contains("not yet at 21:"), "\(answer)")
     let first = try #require(answer.firstMatch(of: #/With .*?\. /#)).0
     #expect(first.split(separator: " ").count <= 40)
     let times = try scratch.rows("o/played/timeseries.csv").compactMap { $0["t_s"].flatMap(Double.init) }

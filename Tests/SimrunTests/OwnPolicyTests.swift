@@ -140,7 +140,8 @@ struct OwnPolicyTests {
     _ = try scratch.write(code, to: "counting.py")
     let result = try Tool.call(
       ["run"] + Self.weeks + ["--plugin", "counting.py", "--set", "cdn.edge.policy=plugin:counting", "-o", "out"]
-        + ["--set", "warmup=0s", "--set", "viewers.earlier=0s", "--set", "viewers.premiere=null", "-j", "1"],
+        + ["--set", "warmup=0s", "--set", "viewers.earlier=0s", "--set", "viewers.premiere=null", "-j", "1"]
+        + ["--set", "cdn.history=0s"],
       in: scratch.path)
     let summary = records(try scratch.files("out")["summary.csv"]).filter { $0["entity"] == "all" }
     func value(_ metric: String) throws -> Double {

@@ -47,10 +47,10 @@ struct RunTests {
   func slowTierTakesTurns(minutes: Int, says: String) throws {
     let scratch = try Scratch()
     let failure =
-      #"failures=[{"at": "20:03", "what": "origin-link", "remaining": 0.005, "duration": "\#(minutes)min"}]"#
+      #"failures=[{"at": "20:03", "what": "origin-link", "remaining": 0.02, "duration": "\#(minutes)min"}]"#
     func run(_ name: String, _ fidelity: String) throws -> (sessions: Substring?, output: String) {
       let result = try Tool.call(
-        smoke, "--set", "fidelity=\(fidelity)", "--set", "network.origin_link=20Gbit/s", "--set", failure, "--until",
+        smoke, "--set", "fidelity=\(fidelity)", "--set", "network.origin_link=10Gbit/s", "--set", failure, "--until",
         "12min", "--out", "\(scratch.path)/\(name)", "--no-html")
       #expect(result.status == 0, "\(result.errors)")
       return (result.output.firstMatch(of: #/([0-9,]+ sessions)/#)?.1, result.output.unwrapped)

@@ -132,12 +132,13 @@ struct SampledViewersTests {
 
   @Test("a retry storm develops as with everyone played", .long)
   func slowTierRetryStorm() throws {
+    // The storm later ends at a random moment, which differs by minutes between seeds in either mode.
     let scratch = try Scratch()
     let tables = try [1, 20].map { rate in
       let result = try Tool.call(
         [
           Tool.path("scenarios/search-meltdown.json"), "--no-html", "--out", "\(scratch.path)/\(rate)", "--set",
-          "fidelity=fast", "--set", "viewers.sample_rate=\(rate)",
+          "fidelity=fast", "--set", "viewers.sample_rate=\(rate)", "--until", "35min",
         ] + Self.wideEdge + Self.wideOrigin)
       #expect(
         result.output.unwrapped.contains("search took")

@@ -47,16 +47,16 @@ struct SwarmTests {
     #expect(swarm.output.contains("% (bound ") && swarm.output.contains("--agree --seed 2\n"))
   }
 
-  @Test("the advice obeys its laws", .long, arguments: 1...2)
-  func slowTierLaws(seed: Int) throws {
-    let swarm = try Tool.call("swarm", "--laws", "--seed", "\(seed)")
-    #expect(swarm.status == 0 && swarm.output.hasPrefix("seed \(seed): ok, "), "\(swarm.output)")
+  @Test("the advice obeys its laws", .long)
+  func slowTierLaws() throws {
+    let swarm = try Tool.call("swarm", "--laws", "--seed", "1")
+    #expect(swarm.status == 0 && swarm.output.hasPrefix("seed 1: ok, "), "\(swarm.output)")
   }
 
   @Test("the advice obeys its laws on many platforms", .long)
   func releaseTierLaws() throws {
-    let swarm = try Tool.call("swarm", "--laws", "--from", "3", "--seeds", "62", "--quiet")
-    #expect(swarm.output == "62 scenarios, 0 failed\n")
+    let swarm = try Tool.call("swarm", "--laws", "--from", "2", "--seeds", "63", "--quiet")
+    #expect(swarm.output == "63 scenarios, 0 failed\n")
   }
 
   @Test("findings come in the order of their seeds, and one seed alone tells the same", .long)

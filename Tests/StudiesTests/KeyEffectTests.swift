@@ -73,10 +73,20 @@ struct KeyEffectTests {
         path: "\(Self.folder)/base.json", overrides: Self.overrides("\(entry.fields[1]); \(path)=\(value)"))
       // The key matters here, so no run may say otherwise.
       let unused = UnusedKeys(file.scenario).all.map(\.key)
-      let results = try file.run(RunIdentity(seed: 1), jobs: 1)
-      let row = results.summary.first { row in
-        [row.metric, "\(row.component).\(row.metric)"].contains(name[0])
-          && row.entity == (name.count > 1 ? name[1] : "all")
+      func run(withBill: Bool) throws -> (results: PlatformResults, row: MetricRow?) {
+        var file = file
+        file.purpose.isCutShort = !withBill
+        let results = try file.run(RunIdentity(seed: 1), jobs: 1)
+        let row = results.summary.first { row in
+          [row.metric, "\(row.component).\(row.metric)"].contains(name[0])
+            && row.entity == (name.count > 1 ? name[1] : "all")
+        }
+        return (results, row)
+      }
+      // The days of the bill take longer than the run itself.
+      var (results, row) = try run(withBill: false)
+      if row == nil || row?.component == "cost" || name[0].contains("month") {
+        (results, row) = try run(withBill: true)
       }
       let value = name[0] == "cmcd_rows" ? Double(results.requests?.count ?? 0) : row?.value ?? 0
       return (value: value.isNaN ? 0 : value, isUnused: unused.contains { (path + ".").hasPrefix($0 + ".") })

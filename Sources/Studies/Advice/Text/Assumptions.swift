@@ -98,11 +98,13 @@ package struct Assumptions {
         groups[$0].words.hasPrefix("free ") || groups[$0].words.hasPrefix(Self.unconverted)
       }
       let largest = effects[ordered[0]] == nil ? [] : [0]
-      let asked = topics.intersection(Self.questions)
+      let asked = topics.intersection(Self.questions).union([.failoverLoad])
       let ofQuestion = groups.indices.filter { index in
         groups[index].keys.contains { byKey[$0]?.contains { !asked.isDisjoint(with: $0.assumed.topics) } == true }
       }
-      let named = (largest + ofQuestion + free + Array(groups.indices)).withoutRepeats.prefix(Self.mostNamed)
+      let freeInSome = free.filter { !groups[$0].scope.isEmpty }
+      let named = (largest + freeInSome + ofQuestion + free + Array(groups.indices)).withoutRepeats.prefix(
+        Self.mostNamed)
       let rest = "and \(groups.count - named.count) more with --verbose"
       return [Fact("Assumed", (named.map { texts[$0] } + [rest]).joined(separator: ", "))]
     }

@@ -75,7 +75,7 @@ extension Incident.Cause {
     case .backEnd:
       "raise the limits of the back end (services)"
         + (PlatformLimit.worstStartupPart(in: figures).map { ", since most wait for \($0.words)" } ?? "")
-    case .other: "no full link explains it, so look at the origin's delays and errors, and at the player's settings"
+    case .other: "where no link was full, look at the origin's delays and errors, and at the player's settings"
     }
   }
 }

@@ -20,7 +20,7 @@ struct AheadTests {
     "viewers.memberships=5000",
   ]
 
-  private static let originFails = #"{"at": "20:04", "what": "origin-link", "remaining": 0.01, "duration": "3min"}"#
+  private static let originFails = #"{"at": "20:04", "what": "origin-link", "remaining": 0.02, "duration": "3min"}"#
   private static let siteFails = #"{"at": "20:05", "what": "edge-site", "which": [1], "duration": "2min"}"#
 
   private func both(_ overrides: [String], seed: UInt64 = 1, tolerance: Double = RunOptions(jobs: 1).tolerance) throws
@@ -275,7 +275,7 @@ struct AheadTests {
   func slowTierTakesTurns(overrides: [String]) throws {
     // For three of ten minutes the origin sends a tenth of what it is asked for.
     let settings =
-      ["viewers.memberships=6000", "network.origin_link=2Gbit/s", "failures=[\(Self.originFails)]"] + overrides
+      ["viewers.memberships=6000", "network.origin_link=1Gbit/s", "failures=[\(Self.originFails)]"] + overrides
     let (exact, fast) = try bothPastFullLinks(settings)
     #expect(fast.value("repeated_share") > 0.1 && fast.value("repeated_share") < 0.9)
     #expect(fast.value("sessions") == exact.value("sessions"))
@@ -415,7 +415,7 @@ struct AheadTests {
   func waitsOverTheEnd() throws {
     let (exact, fast) = try bothPastFullLinks([
       "viewers.memberships=6000", "network.origin_link=1Gbit/s", "cdn.origin.service=3s", "cdn.origin.service_cv=0",
-      #"failures=[{"at": "20:04", "what": "origin-link", "remaining": 0.02, "duration": "3min"}]"#,
+      "failures=[\(Self.originFails)]",
     ])
     #expect(fast.value("repeated_share") < 0.9)
     for (metric, share) in [

@@ -109,11 +109,15 @@ extension EdgeSiteState {
   /// To the player that is an error like any other.
   private mutating func refuseEarly(_ viewer: ViewerHandle, at now: SimTime) {
     audience.observer.totals.live.refusals += 1
-    liveRequestFails(viewer, at: now)
+    audience.live?.failedRequests += 1
+    requestFails(viewer, at: now)
   }
 
   private mutating func liveRequestFails(_ viewer: ViewerHandle, at now: SimTime) {
-    audience.live?.failedRequests += 1
+    if let live = audience.live {
+      live.failedRequests += 1
+      if !viewer.player.buffer.hasStarted { live.failedStarts.add(isMiss: live.liveViewers[viewer].isMiss) }
+    }
     requestFails(viewer, at: now)
   }
 

@@ -57,6 +57,8 @@ final class LiveEdge {
   var newestPlayed = SegmentTable<Int>()
   /// The requests of players that have got an error or a 404.
   var failedRequests: Int64 = 0
+  /// Of the requests that a failed fetch has ended, those of viewers who have not started.
+  var failedStarts = LiveCensus.Failures()
   /// The failed fetches behind a lock after which another request went upstream.
   var lockHandovers = 0
   /// How long it waits before it asks again for what the origin failed to give; `nil` if it passes errors on.

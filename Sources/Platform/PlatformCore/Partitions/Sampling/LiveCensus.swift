@@ -5,6 +5,31 @@ import SimEngine
 ///
 /// A seat is a viewer who watches, or one who has given up and is not replaced yet.
 struct LiveCensus {
+  /// Requests that got an error, and those of them that made a fetch of their own.
+  struct Failures {
+    var requests: Int64 = 0
+    var misses: Int64 = 0
+
+    mutating func add(isMiss: Bool) {
+      requests += 1
+      if isMiss { misses += 1 }
+    }
+
+    static func - (later: Failures, earlier: Failures) -> Failures {
+      Failures(requests: later.requests - earlier.requests, misses: later.misses - earlier.misses)
+    }
+
+    /// The misses that each further audience of this size adds, if there are `rate` of them in all.
+    ///
+    /// A failed request is a miss unless it joins a fetch in flight. The odds of joining grow with the number of viewers.
+    fileprivate func furtherMisses(at rate: Double) -> Double {
+      let own = Double(min(misses, requests))
+      guard own > 0 else { return 0 }
+      let all = rate * Double(requests) * own / (own + rate * (Double(requests) - own))
+      return (all - own) / (rate - 1)
+    }
+  }
+
   /// The requests of live viewers, and what they got.
   struct Traffic {
     var requested = Transfers()
@@ -12,29 +37,30 @@ struct LiveCensus {
     /// The misses whose fetch has not arrived, and all requests that got an error.
     var unfetched = Transfers()
     var failedRequests: Int64 = 0
+    var failedStarts = Failures()
 
     static func - (later: Traffic, earlier: Traffic) -> Traffic {
       Traffic(
         requested: later.requested - earlier.requested, delivered: later.delivered - earlier.delivered,
-        unfetched: later.unfetched - earlier.unfetched, failedRequests: later.failedRequests - earlier.failedRequests)
+        unfetched: later.unfetched - earlier.unfetched, failedRequests: later.failedRequests - earlier.failedRequests,
+        failedStarts: later.failedStarts - earlier.failedStarts)
     }
 
-    fileprivate var values: SIMD8<Double> {
-      SIMD8<Double>(
-        SIMD8(
+    fileprivate var values: SIMD16<Double> {
+      SIMD16<Double>(
+        SIMD16(
           requested.segments, requested.bytes, delivered.segments, delivered.bytes, unfetched.segments, unfetched.bytes,
-          failedRequests, 0))
+          failedRequests, failedStarts.requests, failedStarts.misses, 0, 0, 0, 0, 0, 0, 0))
     }
 
     /// The failed misses of visits with this traffic, which is scaled up from that of the players.
     ///
-    /// A failed request is a miss unless it joins a fetch in flight. The odds of joining grow with the number of viewers.
+    /// Stalled viewers all want the same few segments. Those who press play want ever new ones, and rarely meet.
     func failedMisses(playedOneIn rate: Double) -> Transfers {
-      let misses = Double(min(unfetched.segments, failedRequests))
-      guard misses > 0, rate > 1 else { return Transfers() }
-      let joins = Double(failedRequests) - misses
-      let all = rate * Double(failedRequests) * misses / (misses + rate * joins)
-      return unfetched * ((all - misses) / (rate - 1) / Double(unfetched.segments))
+      guard unfetched.segments > 0, rate > 1 else { return Transfers() }
+      let stalled = Failures(requests: failedRequests, misses: unfetched.segments) - failedStarts
+      let misses = stalled.furtherMisses(at: rate) + failedStarts.furtherMisses(at: rate)
+      return unfetched * (misses / Double(unfetched.segments))
     }
   }
 
@@ -60,7 +86,7 @@ struct LiveCensus {
   }
 
   private(set) var seats = 0.0
-  private var traffic = SIMD8<Double>.zero
+  private var traffic = SIMD16<Double>.zero
 
   private var requests = SegmentTable<Requests>()
   /// A place with so many players counts as much for its own visits as all places together.
@@ -109,7 +135,7 @@ struct LiveCensus {
       requested: Transfers(segments: Int64(values[0]), bytes: Int64(values[1])),
       delivered: Transfers(segments: Int64(values[2]), bytes: Int64(values[3])),
       unfetched: Transfers(segments: Int64(values[4]), bytes: max(0, Int64(values[5]))),
-      failedRequests: Int64(values[6]))
+      failedRequests: Int64(values[6]), failedStarts: Failures(requests: Int64(values[7]), misses: Int64(values[8])))
   }
 }
 
@@ -123,7 +149,8 @@ extension EdgeSiteState {
       unfetched: Transfers(
         segments: liveTally[.fetches] - liveTally[.fetched],
         bytes: liveTally.requestedBytes - liveTally.hitBytes - liveTally[.fetchedBytes]),
-      failedRequests: audience.live?.failedRequests ?? 0)
+      failedRequests: audience.live?.failedRequests ?? 0,
+      failedStarts: audience.live?.failedStarts ?? LiveCensus.Failures())
   }
 
   /// The live players at the end of a window, with their traffic since some totals.

@@ -96,7 +96,9 @@ package struct MonthAccounts: Sendable {
         let lost = hasFailures ? routing?.lostPlaces(at: period.lowerBound + .seconds(period.seconds / 2)) : nil
         let row = days.correction?.applied(to: visits, in: period, topology, without: lost ?? [])
         result.accounts.rows[index] = topology.withinCapacity(row ?? visits)
-        if visits.contains(where: { $0.utilisation > 1 }) { result.overloads.append((index, visits)) }
+        if days.correctsOnlyFullLinks || visits.contains(where: { $0.utilisation > 1 }) {
+          result.overloads.append((index, visits))
+        }
       }
       return result
     }

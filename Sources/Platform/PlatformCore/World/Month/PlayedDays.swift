@@ -92,6 +92,11 @@ struct PlayedDays {
     return found.filter(\.1).map(\.0)
   }
 
+  /// Whether larger links would make the whole correction needless.
+  var correctsOnlyFullLinks: Bool {
+    correction != nil && limits.allSatisfy { $0 == .fullLinks || $0 == .fullUpstreamLinks }
+  }
+
   private var concernsLinksToViewers: Bool { limits.contains(.fullLinks) || limits.contains(.overflow) }
   private var keepsCaches: Bool { limits.contains { $0 != .fullLinks && $0 != .overflow } }
 
