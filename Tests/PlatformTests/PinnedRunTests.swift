@@ -69,7 +69,7 @@ struct PinnedRunTests {
   func live() throws {
     let results = try run(#"live=[{"name": "news", "audience": {"viewers": 100}}]"#)
     #expect(results.observed.total.live.fetches > 0)
-    #expect(Self.fingerprint(results) == "1b2751cf702e5da0 e3b3006e0c6e9090")
+    #expect(Self.fingerprint(results) == "898fc39e292bbef2 3c73ef0bb766d0de")
   }
 
   @Test("a cache run with placement and failed caches")

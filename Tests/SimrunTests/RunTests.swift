@@ -69,7 +69,7 @@ struct RunTests {
       "--set", "viewers.earlier=0s", "--set", "cdn.history=0s", "--no-html", "--verbose")
     #expect(result.status == 0, "\(result.errors)")
     // A change of the model moves it: then it is changed here, with the reason in the commit.
-    #expect(result.output.contains(/digest +f843f09bb9e721b0/), "\(result.output)")
+    #expect(result.output.contains(/digest +acabcad985c829c4/), "\(result.output)")
   }
 
   @Test("every table has a header of plain names and rows of as many fields")

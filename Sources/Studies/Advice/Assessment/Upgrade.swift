@@ -70,6 +70,13 @@ package struct Upgrade {
   /// The monthly cost of the parts that have a price, and of the traffic that they let through.
   package var monthly: Double { (purchase?.monthly ?? 0) + traffic.monthly }
 
+  /// The bills of some runs with this upgrade; a run in which full links held back more traffic pays more for it.
+  func added(to bills: [Double], of runs: [Replication]) -> [Double] {
+    let own = runs.prefix(bills.count).map { traffic.monthly > 0 ? $0.value(Metrics.heldBack.monthly) ?? 0 : 0 }
+    let mean = own.reduce(0, +) / Double(max(1, own.count))
+    return zip(bills, own).map { $0 + monthly + ($1 - mean) }
+  }
+
   /// `2 servers`.
   package var items: String { purchase?.items() ?? "capacity for the \(limit)" }
 

@@ -121,8 +121,7 @@ package struct Decision {
     upgrades = assessments.reduce(into: [:]) { $0[$1.design] = $1.upgrades.design }
     isRepeated = repeated.contains(candidates.baseline) && repeated.contains { rule.objections[$0] == nil }
     self.runs = runs
-    let surcharges = criterion.metric == Metrics.monthlyCost.total ? upgrades.mapValues(\.monthly) : [:]
-    firstRanking = Ranking(criterion.metric, of: candidates, excluding: Set(objections.keys), surcharges: surcharges)
+    firstRanking = Ranking(criterion.metric, of: candidates, excluding: Set(objections.keys), upgrades: upgrades)
     pickWinner()
   }
 
@@ -294,7 +293,7 @@ package struct Decision {
       values[candidate] = own.map { $0 + offset }
     }
     guard metric == Metrics.monthlyCost.total else { return values }
-    return values.enumerated().map { index, bills in bills.map { $0 + upgradeCost(of: index) } }
+    return values.enumerated().map { index, bills in upgrades[index]?.added(to: bills, of: runs[index]) ?? bills }
   }
 
   /// The paired difference between a candidate and the reference.

@@ -17,14 +17,16 @@ package struct Ranking {
 
   /// - Parameters:
   ///   - excluded: configurations that do not compete.
-  ///   - surcharges: what is added to the values of some configurations.
+  ///   - upgrades: what some configurations have to buy, which is added to their monthly cost.
   package init(
-    _ metric: Metric, of results: ComparisonResults, excluding excluded: Set<Int> = [], surcharges: [Int: Double] = [:]
+    _ metric: Metric, of results: ComparisonResults, excluding excluded: Set<Int> = [], upgrades: [Int: Upgrade] = [:]
   ) {
     self.metric = metric
     // What was not observed in every replication has no rank.
     let values = results.values(of: metric).enumerated().map { index, values in
-      values.allSatisfy(\.isFinite) ? values.map { $0 + surcharges[index, default: 0] } : []
+      guard values.allSatisfy(\.isFinite) else { return [Double]() }
+      guard metric == Metrics.monthlyCost.total, let upgrade = upgrades[index] else { return values }
+      return upgrade.added(to: values, of: results.configurations[index].replications)
     }
     self.values = values
     means = values.map { Estimate(known: $0).mean }

@@ -95,7 +95,7 @@ package struct Assumptions {
     if isBrief, groups.count > Self.mostNamed {
       // What costs nothing can decide a comparison by itself, so it follows the price with the largest effect.
       let free = groups.indices.filter {
-        groups[$0].words.hasPrefix("free ") || groups[$0].words.hasPrefix(Self.unconverted)
+        ["free ", Self.rented, Self.unconverted].contains(where: groups[$0].words.hasPrefix)
       }
       let largest = effects[ordered[0]] == nil ? [] : [0]
       let asked = topics.intersection(Self.questions).union([.failoverLoad])
@@ -156,7 +156,7 @@ package struct Assumptions {
     let keys = design.defaults.filter { !topics.isDisjoint(with: $0.topics) }.map {
       let isRented = $0.key.hasSuffix("_server") && bill.share(of: "server_month") > 0
       return isRented
-        ? AssumedDefault(key: $0.key, words: $0.words.replacing("free", with: "no purchase price of")) : $0
+        ? AssumedDefault(key: $0.key, words: $0.words.replacing("free", with: Self.rented)) : $0
     }
     let isMarked = bill.prices.contains { $0.isAssumed && !$0.isDefault }
     let marked = [AssumedDefault(key: "cdn.prices.assumed", words: "all prices")]
@@ -176,6 +176,7 @@ package struct Assumptions {
   }
 
   private static let diskRents = ["storage_per_gb_month", "disk_write_per_gb"]
+  private static let rented = "no purchase price of"
   private static let unconverted = "default prices in dollars, not converted"
   private static let purchases: Set<AnswerTopic> = [.serverCost, .portCost, .diskCost, .reservationCost]
 

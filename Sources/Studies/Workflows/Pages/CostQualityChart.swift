@@ -9,8 +9,7 @@ extension RankedChoices {
   var frontChart: TradeOffChart? {
     func ranking(_ column: RankedColumn) -> Ranking? {
       guard let metric = results.rankedMetrics.first(where: { $0.shown.contains(.ranked(column)) }) else { return nil }
-      let upgrades = Dictionary(uniqueKeysWithValues: rows.map { ($0.design, $0.upgrade?.monthly ?? 0) })
-      return Ranking(metric, of: results, surcharges: metric == Metrics.monthlyCost.total ? upgrades : [:])
+      return Ranking(metric, of: results, upgrades: rows.reduce(into: [:]) { $0[$1.design] = $1.upgrade })
     }
     guard showsBill, let cost = ranking(.cost), let quality = ranking(.quality), !cost.isSame, !results.hasShadows,
       decisions.count == 1, !results.hasUnlikeSites, !recommendations.contains(where: \.lacksReplications)
