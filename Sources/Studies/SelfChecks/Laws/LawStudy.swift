@@ -65,6 +65,7 @@ package struct LawStudy: Sendable {
     var (broken, details) = ([String](), [String]())
     for law in checked {
       let recurs = try trials.allSatisfy { trial in
+        for other in trials where other !== trial { trial.adoptFiles(of: other) }
         try trial.check(law)
         return !trial.violations.isEmpty
       }

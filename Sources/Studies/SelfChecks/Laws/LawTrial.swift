@@ -31,6 +31,9 @@ final class LawTrial {
     self.execute = execute
   }
 
+  /// Reuses the files that another trial has written; one that this process has read cannot be written again.
+  func adoptFiles(of other: LawTrial) { files.merge(other.files) { own, _ in own } }
+
   func check(_ law: Law) throws {
     (commands, violations) = ([], [])
     do { try law.check(self) } catch let failure as CommandResults.Failure { violations.append(failure.description) }
