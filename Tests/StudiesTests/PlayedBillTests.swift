@@ -43,6 +43,14 @@ struct PlayedBillTests {
     run.summary.map(\.metric).filter { $0.hasPrefix(prefix) }.map { String($0.dropFirst(prefix.count)) }
   }
 
+  @Test("prefilled copies expire during the history, so an evening has the hit ratio of days with the same TTL")
+  func expiryInHistory() throws {
+    let expiring = ["cdn.edge.ttl=10min", "cdn.edge.revalidate=false", "viewers.memberships=1000"]
+    let days = value("month_byte_hit_ratio", try run(expiring))
+    let evening = try run(expiring + ["fidelity=fast", "duration=10min", "warmup=0s", "cdn.history=3d"])
+    #expect(days < 0.15 && abs(value("month_byte_hit_ratio", evening) - days) < 0.03)
+  }
+
   @Test("a calm platform plays nothing")
   func calm() throws {
     let calm = try run([Self.vendor, "cdn.overflow.above=0.9"])

@@ -33,7 +33,8 @@ extension Law {
       none: (0.03, 1)),
   ]
 
-  private static let (bitRate, givingUp) = (1, 3)
+  private static let (bitRate, givingUp, audience) = (1, 3, 5)
+  private static let leastAudienceShare = 0.5
   /// In points of 100.
   private static let leastQualityChange = 0.5
   /// Most keys change nothing that viewers see, so a seed looks at several until one does.
@@ -56,13 +57,16 @@ extension Law {
     ]
     func run(_ settings: [String]) throws -> [Double] {
       let results = try trial.simrun("run", platform, days: nil, set: evening + settings)
-      return try (effects.map(\.metric) + ["picture_quality"]).map { try results.metric($0) ?? 0 }
+      return try (effects.map(\.metric) + ["picture_quality", "concurrency_mean"]).map { try results.metric($0) ?? 0 }
     }
     let today = try run([])
     let file = try ScenarioFile(path: trial.file(platform), overrides: evening.map(ScenarioOverride.init(setting:)))
     var hasAskedAboutEqual = false
     for change in changes(of: file, seed: platform.seed) {
       let changed = try run([change])
+      // A change that moves the audience to another hour or day is judged there, and these runs do not show that.
+      let movesPeak = ["viewers.diurnal", "viewers.weekly"].contains(where: change.hasPrefix)
+      if movesPeak, changed[audience] < leastAudienceShare * today[audience] { continue }
       func differs(_ index: Int, by limit: (share: Double, amount: Double)) -> Bool {
         abs(changed[index] - today[index]) > max(limit.share * min(today[index], changed[index]), limit.amount)
       }
@@ -85,7 +89,12 @@ extension Law {
       // Where viewers give up, the answer leaves out that those who stay fare better.
       let losesViewers = clear.contains(givingUp) && changed[givingUp] > today[givingUp]
       let due = clear.filter { !losesViewers || (changed[$0] > today[$0]) != ($0 == bitRate) }
-      let isNamed = try due.allSatisfy { try says(changed[$0] > today[$0] ? effects[$0].rise : effects[$0].fall) }
+      let isNamed = try due.allSatisfy { index in
+        let words = changed[index] > today[index] ? effects[index].rise : effects[index].fall
+        // An overload and the people who give up can fill the first sentence, and then the second has the rest.
+        let mayFollow = losesViewers && index != givingUp && sentence.contains("overloaded")
+        return try says(words) || mayFollow && answer.firstTwoSentences.contains(Regex(words).ignoresCase())
+      }
       let isReversed = try clear.contains { try says(changed[$0] > today[$0] ? effects[$0].fall : effects[$0].rise) }
       let figures = clear.map { "\(effects[$0].metric) from \(today[$0]) to \(changed[$0])" }.joined(separator: ", ")
       return trial.expect(isNamed && !isReversed, "\(change) takes \(figures), but the answer is '\(sentence)'")

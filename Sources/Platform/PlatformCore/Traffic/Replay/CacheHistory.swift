@@ -68,7 +68,10 @@ final class CacheHistory: Sendable {
   {
     guard let sample = hierarchies.first?.edges.first?.sample else { return true }
     let caches = hierarchies.flatMap(\.all)
-    for cache in caches { cache.markHistory(at: .zero - length) }
+    for cache in caches {
+      cache.servers.prefillTime = -length.nanoseconds
+      cache.markHistory(at: .zero - length)
+    }
     defer { for cache in caches { cache.restartCounters() } }
     let visits = RoutedVisits(plan, for: hierarchies, windows: windows, isHistory: true)
     let replay = CacheReplay(
