@@ -44,7 +44,7 @@ struct BackTestTests {
   }
 
   @Test("a steady record gives its error without a warning, and a short one gives none", .long, arguments: [14, 13])
-  func slowTierSteady(days: Int) throws {
+  func releaseTierSteady(days: Int) throws {
     let scratch = try fitted(days: days, hit: 0)
     let output = try scratch.shell("simrun run f/s.json --days 21 -o run").output
     #expect(output.contains("Back-test") == (days == 14) && !output.contains("warning: the record"), "\(output)")

@@ -13,7 +13,7 @@ struct FindTests {
   }
 
   @Test("the answer is the one that a full comparison gives", .long)
-  func slowTierExhaustive() throws {
+  func releaseTierExhaustive() throws {
     let scratch = try Scratch()
     let study = [smoke, "--until", "6min", "--replications", "2", "--set", "viewers.memberships=1500"]
     let compare = try Tool.call(

@@ -89,7 +89,7 @@ struct InterruptionTests {
   }
 
   @Test("after signals at random moments, repeating the command gives the same bytes", .long, arguments: studies)
-  func slowTierRandomMoments(study: Study) throws { try check(study, seed: 1) }
+  func releaseTierRandomMoments(study: Study) throws { try check(study, seed: 1) }
 
   @Test("the same holds for further seeds", .long, arguments: studies, 2..<12 as Range<UInt64>)
   func releaseTierRandomMoments(study: Study, seed: UInt64) throws { try check(study, seed: seed) }

@@ -38,7 +38,7 @@ struct RecordedSavingTests {
   }
 
   @Test("it covers a whole repetition whatever the last week is, and its range has both weeks", .long)
-  func slowTierWholeRepetition() throws {
+  func releaseTierWholeRepetition() throws {
     let scratch = try fitted()
     let weeks = try [21, 28].map { try measuredSaving(scratch, "--days \($0)") }
     #expect(weeks[1] > 1.3 * weeks[0])

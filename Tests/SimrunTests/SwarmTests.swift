@@ -41,14 +41,14 @@ struct SwarmTests {
   }
 
   @Test("a check of a shortcut prints its bounds and its command", .long)
-  func slowTierAgreement() throws {
+  func releaseTierAgreement() throws {
     let swarm = try Tool.call("swarm", Self.scenario, "--agree", "--from", "2", "--seeds", "1")
     #expect(swarm.status == 0 && swarm.output.contains(" excused by a warning "), "\(swarm.output)")
     #expect(swarm.output.contains("% (bound ") && swarm.output.contains("--agree --seed 2\n"))
   }
 
   @Test("the advice obeys its laws", .long)
-  func slowTierLaws() throws {
+  func releaseTierLawsOfOneSeed() throws {
     let swarm = try Tool.call("swarm", "--laws", "--seed", "1")
     #expect(swarm.status == 0 && swarm.output.hasPrefix("seed 1: ok, "), "\(swarm.output)")
   }

@@ -97,7 +97,7 @@ struct TerminalWidthTests {
   }
 
   @Test("the results of every command", .long, arguments: [80, 100])
-  func slowTierResults(width: Int) throws {
+  func releaseTierResults(width: Int) throws {
     for (path, _) in Simrun.table.callableVerbs {
       #expect(Self.uses.contains { $0.split(separator: " ").starts(with: path.map { $0[...] }) }, "\(path)")
     }

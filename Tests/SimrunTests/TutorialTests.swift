@@ -7,7 +7,7 @@ import Testing
 struct TutorialTests {
   @Test(
     "every command of the page on studies succeeds, and they lead to a comparison with its page and CSV file", .long)
-  func slowTierCommands() throws {
+  func releaseTierCommands() throws {
     let scratch = try Scratch()
     try FileManager.default.copyItem(atPath: Tool.path("scenarios"), toPath: "\(scratch.path)/scenarios")
     let text = try String(contentsOfFile: Tool.path("docs/studies.md"), encoding: .utf8)

@@ -66,7 +66,7 @@ struct ViewerTableTests {
   }
 
   @Test("nine in ten drawn tables are read right, and a warning names each misread column", .long)
-  func slowTierDrawnTables() throws {
+  func releaseTierDrawnTables() throws {
     let right = try (1...60).count { seed in
       let table = DrawnTable(seed: UInt64(seed))
       let found = try fit(table.text)

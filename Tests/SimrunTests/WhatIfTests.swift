@@ -121,7 +121,7 @@ struct WhatIfTests {
   }
 
   @Test("all options together give the figures of two plain runs", .long, arguments: Platform.allCases)
-  func slowTierAllOptions(platform: Platform) throws {
+  func releaseTierAllOptions(platform: Platform) throws {
     try ask(Self.options.joined(separator: " "), about: platform)
     try expectFiguresOfPlainRuns()
   }

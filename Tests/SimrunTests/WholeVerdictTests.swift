@@ -155,7 +155,7 @@ struct WholeVerdictTests {
   @Test(
     "in comparisons of the cluster and the back end, the winner has no more harm than the reference", .long,
     arguments: 0..<9)
-  func slowTierHarm(seed: Int) throws {
+  func releaseTierHarm(seed: Int) throws {
     var stream = RandomStream(StreamKey(seed: UInt64(seed), replication: 0, entity: "test", purpose: "harm"))
     let stall = #"cluster.events=[{"at":"00:00:10","action":"freeze","for":"\#(3 + stream.below(6))s"}]"#
     let crash = #"failures=[{"at":"20:01:\#(10 + stream.below(40))","what":"relational-primary","duration":"20s"}]"#

@@ -92,7 +92,7 @@ struct WorstHourTests {
   }
 
   @Test("an outage after the run meets the game, and today keeps its bill", .long, arguments: ["", " --days 2"])
-  func slowTierOneBill(days: String) throws {
+  func releaseTierOneBill(days: String) throws {
     try run("run games.json" + days)
     let bill = try values("cost_per_month")[0]
     try run("what-if games.json --outage alpha:for=20min" + days)

@@ -31,7 +31,7 @@ extension DifferenceAnswer {
   private var items: [String] {
     var effects = losses + gain + namedChanges.map(words) + otherChanges
     if effects.isEmpty, overload == nil, assessment.harms.isEmpty, let played, played.extent.hasLikeAudiences,
-      played.extent.hasWholeChange
+      played.extent.hasWholeChange, played.extent.growthOnDemand > 0
     {
       effects = ["viewers see no difference" + (alsoPlayed == nil ? played.scope : "")]
     }

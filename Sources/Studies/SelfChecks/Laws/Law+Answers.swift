@@ -67,6 +67,8 @@ extension Law {
       // A change that moves the audience to another hour or day is judged there, and these runs do not show that.
       let movesPeak = ["viewers.diurnal", "viewers.weekly"].contains(where: change.hasPrefix)
       if movesPeak, changed[audience] < leastAudienceShare * today[audience] { continue }
+      // Without viewers, there is no start-up time or bit rate to compare.
+      if changed[audience] < 1 { continue }
       func differs(_ index: Int, by limit: (share: Double, amount: Double)) -> Bool {
         abs(changed[index] - today[index]) > max(limit.share * min(today[index], changed[index]), limit.amount)
       }
