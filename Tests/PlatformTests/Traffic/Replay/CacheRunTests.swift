@@ -195,7 +195,7 @@ struct CacheRunTests {
     #expect(try rate("cdn.edge.disk=1GB") == 1)
     // A million requests a day are too few for a sample, but those of two weeks are not, unless it distorts the policy.
     let small = { (more: String) in
-      try rate("cdn.edge.disk=8GB", "viewers.memberships=2000", "viewers.sessions_per_day=4", "duration=14d", more)
+      try rate("cdn.edge.disk=25GB", "viewers.memberships=2000", "viewers.sessions_per_day=4", "duration=14d", more)
     }
     #expect(try small("cdn.edge.policy=lru") > 3 && small("cdn.edge.policy=lhd") < 3)
   }
