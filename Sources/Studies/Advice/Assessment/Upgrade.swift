@@ -72,7 +72,9 @@ package struct Upgrade {
 
   /// The bills of some runs with this upgrade; a run in which full links held back more traffic pays more for it.
   func added(to bills: [Double], of runs: [Replication]) -> [Double] {
-    let own = runs.prefix(bills.count).map { traffic.monthly > 0 ? $0.value(Metrics.heldBack.monthly) ?? 0 : 0 }
+    // A single run has a bill for each subsample of the segments, and they share its traffic.
+    guard traffic.monthly > 0, bills.count <= runs.count else { return bills.map { $0 + monthly } }
+    let own = runs.prefix(bills.count).map { $0.value(Metrics.heldBack.monthly) ?? 0 }
     let mean = own.reduce(0, +) / Double(max(1, own.count))
     return zip(bills, own).map { $0 + monthly + ($1 - mean) }
   }
