@@ -90,8 +90,8 @@ struct AdviceTests {
   @Test(
     "a stress test equals a comparison under that assumption; its files are reproducible, and go when outdated", .long)
   func slowTierStress() throws {
-    // The smallest disk of a comparison decides its sample.
-    let sample = ["--set", "cdn.sample_rate=7"]
+    // The designs of a comparison decide its sample and its history.
+    let sample = ["--set", "cdn.sample_rate=7", "--set", "cdn.history=1d"]
     let options = ["--vary", "cdn.edge.disk=50GB,200GB", "--stress"] + sample
     #expect(try call("compare", options + ["--jobs", "1"]).contains("wins in 7 of 7"))
     let doubled = try advice(disks + sample + ["--set", "catalog.titles=400", "--replications", "1"], into: "b")
