@@ -24,6 +24,10 @@ public struct EdgeLink: ~Copyable {
   private let caps: UnsafeMutablePointer<Double>
   /// Class numbers by ascending cap: the order in which water-filling freezes them.
   private let byCap: UnsafeMutablePointer<Int>
+  /// The position of each class in that order.
+  private let positions: UnsafeMutablePointer<Int>
+  /// The first 64 positions, a bit each; a class without flows loses its bit in the next water-filling.
+  private var occupied: UInt64 = 0
   private let classCount: Int
   private var capacityQuanta: Double
   private var now: Int64 = 0
@@ -73,12 +77,14 @@ public struct EdgeLink: ~Copyable {
     flows = GroupedFlows(groupCount: classCount)
     caps = .allocate(capacity: classCount)
     byCap = .allocate(capacity: classCount)
+    positions = .allocate(capacity: classCount)
     dues = .allocate(capacity: classCount)
     dues.initialize(repeating: FairGroup.never, count: classCount)
     let ascending = classCaps.indices.sortedOutOfLine { (classCaps[$0], $0) < (classCaps[$1], $1) }
     for index in 0..<classCount {
       (caps + index).initialize(to: Quanta.perNanosecond(classCaps[index]))
       (byCap + index).initialize(to: ascending[index])
+      (positions + ascending[index]).initialize(to: index)
     }
     self.capacity = capacity
     capacityQuanta = Quanta.finite(capacity)
@@ -88,6 +94,7 @@ public struct EdgeLink: ~Copyable {
     flows.deallocate()
     caps.deallocate()
     byCap.deallocate()
+    positions.deallocate()
     dues.deallocate()
   }
 
@@ -106,6 +113,7 @@ public struct EdgeLink: ~Copyable {
     precondition(capClass >= 0 && capClass < classCount, "no such access class")
     advance(to: time)
     noteChange(in: capClass, members: 1)
+    occupied |= 1 << UInt64(positions[capClass])
     return flows.start(quanta: bytes << Quanta.shift, group: capClass, owner: owner, at: now)
   }
 
@@ -290,7 +298,6 @@ public struct EdgeLink: ~Copyable {
       isFull || standing.quanta > 0 || standing.growth > 0 || !(demand <= Self.ampleShare * capacityQuanta)
     {
       share()
-      changed = .max
     }
     var needsScan = false
     while changed != 0 {
@@ -327,30 +334,47 @@ public struct EdgeLink: ~Copyable {
     areSharesStale = false
     var left = capacityQuanta
     var sharing = Double(activeFlows)
-    var position = 0
+    var position = firstOccupied(from: 0)
     while position < classCount {
       let index = byCap[position]
       let members = Double(flows.groups[index].members)
-      if members > 0 {
-        guard caps[index] * sharing <= left else { break }
-        flows.groups[index].setRate(caps[index], at: now)
-        left -= caps[index] * members
-        sharing -= members
-      }
-      position += 1
+      guard caps[index] * sharing <= left else { break }
+      setRate(caps[index], ofClass: index)
+      left -= caps[index] * members
+      sharing -= members
+      position = firstOccupied(from: position + 1)
     }
     isFull = position < classCount
     let level = left > 0 && isFull ? left / sharing : 0
     while position < classCount {
       let index = byCap[position]
-      if flows.groups[index].members > 0 {
-        flows.groups[index].setRate(level, at: now)
-        left -= caps[index] * Double(flows.groups[index].members)
-      }
-      position += 1
+      setRate(level, ofClass: index)
+      left -= caps[index] * Double(flows.groups[index].members)
+      position = firstOccupied(from: position + 1)
     }
     // An unlimited cap leaves the sum undefined until its last flow has gone.
     if !isFull { demand = capacityQuanta - left }
     if isFull || standing.quanta > 0 || standing.growth > 0 { standing = (standing(at: now), now, -left) }
+  }
+
+  /// The first position from `start` on whose class has flows; at least `classCount` if there is none.
+  @inline(__always)
+  private mutating func firstOccupied(from start: Int) -> Int {
+    var position = start
+    while true {
+      if position < UInt64.bitWidth {
+        position = min(UInt64.bitWidth, position + (occupied &>> UInt64(position)).trailingZeroBitCount)
+      }
+      if position >= classCount || flows.groups[byCap[position]].members > 0 { return position }
+      occupied &= ~(1 << UInt64(position))
+      position += 1
+    }
+  }
+
+  @inline(__always)
+  private mutating func setRate(_ rate: Double, ofClass index: Int) {
+    guard rate != flows.groups[index].rate else { return }
+    flows.groups[index].setRate(rate, at: now)
+    changed |= Self.bit(index)
   }
 }
