@@ -144,9 +144,6 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   /// The qualities that have been requested before, a bit each.
   package var openedQualities: UInt32 { opened }
 
-  /// Whether a quality has been requested before.
-  func hasOpened(_ quality: Int) -> Bool { opened & 1 << UInt32(truncatingIfNeeded: quality) != 0 }
-
   /// When the buffer has room for the next segment; `nil` if it has by now.
   @inline(always)
   private mutating func waitForRoom(at now: SimTime, settings: PlayerSettings, title: TitleView) -> SimTime? {
@@ -264,12 +261,19 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   @inlinable public var segment: Int { Int(nextSegment) }
 
   /// The lower quality to ask for instead of a running download, or `nil` to let it run.
+  @inline(__always)
   public func considerAbandon(_ transfer: SegmentTransfer, at now: SimTime, title: TitleView) -> Int? {
     considerAbandon(
       transfer, of: title.bytes(segment: transfer.segment, quality: transfer.quality), at: now, ladder: title.ladder)
   }
 
+  /// The same for the player's many progress checks; it changes nothing, but a reading call would copy the player.
+  package mutating func checkProgress(of transfer: SegmentTransfer, at now: SimTime, title: TitleView) -> Int? {
+    considerAbandon(transfer, at: now, title: title)
+  }
+
   /// The same for a download of `bytes`, with a ladder of pieces as long as that.
+  @inline(always)
   func considerAbandon(_ transfer: SegmentTransfer, of bytes: Int64, at now: SimTime, ladder: LadderView) -> Int? {
     rule.considerAbandon(
       DownloadProgress(
@@ -281,7 +285,9 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
 
   /// When a running download is looked at next, `nil` if never: every `progressInterval` from `now` on, but not as long as
   /// `considerAbandon` is sure to let it run.
-  package func nextLook(at transfer: SegmentTransfer, after now: SimTime, title: TitleView) -> SimTime? {
+  ///
+  /// It changes nothing, but a reading call would copy the player.
+  package mutating func nextLook(at transfer: SegmentTransfer, after now: SimTime, title: TitleView) -> SimTime? {
     if statistics.receivedBytes == 0, rule.choosesDuringFirstRequest, transfer.receivedBytes < Shaka.trustedAfterBytes {
       return now + Shaka.progressInterval
     }

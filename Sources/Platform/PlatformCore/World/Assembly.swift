@@ -36,16 +36,13 @@ final class Assembly {
   /// Whether all of the history has passed through the caches; `nil` before it begins.
   private var isWarm: Bool?
 
-  /// - Parameter sibling: an assembly that differs in cache settings only, whose playback templates this one uses too.
   init(
-    _ scenario: Scenario, catalog: Catalog, pattern: SegmentPattern, edgeTrace: CapacityTrace?, identity: RunIdentity,
-    sibling: Assembly? = nil
+    _ scenario: Scenario, catalog: Catalog, pattern: SegmentPattern, edgeTrace: CapacityTrace?, identity: RunIdentity
   ) throws {
     (self.scenario, self.catalog, self.identity) = (scenario, catalog, identity)
     scale = PlatformScale(scenario: scenario)
     plan = WorldPlan(
-      scenario: scenario, scale: scale, catalog: catalog, pattern: pattern, identity: identity, edgeTrace: edgeTrace,
-      visits: sibling?.plan.visits)
+      scenario: scenario, scale: scale, catalog: catalog, pattern: pattern, identity: identity, edgeTrace: edgeTrace)
     board = scenario.runsFast && scenario.hasBackEnd ? SampledStartups() : nil
     let factory = PartitionFactory(plan: plan, board: board)
     steering = plan.steering

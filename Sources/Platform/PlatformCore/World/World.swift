@@ -25,15 +25,9 @@ public final class World {
   ///
   /// - Parameter edgeTrace: the capacity trace that `network.edge_trace` names.
   /// - Throws: `PolicyFailure` where the edge policy cannot work with the disk, `PlanRefusal` where the cluster cannot be.
-  public convenience init(
-    scenario: Scenario, pattern: SegmentPattern, edgeTrace: CapacityTrace? = nil, identity: RunIdentity
-  ) throws {
-    try self.init(scenario: scenario, pattern: pattern, edgeTrace: edgeTrace, identity: identity, sibling: nil)
-  }
-
-  init(
-    scenario: Scenario, pattern: SegmentPattern, edgeTrace: CapacityTrace?, identity: RunIdentity, sibling: Assembly?
-  ) throws {
+  public init(scenario: Scenario, pattern: SegmentPattern, edgeTrace: CapacityTrace? = nil, identity: RunIdentity)
+    throws
+  {
     let scenario = scenario.withoutIdleChannels.inSteadyState(pattern: pattern)
     (self.scenario, self.pattern, self.edgeTrace, self.identity) = (scenario, pattern, edgeTrace, identity)
     if scenario.runsCachesOnly {
@@ -43,8 +37,7 @@ public final class World {
     }
     if let objection = scenario.objectionToPlugins { throw PolicyFailure(objection) }
     catalog = Catalog.shared(scenario: scenario, pattern: pattern, identity: identity)
-    assembly = try Assembly(
-      scenario, catalog: catalog, pattern: pattern, edgeTrace: edgeTrace, identity: identity, sibling: sibling)
+    assembly = try Assembly(scenario, catalog: catalog, pattern: pattern, edgeTrace: edgeTrace, identity: identity)
   }
 
   /// A share of mispredicted requests from which on the summary of a run mentions them.

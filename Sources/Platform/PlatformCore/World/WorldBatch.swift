@@ -41,10 +41,7 @@ package final class WorldBatch: @unchecked Sendable {
   private func build(keepsGoing: () -> Bool) {
     var assemblies: [Assembly] = []
     for scenario in scenarios {
-      let world = Result {
-        try World(
-          scenario: scenario, pattern: pattern, edgeTrace: edgeTrace, identity: identity, sibling: assemblies.first)
-      }
+      let world = Result { try World(scenario: scenario, pattern: pattern, edgeTrace: edgeTrace, identity: identity) }
       if let assembly = try? world.get().assembly { assemblies.append(assembly) }
       worlds.append(world)
     }

@@ -159,7 +159,7 @@ extension Viewer {
       let wire = atEdge < line.completion ? line.delivered(flow, at: atEdge) ?? 0 : wireBytes
       let fetched = Download.fetchedBytes(of: transfer.receivedBytes, from: served, to: fetchEnds, at: atEdge)
       seen.receivedBytes = min(fetched, wire * tcp.segmentBytes / tcp.wireSegmentBytes)
-      if player.considerAbandon(seen, at: check, title: title) != nil { return false }
+      if player.checkProgress(of: seen, at: check, title: title) != nil { return false }
       now = check
     }
     return true

@@ -148,15 +148,14 @@ final class LiveEdge {
   /// The newest media of a stream has reached a player so long after it was ready.
   func isLate(by time: SimDuration) { state.lateness.add(time) }
 
-  /// Counts where a viewer of a channel has been since the last time, after `player` has been brought up to `now`.
+  /// Counts where a viewer of a channel has been since the last time, after the player has been brought up to `now`.
   ///
   /// - Parameter isEvent: `false` for an observation, which must not change the course of the latency.
   func count(
-    _ viewer: ViewerHandle, _ player: SegmentPlayer, settings: PlayerModel.PlayerSettings, title: LiveTitle,
-    channel: Int,
+    _ viewer: ViewerHandle, settings: UnsafePointer<PlayerModel.PlayerSettings>, title: LiveTitle, channel: Int,
     of totals: inout LiveCounters, at now: SimTime, isEvent: Bool
   ) {
-    let liveViewer = liveViewers[viewer]
+    let (liveViewer, player) = (liveViewers[viewer], viewer.player)
     guard player.buffer.hasStarted else { return }
     let latency = liveViewer.follower.latency(of: player, at: now, title: title)
     let before = liveViewer.counted
@@ -167,7 +166,7 @@ final class LiveEdge {
         from: before.latency, at: since, played: played - before.played, gained: gained - before.gained, until: now)
       reached = course.last
       totals.watchedS += course.seconds
-      if liveViewer.follower.isShifted(settings) {
+      if let live = settings.pointee.live, liveViewer.follower.isShifted(live) {
         // Who wants to be late does not count among those who try not to be.
         totals.shiftedS += course.seconds
         totals.shiftedLatencyS2 += course.integral
@@ -222,11 +221,11 @@ final class LiveEdge {
   ///
   /// - Parameter object: what the viewer watches: playlists of advertising are personal, and come from the origin.
   func countManifests(
-    of viewer: ViewerHandle, object: SegmentKey, settings: PlayerModel.PlayerSettings, title: LiveTitle,
+    of viewer: ViewerHandle, object: SegmentKey, live: PlayerModel.LiveSettings, title: LiveTitle,
     of totals: inout LiveCounters, at now: SimTime
   ) {
     let liveViewer = liveViewers[viewer]
-    let loaded = liveViewer.follower.manifests(by: now, settings: settings, title: title)
+    let loaded = liveViewer.follower.manifests(by: now, live: live, title: title)
     let known = liveViewer.manifests
     guard loaded > known.count else { return }
     let new = loaded - known.count
@@ -237,7 +236,7 @@ final class LiveEdge {
     for number in known.count..<loaded {
       var (time, representation) = (liveViewer.manifests.first, object.representation)
       var life = (edge: manifestLife, upstream: programme.manifestLife)
-      switch settings.live?.discovery {
+      switch live.discovery {
       case .playlist where number > 0:
         // They are loaded at about equal distances.
         time = now - SimDuration(nanoseconds: (now - known.until).nanoseconds / Int64(new) * Int64(loaded - 1 - number))
@@ -248,8 +247,8 @@ final class LiveEdge {
       case .clock:
         // A manifest is one for all qualities.
         representation = SegmentKey.representationLimit - 1
-        time = time + (settings.live?.manifestInterval ?? .zero) * Int64(number)
-      case .playlist, nil: break
+        time = time + live.manifestInterval * Int64(number)
+      case .playlist: break
       }
       func key(_ life: SimDuration) -> SegmentKey {
         programme.manifest(listing: object, representation: representation, life: life, at: time)

@@ -77,7 +77,7 @@ extension SiteAudience {
     title: LiveTitle, isEvent: Bool
   ) {
     live.count(
-      viewer, viewer.player, settings: settings.pointee, title: title,
+      viewer, settings: settings, title: title,
       channel: Int(viewer.choice.title) - live.programme.firstTitle, of: &observer.totals.live, at: time,
       isEvent: isEvent)
   }
@@ -109,9 +109,9 @@ extension SiteAudience {
     follow(viewer, to: time, live)
     observer.playback(of: &viewer.state, to: time)
     countLatency(of: viewer, to: time, live, settings: settings, title: title, isEvent: true)
+    guard let liveSettings = settings.pointee.live else { return }
     live.countManifests(
-      of: viewer, object: live.programme.object(for: viewer, profile.catalog), settings: settings.pointee,
-      title: title,
+      of: viewer, object: live.programme.object(for: viewer, profile.catalog), live: liveSettings, title: title,
       of: &observer.totals.live, at: time)
   }
 

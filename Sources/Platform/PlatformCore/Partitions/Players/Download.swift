@@ -246,12 +246,14 @@ struct Download: BitwiseCopyable {
   }
 
   /// Payload that the edge has sent by `now`.
+  @inline(always)
   func sentBytes<Link: FlowCarrier & ~Copyable>(over link: inout Link, profile: TCPProfile, at now: SimTime) -> Int64 {
     guard let transfer else { return 0 }
     return payload(wire: sentWindowBytes + (link.delivered(transfer.flow, at: now) ?? 0), profile)
   }
 
   /// The most payload that the edge can have passed on by `now`, if its fetch keeps an even pace.
+  @inline(always)
   func fetchedBytes(at now: SimTime) -> Int64 {
     Self.fetchedBytes(of: bytes, from: firstByteAt, to: fetchEnds, at: now)
   }
@@ -286,6 +288,7 @@ struct Download: BitwiseCopyable {
   }
 
   /// How much of the segment so many bytes on the wire hold.
+  @inline(always)
   func payload(wire: Int64, _ profile: TCPProfile) -> Int64 {
     min(bytes, wire * profile.segmentBytes / profile.wireSegmentBytes)
   }

@@ -59,7 +59,7 @@ extension SiteAudience {
 
   /// A request on demand has missed at the edge, and so may the small files before it.
   @inline(never)
-  func noteMiss(of viewer: ViewerHandle, at cache: CacheContent, _ now: SimTime) {
+  mutating func noteMiss(of viewer: ViewerHandle, at cache: CacheContent, _ now: SimTime) {
     viewer.download.smallFiles.noteMiss(
       of: viewer.key(profile.catalog), quality: Int(viewer.download.quality),
       files: profile.settings(of: viewer.choice).pointee.openingRequests,

@@ -30,6 +30,7 @@ extension SiteAudience {
   }
 
   /// The most payload of the present transfer that can have been fetched, and have passed the viewer's line.
+  @inline(always)  // Otherwise the whole audience is copied for it.
   func payloadOverLine(of viewer: ViewerHandle, at now: SimTime) -> Int64 {
     let wire = viewer.download.releasedBytes - viewer.viewerEvents.link.undelivered(at: now)
     return min(viewer.download.payload(wire: wire, profile.tcp), viewer.download.fetchedBytes(at: now))

@@ -312,7 +312,7 @@ struct SiteAudience {
     // What the edge has sent by now is with the player half a round trip later.
     let time = now + viewer.halfRoundTrip
     keepUp(viewer, to: time)
-    guard let target = viewer.player.considerAbandon(seen, at: time, title: title),
+    guard let target = viewer.player.checkProgress(of: seen, at: time, title: title),
       !viewer.download.errors.hasExclusions || allowedQuality(for: target, for: viewer, at: time) < seen.quality
     else {
       watch(viewer, received: received, from: now)

@@ -87,7 +87,6 @@ struct SampledLink {
   /// The time for which the link was nearly full, and the players on it, integrated over that time.
   private var nearlyFull = (seconds: 0.0, playerSeconds: 0.0)
 
-  private static let nearlyFullFrom = 0.9
   /// Players who use less of their part are seldom held back by it, and differ from the visits by chance.
   private static let limitingFrom = 0.85
   /// With this share of live viewers, their bursts hold players back at any mean utilisation.
@@ -138,7 +137,8 @@ struct SampledLink {
     let burst = Double(demand.visits.live) * lineRate * rate / (rate - 1)
     let liveShare = demand.visits.liveShare
     let mayFill =
-      Self.peak(of: wantedRate, inFlowsOf: lineRate) + burst > demand.leastCapacity || use.ofShare > Self.nearlyFullFrom
+      Self.peak(of: wantedRate, inFlowsOf: lineRate) + burst > demand.leastCapacity
+      || use.ofShare > ViewerSample.nearlyFullFrom
     guard mayFill || demand.hasBrownout, demand.possibleBytes > 0 else {
       (playersPart, recent) = (nil, Recent())
       return nil
@@ -152,7 +152,7 @@ struct SampledLink {
     let headroom = max(0, 1 - max(load, use.ofShare)) * (1 - liveShare)
     playersPart = share > 0 ? share + headroom * (share.squareRoot() - share) : 1 / rate
     peakLoad = max(peakLoad, load)
-    if load >= Self.nearlyFullFrom {
+    if load >= ViewerSample.nearlyFullFrom {
       nearlyFull.seconds += demand.seconds
       nearlyFull.playerSeconds += demand.seconds * Double(demand.visits.active) / (rate - 1)
     }

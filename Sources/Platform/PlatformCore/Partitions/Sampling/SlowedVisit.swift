@@ -271,7 +271,7 @@ struct SlowedVisit {
     var seen = transfer(servedAt: servedAt)
     let now = checkAt + roundTrip
     seen.receivedBytes = Int64(min(Double(bytes) * (1 - unfetched), (checkAt - servedAt).seconds / lineSecondsPerByte))
-    guard let target = player.considerAbandon(seen, at: now, title: title) else {
+    guard let target = player.checkProgress(of: seen, at: now, title: title) else {
       checkAt = player.nextLook(at: seen, after: now, title: title).map { $0 - roundTrip } ?? .distantFuture
       return
     }
@@ -327,7 +327,7 @@ struct SlowedVisit {
         now = check
         seen.receivedBytes = Int64((now - whole.firstByteAt).seconds / lineSecondsPerByte)
         if leaves(by: now) { return }
-        guard let target = player.considerAbandon(seen, at: now, title: title) else { continue }
+        guard let target = player.checkProgress(of: seen, at: now, title: title) else { continue }
         return abandon(seen, for: target, at: now, settings, title, &requests)
       }
     }

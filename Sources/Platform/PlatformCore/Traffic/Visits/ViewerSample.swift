@@ -23,6 +23,8 @@ package struct ViewerSample: Sendable, Equatable {
 
   /// The simultaneous players that a link needs to behave like the whole one.
   package static let leastPlayers = 100
+  /// The utilisation from which on a link needs them.
+  package static let nearlyFullFrom = 0.9
   /// `"auto"` keeps so many, as long as that takes no more than these sessions.
   private static let amplePlayers = 400.0
   private static let cheapSessions = 40_000.0

@@ -49,7 +49,7 @@ final class VisitModel: Sendable {
     hasEpisodes = profile.episodes != nil
     recording = scenario.viewers.recording
     live = LiveVisits(scenario: scenario, profile: profile, identity: identity)
-    templates = PlaybackTemplates(scenario: scenario, profile: profile, identity: identity)
+    templates = PlaybackTemplates.shared(scenario: scenario, profile: profile, identity: identity)
     codecs = (0..<(profile.catalog.codecRates.count > 1 ? profile.catalog.titleCount : 0)).flatMap { title in
       profile.devices.map { UInt8($0.codec(title: title, catalog: profile.catalog)) }
     }
