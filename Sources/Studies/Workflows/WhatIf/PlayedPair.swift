@@ -17,6 +17,15 @@ struct PlayedPair {
     let runs: [Replication]
     /// Whether the sides differ in what their caches hold.
     let changesCaches: Bool
+    fileprivate let loads: [MonthLoad]
+    /// Those of each side, the busiest first.
+    fileprivate let resources: [[ResourceLoad]]
+
+    init(sides: [ScenarioFile], runs: [Replication], changesCaches: Bool) {
+      (self.sides, self.runs, self.changesCaches) = (sides, runs, changesCaches)
+      loads = runs.map(MonthLoad.init)
+      resources = runs.map { MetricSummary([$0]).loads }
+    }
   }
 
   /// What is played.
@@ -81,7 +90,7 @@ struct PlayedPair {
 
   private init(_ subject: Subject, of month: Month, overloads: [Overload], players: Double, limit: SimDuration) throws {
     let sides = month.sides.map(\.scenario)
-    let loads = month.runs.map(MonthLoad.init)
+    let loads = month.loads
     let (trouble, areEventsNew): ([Occurrence], Bool) =
       switch subject {
       case .newEvents(let events): (events, true)
@@ -94,7 +103,8 @@ struct PlayedPair {
     let derived = sides.indices.map { side in
       month.sides[side].changed {
         let rate = period.sampleRate(
-          of: $0, after: month.runs[side], demand: loads[side].series(.demand), players: players)
+          of: $0, after: month.runs[side], demand: loads[side].series(.demand), players: players,
+          highestUse: month.resources[side].first?.use ?? 0)
         $0 = runs[side].scenario
         $0.viewers.chosenSampleRate = .number(rate)
         if month.changesCaches { Self.removePrefill(from: &$0) }
@@ -106,7 +116,7 @@ struct PlayedPair {
     }
     let paired = Self.paired(derived, leastRate: month.changesCaches && !areEventsNew ? Self.leastSampledRate : 1)
     files = try zip(month.sides, paired).map { try $0.stating($1) }
-    let hasFullLink = month.runs.contains(where: Self.overloadsUpstream)
+    let hasFullLink = month.resources.contains(where: Self.overloadsUpstream)
     let isOverloaded = !overloads.isEmpty
     work = files.reduce(0) { sum, file in
       let (scenario, sample) = (file.scenario, file.viewerSample)
@@ -145,11 +155,11 @@ struct PlayedPair {
     return PlayedDifference(RunDifference(results), extent: extent)
   }
 
-  private static func overloadsUpstream(_ run: Replication) -> Bool {
+  private static func overloadsUpstream(_ resources: [ResourceLoad]) -> Bool {
     let links = [
       Metrics.originLink.peakUse, Metrics.regional.peakUse, Metrics.shield.peakUse, Metrics.backhauls.peakUse,
     ]
-    return MetricSummary([run]).loads.contains { $0.isOverloaded && links.contains($0.metric) }
+    return resources.contains { $0.isOverloaded && links.contains($0.metric) }
   }
 
   /// An ideal prefill would give all policies the same content.

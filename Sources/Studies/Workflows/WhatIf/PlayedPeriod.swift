@@ -21,6 +21,8 @@ struct PlayedPeriod {
   private static let margin = SimDuration.seconds(300)
   /// A crowd is played up to its first hour that is within this share of the busiest.
   private static let plateau = 0.1
+  /// At the peak, a site gets at most this multiple of the players that a full link needs.
+  private static let largestMargin = 1.5
 
   /// - Parameters:
   ///   - events: those to play; without any, the worst overload is played, or else the month's busiest hour.
@@ -163,7 +165,10 @@ struct PlayedPeriod {
   /// - Parameters:
   ///   - run: its cache run, which gives the size of the audience.
   ///   - players: about how many are simulated at once; many sites get more.
-  func sampleRate(of scenario: Scenario, after run: Replication, demand: RateSeries, players: Double) -> Int {
+  ///   - highestUse: the utilisation of the busiest resource in that run.
+  func sampleRate(
+    of scenario: Scenario, after run: Replication, demand: RateSeries, players: Double, highestUse: Double
+  ) -> Int {
     // A side without the new event may not list its day.
     let listed = demand.periods.contains(where: measured.overlaps) ? measured : .zero..<SimTime.distantFuture
     let gbps = Self.peak(of: demand, in: listed) * PlatformScale(scenario: scenario).keptShare
@@ -171,7 +176,9 @@ struct PlayedPeriod {
     let shares = scenario.cdn.edge.siteShares.prefix(scenario.simulatedEdgeSites)
     // The smallest site gets enough players, unless it is tiny.
     let smallSites = min(shares.reduce(0, +) / (shares.min() ?? 1), 4 * Double(shares.count))
-    let rate = gbps * viewersPerGbps / max(players, 1.5 * Double(ViewerSample.leastPlayers) * smallSites)
+    // An overloaded link is nearly full before the peak, and needs enough players from then on.
+    let margin = min(Self.largestMargin, max(1, highestUse / ViewerSample.nearlyFullFrom))
+    let rate = gbps * viewersPerGbps / max(players, margin * Double(ViewerSample.leastPlayers) * smallSites)
     return rate >= 1 ? Int(min(rate, Double(ViewerSettings.highestSampleRate))) : 1
   }
 }
