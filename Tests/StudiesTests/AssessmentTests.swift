@@ -42,9 +42,11 @@ struct AssessmentTests {
     return RankedChoices(results)
   }
 
-  private func sentence(played today: [MetricRow], _ changed: [MetricRow], isAlike: Bool = true) -> String {
+  private func sentence(played today: [MetricRow], _ changed: [MetricRow], isAlike: Bool = true, subject: String = "it")
+    -> String
+  {
     let sessions = [row(Metrics.arrivals.sessions, 1e6), row(Metrics.people.arrived, 1e6), row(Metrics.people.lost, 0)]
-    var answer = DifferenceAnswer("it", sides(run(100), run(100)))
+    var answer = DifferenceAnswer(subject, sides(run(100), run(100)))
     let runs = RunDifference(sides(run(0, sessions + today), run(0, sessions + changed)))
     var extent = PlayedDifference.Extent()
     extent.hasLikeAudiences = isAlike
@@ -85,6 +87,33 @@ struct AssessmentTests {
     let changed = [row(Metrics.live.median, 8), row(Metrics.startupDelays.mean, 1.1)]
     #expect(sentence(played: today, changed).contains("live latency falls from 24 s to 8 s, start-up time rises"))
     #expect(sentence(played: today, changed, isAlike: false) == "With it, the month costs the same.")
+  }
+
+  @Test("the first sentence has all that players notice, without figures if these would make it too long")
+  func allChanges() {
+    func rows(_ values: Double...) -> [MetricRow] {
+      let playback = Metrics.playback
+      let metrics = [playback.rebufferRatio, Metrics.startupDelays.mean, playback.meanBitrate, playback.pictureQuality]
+      return zip(metrics, values).map { row($0, $1) }
+    }
+    let (today, worse) = (rows(0.001, 1, 4_000, 90), rows(0.05, 2, 3_000, 80))
+    #expect(sentence(played: today, worse).hasPrefix("With it, rebuffering rises from 0.1 % to 5 %, "))
+    let subject = Array(repeating: "it", count: 27).joined(separator: " ")
+    #expect(
+      sentence(played: today, worse, subject: subject).hasSuffix(
+        "it, rebuffering rises, start-up time rises and bit rate falls. The month costs the same."))
+  }
+
+  @Test("a gain beside lost viewers, and a bit rate that moves against the picture, are named with their context")
+  func doubtfulChanges() {
+    let (startup, gaveUp) = (Metrics.startupDelays.mean, Metrics.people.gaveUp)
+    let lost = sentence(played: [row(startup, 2), row(gaveUp, 0)], [row(startup, 1), row(gaveUp, 50_000)])
+    #expect(lost.hasPrefix("With it, about 50,000 viewers give up, start-up time falls for those who stay"), "\(lost)")
+    let (rate, quality) = (Metrics.playback.meanBitrate, Metrics.playback.pictureQuality)
+    let (large, small) = ([row(rate, 6_000), row(quality, 80)], [row(rate, 3_000), row(quality, 90)])
+    #expect(sentence(played: large, small).hasPrefix("With it, bit rate falls while video quality rises and"))
+    #expect(sentence(played: small, large).hasPrefix("With it, bit rate rises while video quality falls and"))
+    #expect(!sentence(played: large, [row(rate, 3_000), row(quality, 80)]).contains("bit rate"))
   }
 
   @Test("of a new live audience, those who give up on any platform do not count")

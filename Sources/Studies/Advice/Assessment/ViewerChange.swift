@@ -26,10 +26,26 @@ struct ViewerChange {
 extension Assessment {
   /// What played viewers notice, the largest change first.
   var viewerChanges: [ViewerChange] {
+    // A better codec lowers the bit rate, and viewers see nothing of that.
+    measuredChanges.filter { qualityChange(along: $0) ?? .infinity >= ViewerHarm.shownQualityChange }
+  }
+
+  /// A change of the bit rate, if the video quality changes in the other direction.
+  var bitRateAgainstPicture: ViewerChange? {
+    measuredChanges.first { qualityChange(along: $0) ?? 0 <= -ViewerHarm.shownQualityChange }
+  }
+
+  /// How far the video quality follows a change of the bit rate; `nil` for other changes.
+  private func qualityChange(along change: ViewerChange) -> Double? {
+    guard change.metric == Metrics.playback.meanBitrate else { return nil }
+    let quality = means(Metrics.playback.pictureQuality)
+    return (quality.design - quality.today) * (change.isWorse ? -1 : 1)
+  }
+
+  private var measuredChanges: [ViewerChange] {
     let players = [runs.today, runs.design].map {
       $0.mean(Metrics.arrivals.sessions) / max(1, $0.mean(Metrics.viewerSample.rate))
     }
-    let quality = means(Metrics.playback.pictureQuality)
     return ViewerChange.measures.compactMap { metric, words, tolerance, spread -> ViewerChange? in
       let values = results.values(of: metric)
       guard let paired = PairedComparison(known: values[results.baseline], alternative: values[design]) else {
@@ -39,10 +55,7 @@ extension Assessment {
       // Without an interval, the noise follows from the number of players.
       let variance: Double = old * old / max(1, players[0]) + new * new / max(1, players[1])
       let noise = paired.difference.halfWidth ?? MetricSummary.studentOfSubsamples * spread * variance.squareRoot()
-      // A better codec lowers the bit rate, and viewers see nothing of that.
-      let qualityChange = (quality.design - quality.today) * (new > old ? 1 : -1)
-      let isSeen = metric != Metrics.playback.meanBitrate || qualityChange >= ViewerHarm.shownQualityChange
-      guard isSeen, abs(new - old) > max(noise, tolerance.amount(at: old)) else { return nil }
+      guard abs(new - old) > max(noise, tolerance.amount(at: old)) else { return nil }
       return ViewerChange(metric: metric, words: words, today: old, design: new, tolerance: tolerance)
     }.sorted { $0.size > $1.size }
   }

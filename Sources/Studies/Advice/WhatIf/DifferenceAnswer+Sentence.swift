@@ -8,18 +8,22 @@ extension DifferenceAnswer {
 
   /// What is overloaded or lost, what else viewers notice, and then the money.
   ///
-  /// What does not fit into the first sentence follows in a second.
+  /// The first sentence has all that players notice, if necessary without figures. What else does not fit follows in a second.
   package var sentence: String {
-    let (items, subject) = (items, isSubjectTooLong ? "the changes below" : subject)
-    let count = (leastItems...items.count).last { Self.fits(first(subject, items.prefix($0))) } ?? leastItems
+    let subject = isSubjectTooLong ? "the changes below" : subject
+    let noticesChange = !noticed(in: played).isEmpty || !doubtfulChanges.isEmpty
+    let least = noticesChange ? effects(hasFigures: true).count : leastItems
+    let hasFigures = !noticesChange || Self.fits(first(subject, items(hasFigures: true).prefix(least)))
+    let items = items(hasFigures: hasFigures)
+    let count = (least...items.count).last { Self.fits(first(subject, items.prefix($0))) } ?? least
     let rest = Array(items.dropFirst(count))
     return first(subject, items.prefix(count)) + (rest.isEmpty ? "" : " \(Purchase.list(rest).capitalisedFirst).")
   }
 
   /// Whether the words for the change leave no room for the overload and the viewers who give up.
-  var isSubjectTooLong: Bool { !Self.fits(first(subject, items.prefix(leastItems))) }
+  var isSubjectTooLong: Bool { !Self.fits(first(subject, items(hasFigures: true).prefix(leastItems))) }
 
-  private var leastItems: Int { min(items.count, overload == nil || loss != nil ? 1 : 0) }
+  private var leastItems: Int { min(items(hasFigures: true).count, overload == nil || loss != nil ? 1 : 0) }
 
   private static func fits(_ sentence: String) -> Bool { sentence.split(separator: " ").count <= mostWords }
 
@@ -28,8 +32,8 @@ extension DifferenceAnswer {
     return "With \(subject), \(clauses.compactMap(\.self).joined(separator: "; "))."
   }
 
-  private var items: [String] {
-    var effects = losses + gain + namedChanges.map(words) + otherChanges
+  private func effects(hasFigures: Bool) -> [String] {
+    var effects = losses + gain + namedChanges.map(hasFigures ? words : direction) + otherChanges + doubtfulChanges
     if effects.isEmpty, overload == nil, assessment.harms.isEmpty, let played, played.extent.hasLikeAudiences,
       played.extent.hasWholeChange, played.extent.growthOnDemand > 0
     {
@@ -38,6 +42,11 @@ extension DifferenceAnswer {
     if let played, played.sharesFailure, loss == nil, played.keptViewers == nil, !played.changes.isEmpty {
       effects.insert("about as many viewers give up in the failure", at: 0)
     }
+    return effects
+  }
+
+  private func items(hasFigures: Bool) -> [String] {
+    var effects = effects(hasFigures: hasFigures)
     if played == nil, playCommand != nil { effects.append("the effect on viewers is not known yet") }
     if omitsBill, doubt.isEmpty, !effects.isEmpty || overload != nil { return effects }
     return effects + [month.priceSheet.clause + doubt]
@@ -47,7 +56,7 @@ extension DifferenceAnswer {
   var namedHarms: [Metric] { [Metrics.unserved.share] + namedChanges.map(\.metric) }
 
   private var overload: String? {
-    let all = assessment.overloads
+    let all = overloaded
     guard let (load, isWorse) = all.first else {
       return month.today.loads.first(where: \.isOverloaded).map { "\($0.name) is no longer overloaded" }
     }
@@ -98,16 +107,29 @@ extension DifferenceAnswer {
   /// The direction of each smaller change, and of those that only the second played period has.
   private var otherChanges: [String] {
     let (changes, named) = (changes, namedChanges.map(\.metric))
-    let smaller = changes.filter { !named.contains($0.metric) }.map { "\($0.words) \($0.verb)" }
+    let smaller = changes.filter { !named.contains($0.metric) }.map(direction)
     let elsewhere = noticed(in: alsoPlayed).filter { other in
       !changes.contains { $0.metric == other.metric && $0.isWorse == other.isWorse }
     }
-    return smaller + elsewhere.map { "\($0.words) \($0.verb)\(alsoPlayed?.scope ?? "")" }
+    return smaller + elsewhere.map { direction(of: $0) + (alsoPlayed?.scope ?? "") }
   }
+
+  /// Changes that alone would mislead: gains beside a loss or an overload, and a bit rate that moves against the picture.
+  private var doubtfulChanges: [String] {
+    let noticed = noticed(in: played).map(\.metric)
+    let gains = (played?.changes ?? []).filter { !$0.isWorse && !noticed.contains($0.metric) }
+    let phrases = gains.map { direction(of: $0) + (losses.isEmpty ? "" : " for those who stay") }
+    guard let bitRate = played?.bitRateAgainstPicture else { return phrases }
+    let isExplained = !bitRate.isWorse && assessment.isHarmed(in: Metrics.playback.pictureQuality)
+    let picture = isExplained ? "" : " while video quality \(bitRate.isWorse ? "rises" : "falls")"
+    return phrases + [direction(of: bitRate) + picture]
+  }
+
+  private func direction(of change: ViewerChange) -> String { "\(change.words) \(change.verb)" }
 
   private func words(for change: ViewerChange) -> String {
     let text = month.row(change.words, change.metric).text
-    return "\(change.words) \(change.verb) from \(text(change.today)) to \(text(change.design))"
+    return "\(direction(of: change)) from \(text(change.today)) to \(text(change.design))"
   }
 
   /// Follows the money.

@@ -9,6 +9,8 @@ package import TextFormats
 /// An assessment as the answer to a what-if question: a sentence, the table "today, with it", what to buy and what was assumed.
 package struct DifferenceAnswer {
   package let month: RunDifference
+  /// The resources that the changed side overloads.
+  let overloaded: [(load: ResourceLoad, isWorse: Bool)]
   /// The overloads of links that the change causes or adds to, the highest first.
   package private(set) var overloads: [Overload] = []
   /// The same for servers, whose throughput players do not feel.
@@ -33,6 +35,7 @@ package struct DifferenceAnswer {
   ///   - sides: today and the change, with the settings in which they differ.
   package init(_ subject: String, _ sides: [ResultFiles.Configuration], addsOutage: Bool = false) {
     month = RunDifference(sides)
+    overloaded = month.assessment.overloads
     self.subject = subject
     self.addsOutage = addsOutage
     if case let check = TodayCheck(sides[0].replications).verdict, check.hasDifferences, !sides[0].isChanged {
@@ -42,7 +45,7 @@ package struct DifferenceAnswer {
       remarks.append(Recommendation.oracleDoubt(of: sides[0].isOracle ? "Today's design" : "The new design"))
     }
     remarks += [BillText.doubts(month.today)].compactMap(\.self)
-    if assessment.overloads.contains(where: \.isWorse) {
+    if overloaded.contains(where: \.isWorse) {
       let loads = sides.map { MonthLoad($0.replications[0]) }
       if overloadsLink { overloads = loads[1].overloads(beyond: loads[0]) }
       serverOverloads = loads[1].overloads(beyond: loads[0], ofServers: true)
@@ -56,12 +59,12 @@ package struct DifferenceAnswer {
   package var changesCaches: Bool { assumptions.topics.contains(.cacheChoice) }
   /// Whether the change overloads a link, or adds to its overload; players do not feel the ratings of hardware.
   var overloadsLink: Bool {
-    assessment.overloads.contains { $0.isWorse && !Metrics.hardware.all.contains($0.load.metric) }
+    overloaded.contains { $0.isWorse && !Metrics.hardware.all.contains($0.load.metric) }
   }
 
   /// That of the resource which the sentence names.
   var namedOverload: Overload? {
-    guard let (load, isWorse) = assessment.overloads.first, isWorse else { return nil }
+    guard let (load, isWorse) = overloaded.first, isWorse else { return nil }
     return (overloads + serverOverloads).first { $0.isOf(load) }
   }
 

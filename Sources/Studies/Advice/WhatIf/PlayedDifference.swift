@@ -39,6 +39,7 @@ package struct PlayedDifference {
   /// Follows a result that covers only a part of the change; otherwise empty.
   var scope: String { extent.part.map { " \($0)" } ?? "" }
   var changes: [ViewerChange] { extent.hasLikeAudiences ? runs.assessment.viewerChanges : [] }
+  var bitRateAgainstPicture: ViewerChange? { extent.hasLikeAudiences ? runs.assessment.bitRateAgainstPicture : nil }
 
   /// How many fewer people give up with the change; `nil` within the tolerance or the noise.
   var keptViewers: Double? {

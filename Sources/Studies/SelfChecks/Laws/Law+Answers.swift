@@ -22,9 +22,7 @@ extension Law {
       metric: "startup_mean_s", rise: "start-up time rises", fall: "start-up time falls", clear: (0.2, 0.05),
       none: (0.01, 0)),
     Effect(
-      metric: "mean_bitrate_kbps", rise: "(bit rate|video quality) rises", fall: "(bit rate|video quality) falls",
-      clear: (0.15, 0),
-      none: (0.01, 0)),
+      metric: "mean_bitrate_kbps", rise: "bit rate rises", fall: "bit rate falls", clear: (0.15, 0), none: (0.01, 0)),
     Effect(
       metric: "rebuffer_ratio", rise: "rebuffering rises", fall: "rebuffering falls", clear: (1, 0.002),
       none: (0.03, 0.000_02)),
@@ -33,7 +31,7 @@ extension Law {
       none: (0.03, 1)),
   ]
 
-  private static let (bitRate, givingUp, audience) = (1, 3, 5)
+  private static let (startUp, bitRate, quality, audience) = (0, 1, 4, 5)
   private static let leastAudienceShare = 0.5
   /// In points of 100.
   private static let leastQualityChange = 0.5
@@ -62,19 +60,25 @@ extension Law {
     let today = try run([])
     let file = try ScenarioFile(path: trial.file(platform), overrides: evening.map(ScenarioOverride.init(setting:)))
     var hasAskedAboutEqual = false
-    for change in changes(of: file, seed: platform.seed) {
+    // A change without effect is a valid draw, and its warning is not for the user of the swarm.
+    let draws = InputWarnings.handling(with: { _ in }, { changes(of: file, seed: platform.seed) })
+    for change in draws {
       let changed = try run([change])
       // A change that moves the audience to another hour or day is judged there, and these runs do not show that.
       let movesPeak = ["viewers.diurnal", "viewers.weekly"].contains(where: change.hasPrefix)
       if movesPeak, changed[audience] < leastAudienceShare * today[audience] { continue }
       // Without viewers, there is no start-up time or bit rate to compare.
       if changed[audience] < 1 { continue }
+      // Nor is there one if all of them give up before their first frame.
+      let hasStarts = changed[startUp] > 0
       func differs(_ index: Int, by limit: (share: Double, amount: Double)) -> Bool {
         abs(changed[index] - today[index]) > max(limit.share * min(today[index], changed[index]), limit.amount)
       }
       // A better codec lowers the bit rate, and viewers see nothing of that.
-      let changesPicture = abs(changed[effects.count] - today[effects.count]) > leastQualityChange
-      let clear = effects.indices.filter { differs($0, by: effects[$0].clear) && ($0 != bitRate || changesPicture) }
+      let changesPicture = abs(changed[quality] - today[quality]) > leastQualityChange
+      let clear = effects.indices.filter {
+        differs($0, by: effects[$0].clear) && ($0 != bitRate || changesPicture) && ($0 != startUp || hasStarts)
+      }
       let isEqual = effects.indices.allSatisfy { !differs($0, by: effects[$0].none) }
       guard !clear.isEmpty || isEqual && !hasAskedAboutEqual else { continue }
       let answer = try trial.simrun("what-if", platform, days: nil, set: evening, with: ["--change", change])
@@ -84,20 +88,19 @@ extension Law {
         "\(change): \(clear.isEmpty ? "no effect" : clear.map { effects[$0].metric }.joined(separator: ", "))")
       guard !clear.isEmpty else {
         hasAskedAboutEqual = true
-        let named = try effects.contains { try says($0.rise) || says($0.fall) }
+        let named = try effects.contains { try says($0.rise) || says($0.fall) } || says("video quality (rises|falls)")
         trial.expect(!named, "\(change) changes nothing for viewers, but the answer is '\(sentence)'")
         continue
       }
-      // Where viewers give up, the answer leaves out that those who stay fare better.
-      let losesViewers = clear.contains(givingUp) && changed[givingUp] > today[givingUp]
-      let due = clear.filter { !losesViewers || (changed[$0] > today[$0]) != ($0 == bitRate) }
-      let isNamed = try due.allSatisfy { index in
-        let words = changed[index] > today[index] ? effects[index].rise : effects[index].fall
-        // An overload and the people who give up can fill the first sentence, and then the second has the rest.
-        let mayFollow = losesViewers && index != givingUp && sentence.contains("overloaded")
-        return try says(words) || mayFollow && answer.firstTwoSentences.contains(Regex(words).ignoresCase())
+      // Video quality may stand for the bit rate if both go the same way.
+      let followsBitRate = (changed[quality] > today[quality]) == (changed[bitRate] > today[bitRate])
+      func names(_ index: Int, asRise: Bool) throws -> Bool {
+        let words = asRise ? effects[index].rise : effects[index].fall
+        return try says(words)
+          || index == bitRate && followsBitRate && says("video quality \(asRise ? "rises" : "falls")")
       }
-      let isReversed = try clear.contains { try says(changed[$0] > today[$0] ? effects[$0].fall : effects[$0].rise) }
+      let isNamed = try clear.allSatisfy { try names($0, asRise: changed[$0] > today[$0]) }
+      let isReversed = try clear.contains { try names($0, asRise: changed[$0] < today[$0]) }
       let figures = clear.map { "\(effects[$0].metric) from \(today[$0]) to \(changed[$0])" }.joined(separator: ", ")
       return trial.expect(isNamed && !isReversed, "\(change) takes \(figures), but the answer is '\(sentence)'")
     }

@@ -106,7 +106,6 @@ extension Law {
 
 extension CommandResults {
   var firstSentence: Substring { output.firstMatch(of: #/With .*?\. /#)?.output ?? "" }
-  var firstTwoSentences: Substring { output.firstMatch(of: #/With .*?\. .*?\. /#)?.output ?? firstSentence }
   /// The sentences up to the money.
   fileprivate var headline: Substring { output.firstMatch(of: #/With .*?he month costs .*?\.(?: |$)/#)?.output ?? "" }
 }
