@@ -93,7 +93,7 @@ let package = Package(
     module("QuantEval", ["SimEngine", "TextFormats", "CBLAS", "CIntegerKernels", "CMinizip"]),
 
     // Models: never import each other.
-    module("NetModel", ["SimEngine", "TextFormats"]),
+    module("NetModel", ["SimEngine", "TextFormats", "CPrefetch"]),
     module("CDNModel", ["SimEngine", "TextFormats", "AccessLogs", "CZlib", "CZstd", "CPrefetch"]),
     module("ClusterModel", ["SimEngine", "TextFormats"]),
     module("PlayerModel", ["SimEngine", "TextFormats", "MediaFormats"]),

@@ -120,10 +120,11 @@ private func seconds(_ value: Double) -> SimTime { SimTime(nanoseconds: Int64(va
 }
 
 @Suite("Edge link against an obvious model") struct EdgeLinkOracleTests {
-  @Test("rates, progress and completions agree on random operations", arguments: UInt64(1)...40)
-  func agrees(seed: UInt64) {
+  /// The link keeps one bit for each of the first 64 classes.
+  @Test("rates, progress and completions agree on random operations", arguments: UInt64(1)...40, [1...6, 60...140])
+  func agrees(seed: UInt64, classes: ClosedRange<Int>) {
     var numbers = SeededNumbers(seed: seed)
-    let caps = (0..<Int.random(in: 1...6, using: &numbers)).map { _ in
+    let caps = (0..<Int.random(in: classes, using: &numbers)).map { _ in
       Int.random(in: 0..<5, using: &numbers) == 0 ? Double.infinity : Double.random(in: 1e5...5e7, using: &numbers)
     }
     var slow = SlowEdge(capacityBps: Double.random(in: 1e6...2e8, using: &numbers))

@@ -33,6 +33,8 @@ public struct EdgeLink: ~Copyable {
   private var now: Int64 = 0
   /// Earliest completion over the classes; valid unless `isStale`.
   private var earliest = FairGroup.never
+  /// The first class that has it.
+  private var earliestClass = 0
   /// Whether members or capacity have changed since rates were last shared out.
   private var areSharesStale = false
   /// Whether some group's first completion may have changed.
@@ -179,7 +181,7 @@ public struct EdgeLink: ~Copyable {
   /// Shows `body` the owners of most flows that will be complete by `time`, so that their state can be prefetched.
   package func peekCompletions(through time: SimTime, _ body: (UInt32) -> Void) {
     for index in 0..<classCount where dues[index] <= time.nanoseconds {
-      flows.groups[index].peek(through: time.nanoseconds, body)
+      flows.peek(group: index, through: time.nanoseconds, body)
     }
   }
 
@@ -190,7 +192,8 @@ public struct EdgeLink: ~Copyable {
   public mutating func popCompleted(at time: SimTime) -> CompletedFlow? {
     advance(to: time)
     while earliest <= now || isStale {
-      for index in 0..<classCount where dues[index] <= now || changed & Self.bit(index) != 0 {
+      for index in (isStale ? 0 : earliestClass)..<classCount
+      where dues[index] <= now || changed & Self.bit(index) != 0 {
         guard let (flow, _) = flows.popDue(group: index, at: now) else { continue }
         completedFlows += 1
         noteChange(in: index, members: -1)
@@ -306,15 +309,19 @@ public struct EdgeLink: ~Copyable {
         let due = flows.settle(group: index, at: now)
         needsScan = needsScan || dues[index] == earliest && due > earliest
         dues[index] = due
-        earliest = min(earliest, due)
+        if due < earliest || due == earliest && index < earliestClass { (earliest, earliestClass) = (due, index) }
       }
       changed &= changed &- 1
       if classCount < UInt64.bitWidth { changed &= Self.bit(classCount) &- 1 }
     }
     areSharesStale = false
     guard needsScan else { return }
-    earliest = FairGroup.never
-    for index in 0..<classCount { earliest = min(earliest, dues[index]) }
+    var first = (due: FairGroup.never, index: 0)
+    for index in 0..<classCount {
+      let isEarlier = dues[index] < first.due
+      first = (isEarlier ? dues[index] : first.due, isEarlier ? index : first.index)
+    }
+    (earliest, earliestClass) = first
   }
 
   @inline(__always)

@@ -5,6 +5,7 @@
 // (virtual time, Parekh & Gallager 1993). A heap keyed by that finishing clock gives the next completion; a change of
 // the rate changes nothing in the heap.
 
+internal import CPrefetch
 import Glibc
 
 /// One group.
@@ -130,12 +131,14 @@ struct FairGroup {
     isDueStale = true
   }
 
-  /// Calls `body` with the owners in the top three levels of the heap that finish by `time` at the present rate.
+  /// Calls `body` with the owners in the top three levels of the heap that finish by `time` at the present rate,
+  /// and loads their records.
   @inline(__always)
-  func peek(through time: Int64, _ body: (UInt32) -> Void) {
+  func peek(through time: Int64, in slab: borrowing FlowSlab, _ body: (UInt32) -> Void) {
     guard let heap else { return }
     let reach = rate * Double(time - reference)
     for index in 0..<min(Int(heapCount), 1 + 4 + 16) where Double(heap[index].finish &- clock) <= reach {
+      load_line(slab.records + Int(heap[index].slot))
       body(heap[index].owner)
     }
   }

@@ -123,6 +123,12 @@ struct GroupedFlows {
 
   // MARK: - All of them
 
+  /// See `FairGroup.peek`.
+  @inline(__always)
+  func peek(group: Int, through time: Int64, _ body: (UInt32) -> Void) {
+    groups[group].peek(through: time, in: slab, body)
+  }
+
   /// Quanta that all present flows have yet to receive.
   ///
   /// Complexity: O(groups).

@@ -300,7 +300,8 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
         receivedBits: Double(transfer.receivedBytes) * 8, title.ladder)
     guard sure < .infinity else { return nil }
     let passed = (now - transfer.firstByteAt).milliseconds
-    return now + Self.progressInterval * (1 + max(0, Int64((sure - passed) / Self.progressInterval.milliseconds)))
+    if sure <= passed { return now + Self.progressInterval }
+    return now + Self.progressInterval * (1 + Int64((sure - passed) / Self.progressInterval.milliseconds))
   }
 
   /// A part of a segment arrived at `now`, so that all of it up to media time `end` is there; more will come.

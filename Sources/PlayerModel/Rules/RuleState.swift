@@ -109,10 +109,12 @@ package struct RuleState: AdaptationRule {
 
   /// For how long after its first byte a running download is not given up, whatever becomes of it, in milliseconds: until
   /// then nobody has to ask `considerAbandon`.
-  func letsRun(quality: Int, sizeBits: Double, receivedBits: Double, _ ladder: LadderView) -> Double {
+  @inline(always)
+  func letsRun(quality: Int, sizeBits: @autoclosure () -> Double, receivedBits: Double, _ ladder: LadderView) -> Double
+  {
     guard state.kind == .dashJs else { return letsBegin(quality: quality) }
     return state.value(DashJsRule.self).letsRun(
-      quality: quality, sizeBits: sizeBits, receivedBits: receivedBits, ladder)
+      quality: quality, sizeBits: sizeBits(), receivedBits: receivedBits, ladder)
   }
 
   /// The same for a download that has just begun.

@@ -1,4 +1,4 @@
-/// Chunks of pending events: fixed runs of entries, each ending in a link to the next chunk of its bucket.
+/// Chunks of pending events: fixed runs of entries, each behind a link to the next chunk of its bucket.
 ///
 /// Chunks come from slabs that double in size and are given back all at once; free chunks are reused last in, first
 /// out, which keeps the hot ones in cache.
@@ -7,9 +7,14 @@
 struct ChunkPool<Event: BitwiseCopyable>: ~Copyable {
   @usableFromInline typealias Entry = PendingEvent<Event>
 
-  /// Entries a chunk: with 32-byte entries and the link, one kilobyte less one entry.
+  /// The entries of a chunk.
   @inlinable static var chunkCapacity: Int { 31 }
-  @inlinable static var chunkStride: Int { (chunkCapacity + 1) * MemoryLayout<Entry>.stride }
+  /// Most chunks hold few entries, so the link shares a cache line with the first.
+  @inlinable static var linkBytes: Int { max(32, MemoryLayout<Entry>.alignment) }
+  /// An odd number of cache lines, which spreads the first lines of all chunks over all sets of the processor's cache.
+  @inlinable static var chunkStride: Int {
+    ((linkBytes + chunkCapacity * MemoryLayout<Entry>.stride + 63) / 64 | 1) * 64
+  }
 
   /// Stands for the chunk of an empty bucket; nothing is ever stored in it.
   @usableFromInline let sentinel: UnsafeMutablePointer<Entry>
@@ -23,14 +28,14 @@ struct ChunkPool<Event: BitwiseCopyable>: ~Copyable {
   @inlinable
   init() {
     let memory = UnsafeMutableRawPointer.allocate(byteCount: Self.chunkStride, alignment: 64)
-    sentinel = memory.assumingMemoryBound(to: Entry.self)
+    sentinel = (memory + Self.linkBytes).assumingMemoryBound(to: Entry.self)
     untouched = memory
     firstFree = nil
   }
 
   deinit {
     for slab in slabs { slab.deallocate() }
-    UnsafeMutableRawPointer(sentinel).deallocate()
+    (UnsafeMutableRawPointer(sentinel) - Self.linkBytes).deallocate()
   }
 
   /// The chunk after `chunk` in its bucket; only where one was set.
@@ -46,7 +51,7 @@ struct ChunkPool<Event: BitwiseCopyable>: ~Copyable {
 
   @inlinable
   static func link(_ chunk: UnsafeMutablePointer<Entry>) -> UnsafeMutablePointer<UnsafeMutablePointer<Entry>> {
-    UnsafeMutableRawPointer(chunk + chunkCapacity).assumingMemoryBound(to: UnsafeMutablePointer<Entry>.self)
+    (UnsafeMutableRawPointer(chunk) - linkBytes).assumingMemoryBound(to: UnsafeMutablePointer<Entry>.self)
   }
 
   /// A chunk with undefined content.
@@ -60,7 +65,7 @@ struct ChunkPool<Event: BitwiseCopyable>: ~Copyable {
       return chunk
     }
     if untouchedCount == 0 { addSlab() }
-    let chunk = untouched.assumingMemoryBound(to: Entry.self)
+    let chunk = (untouched + Self.linkBytes).assumingMemoryBound(to: Entry.self)
     untouched += Self.chunkStride
     untouchedCount &-= 1
     return chunk

@@ -114,6 +114,7 @@ struct RadixHeap<Event: BitwiseCopyable>: ~Copyable {
   ///
   /// O(1).
   @inlinable
+  @inline(__always)
   mutating func push(_ entry: Entry) {
     let index = bucketIndex(of: entry.time)
     let bucket = buckets + index
@@ -141,6 +142,7 @@ struct RadixHeap<Event: BitwiseCopyable>: ~Copyable {
   }
 
   @inlinable
+  @inline(__always)
   mutating func markEmpty(_ index: Int) {
     let bit: UInt64 = 1 &<< UInt64(truncatingIfNeeded: index & 63)
     occupied[index &>> 6] &= ~bit
@@ -173,6 +175,7 @@ struct RadixHeap<Event: BitwiseCopyable>: ~Copyable {
   ///
   /// Amortised O(1).
   @inlinable
+  @inline(__always)
   mutating func nextTime(_ slots: borrowing CancellationSlots, dead: inout Int) -> Int64? {
     while true {
       let index = lowestBucket
@@ -195,6 +198,7 @@ struct RadixHeap<Event: BitwiseCopyable>: ~Copyable {
   ///
   /// Amortised one move for each of the at most 8 levels that an entry passes.
   @inlinable
+  @inline(__always)
   mutating func pop(through limit: Int64, _ slots: borrowing CancellationSlots, dead: inout Int) -> Entry? {
     while true {
       let index = lowestBucket
@@ -215,7 +219,14 @@ struct RadixHeap<Event: BitwiseCopyable>: ~Copyable {
         removeDead(in: index, slots, dead: &dead)
         continue
       }
-      return dealOut(index, slots, dead: &dead)
+      let bucket = buckets[index]
+      guard bucket.head == bucket.tail, bucket.tailCount == 1 else { return dealOut(index, slots, dead: &dead) }
+      // Most buckets have a single entry by the time they are due.
+      clock = bucket.minimum
+      markEmpty(index)
+      let only = bucket.head[0]
+      chunks.release(bucket.head)
+      return only
     }
   }
 
@@ -274,11 +285,6 @@ struct RadixHeap<Event: BitwiseCopyable>: ~Copyable {
     clock = bucket.minimum
     markEmpty(index)
     var chunk = bucket.head
-    if chunk == bucket.tail && bucket.tailCount == 1 {
-      let only = chunk[0]
-      chunks.release(chunk)
-      return only
-    }
     var earliest: Entry?
     while true {
       let isLast = chunk == bucket.tail

@@ -32,6 +32,10 @@ public struct SimTime: BitwiseCopyable, Hashable, Comparable, Sendable, CustomSt
   @inlinable
   public static func < (left: SimTime, right: SimTime) -> Bool { left.nanoseconds < right.nanoseconds }
 
+  /// The synthesized operator would not be inlined into other modules.
+  @inlinable
+  public static func == (left: SimTime, right: SimTime) -> Bool { left.nanoseconds == right.nanoseconds }
+
   /// The point a span later; traps on overflow.
   @inlinable
   public static func + (time: SimTime, span: SimDuration) -> SimTime {

@@ -37,8 +37,8 @@ package struct ComparisonResults: Sendable {
   package let rows: [Row]
   /// Whether the intervals come from the subsamples of a single replication.
   package let usesSubsamples: Bool
-  /// The metrics of the whole platform, and for each metric and configuration its values.
-  private let metrics: [PlatformMetric]
+  /// The position of each metric of the whole platform, and for each metric and configuration its values.
+  private let places: [ResultFolder.Key: Int]
   private let values: [[[Double]]]
 
   /// One metric of one configuration against the baseline.
@@ -104,7 +104,8 @@ package struct ComparisonResults: Sendable {
       }
     }
     self.rows = rows
-    self.metrics = metrics
+    let keys = metrics.map { ResultFolder.Key(component: $0.component, entity: "all", metric: $0.metric) }
+    places = Dictionary(zip(keys, keys.indices)) { first, _ in first }
   }
 
   package mutating func markAsNotPlayed(_ design: String) {
@@ -159,7 +160,7 @@ package struct ComparisonResults: Sendable {
 
   /// The value of a metric in each replication, or each subsample, of each configuration; NaN where nothing was observed.
   package func values(of metric: Metric) -> [[Double]] {
-    guard let place = metrics.firstIndex(where: { $0.metric == metric.name && $0.component == metric.component }) else {
+    guard let place = places[ResultFolder.Key(metric)] else {
       return configurations.map { $0.replications.map { _ in .nan } }
     }
     return values[place]
@@ -208,7 +209,7 @@ package struct ComparisonResults: Sendable {
   }
 
   /// Whether any configuration has a metric.
-  package func contains(_ metric: Metric) -> Bool { rows.contains { $0.isOf(metric) } }
+  package func contains(_ metric: Metric) -> Bool { places[ResultFolder.Key(metric)] != nil }
 
   func isKnownForAll(_ metric: Metric) -> Bool { values(of: metric).allSatisfy { $0.contains(where: \.isFinite) } }
 

@@ -11,9 +11,12 @@ struct EdgeRequests {
   let node: CacheFetcher
   /// `nil` in exact mode.
   var predictor: CachePredictor?
+  /// Only then does the node track which server works for a viewer.
+  let hasSeveralServers: Bool
 
   init(_ node: CacheFetcher, scenario: Scenario) {
     self.node = node
+    hasSeveralServers = node.cache.servers.count > 1
     predictor = scenario.runsFast ? CachePredictor(node.cache, prefetchDepth: scenario.cdn.edge.prefetch) : nil
   }
 

@@ -103,7 +103,7 @@ struct PredictedLiveCache {
   ///
   /// It changes nothing, but every chunk asks: a reading call would copy the cache, and count its references.
   mutating func times(
-    ofChunk chunk: Int, of key: SegmentKey, for liveViewer: LiveViewer
+    ofChunk chunk: Int, of key: SegmentKey, for liveViewer: LiveViewerHandle
   ) -> (first: SimTime, last: SimTime) {
     let isStreamed = course.isStreamed(key)
     switch liveViewer.source {

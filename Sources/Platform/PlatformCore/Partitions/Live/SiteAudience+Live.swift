@@ -212,7 +212,7 @@ extension SiteAudience {
     let isObject = object.title != key.title
     let piece = isObject ? 0 : next
     if liveViewer.state.isPredicted,
-      let (time, last) = live.predictedCache?.times(ofChunk: piece, of: object, for: liveViewer.state)
+      let (time, last) = live.predictedCache?.times(ofChunk: piece, of: object, for: liveViewer)
     {
       viewer.download.endFetch(at: last)
       guard time <= now else {

@@ -6,25 +6,32 @@ import SimEngine
 // other records of the cache. Loading those of the next milliseconds together lets the waits overlap. No result changes.
 
 extension EdgeSiteState {
-  /// Slots of 2^24 ns, or 17 ms, are buckets of the event queue.
-  private static var slotMask: Int64 { 1 << 24 - 1 }
+  /// Loads for a shorter time hardly overlap, and those for a longer one are evicted before they are used.
+  private static var preloadedTime: ClosedRange<SimDuration> { .milliseconds(8)...SimDuration.milliseconds(20) }
   /// Fewer viewers stay in the processor's cache.
   private static var leastViewers: Int { 200 }
 
-  /// Loads what the steps in the rest of this slot will read.
+  /// Loads what the next steps will read; if possible those up to the end of the window, after which other sites run.
   @inline(never)
-  mutating func preload(after now: SimTime) {
-    let end = SimTime(nanoseconds: now.nanoseconds | Self.slotMask)
+  mutating func preload(after now: SimTime, before limit: SimTime) {
+    let end = now + min(max(limit - now, Self.preloadedTime.lowerBound), Self.preloadedTime.upperBound)
     preloadedThrough = end
     guard audience.viewers.count >= Self.leastViewers else { return }
     let viewers = audience.viewers.addresses
     var requesters: [ViewerRef] = []
     swap(&requesters, &preloaded.requesters)
     audience.clock.queue.peek(through: end) { event in
-      if case .request(let ref, _) = event { requesters.append(ref) }
-      if let ref = event.watcher { viewers.prefetch(slot: ref.slot) }
+      switch event {
+      case .request(let ref, _):
+        requesters.append(ref)
+        viewers.prefetch(slot: ref.slot, bytes: 0..<ViewerAddresses.transfer.upperBound)
+      case .lineSent(let ref, _), .timer(let ref, _), .timesOut(let ref, _): viewers.prefetch(slot: ref.slot)
+      default: if let ref = event.watcher { viewers.prefetch(slot: ref.slot) }
+      }
     }
-    audience.clock.link.peekCompletions(through: end) { viewers.prefetch(slot: $0) }
+    // Behind a varying line, the player gets its segment only at `lineSent`.
+    let completed = audience.profile.lines.anyVaries ? ViewerAddresses.transfer : ViewerAddresses.whole
+    audience.clock.link.peekCompletions(through: end) { viewers.prefetch(slot: $0, bytes: completed) }
     if requests.predictor == nil { preloadRequests(of: requesters) }
     requesters.removeAll(keepingCapacity: true)
     swap(&requesters, &preloaded.requesters)

@@ -130,7 +130,7 @@ struct EdgeSiteState: PartitionState {
     if runsCallersOnly, let callers { return callers.run(before: limit, &outbox) }
     record.windowBegins()
     while let step = audience.clock.next(before: limit) {
-      if audience.clock.queue.now > preloadedThrough { preload(after: audience.clock.queue.now) }
+      if audience.clock.queue.now > preloadedThrough { preload(after: audience.clock.queue.now, before: limit) }
       take(step)
     }
   }
@@ -154,7 +154,7 @@ struct EdgeSiteState: PartitionState {
   @inline(__always)
   mutating func windowSent(_ viewer: ViewerHandle, at now: SimTime) {
     guard let transition = audience.windowSent(viewer, at: now) else { return }
-    node.finish(waiter: viewer.slot)
+    if requests.hasSeveralServers { node.finish(waiter: viewer.slot) }
     if case .started(let delay) = transition { playbackStarts(viewer, after: delay) }
   }
 

@@ -7,11 +7,19 @@ import SimEngine
 struct ViewerAddresses {
   let first: UnsafeMutablePointer<Viewer>
 
-  /// Loads a record into the processor's cache.
+  @inline(__always) static var whole: Range<Int> { 0..<MemoryLayout<Viewer>.size }
+  /// The bytes of a record from its download to its access line.
+  @inline(__always) static var transfer: Range<Int> {
+    let line = MemoryLayout<Viewer>.offset(of: \.viewerEvents) ?? 0
+    return (MemoryLayout<Viewer>.offset(of: \.download) ?? 0)..<line + MemoryLayout<AccessLine>.size
+  }
+
+  /// Loads some bytes of a record into the processor's cache.
   @inline(__always)
-  func prefetch(slot: UInt32) {
+  func prefetch(slot: UInt32, bytes: Range<Int> = whole) {
     let record = UnsafeRawPointer(first + Int(slot))
-    for line in 0...MemoryLayout<Viewer>.size / 64 { prefetch_line(record + line &* 64) }
+    for offset in stride(from: bytes.lowerBound, to: bytes.upperBound, by: 64) { prefetch_line(record + offset) }
+    prefetch_line(record + bytes.upperBound - 1)
   }
 }
 

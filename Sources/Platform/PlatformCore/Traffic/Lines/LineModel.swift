@@ -67,6 +67,7 @@ struct AccessLines: Sendable {
 
   /// Whether the lines of an access class differ from each other, or over time.
   func varies(_ access: Int) -> Bool { models[access] != nil }
+  var anyVaries: Bool { models.contains { $0 != nil } }
 
   /// The index into `linkCaps` for a flow that its line lets reach so many bit/s.
   func linkClass(peak: Double) -> UInt8 {
