@@ -277,15 +277,15 @@
     return SegmentKey(rawValue: key.rawValue & ~0xFF_FFFF | UInt64(number))
   }
 
-  /// Starts to load what `admit` will read first.
-  func prefetchAdmission(of key: SegmentKey) {
+  /// Starts to load what `admit` will read first; like `peek`, it is mutating to avoid a copy.
+  mutating func prefetchAdmission(of key: SegmentKey) {
     guard storesOnMiss else { return }
     if other == nil { reactive.slab.prefetch(bucketOf: dense(key)) }
     if tracksMissCauses { seen.prefetch(dense(key)) }
   }
 
   /// Loads what a request for each key will read, and keeps the keys that may miss.
-  func preloadRequests(_ keys: inout [SegmentKey]) {
+  mutating func preloadRequests(_ keys: inout [SegmentKey]) {
     guard storesOnMiss else { return keys.removeAll { placed.contains($0) } }
     let names = names(of: keys)
     if let prefetching {
@@ -293,7 +293,7 @@
     } else {
       Self.keepMisses(of: &keys, slots: reactive.preloadLookups(names))
     }
-    seen.preload(keys.map { dense($0) })
+    if !keys.isEmpty { seen.preload(sampleRate > 1 ? keys.map { dense($0) } : keys) }
   }
 
   private func names(of keys: [SegmentKey]) -> [SegmentKey] {

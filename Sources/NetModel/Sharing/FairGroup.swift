@@ -137,9 +137,15 @@ struct FairGroup {
   func peek(through time: Int64, in slab: borrowing FlowSlab, _ body: (UInt32) -> Void) {
     guard let heap else { return }
     let reach = rate * Double(time - reference)
-    for index in 0..<min(Int(heapCount), 1 + 4 + 16) where Double(heap[index].finish &- clock) <= reach {
-      load_line(slab.records + Int(heap[index].slot))
-      body(heap[index].owner)
+    // No entry finishes before its parent, so the children of the last one that is due end the search.
+    var (index, end) = (0, 1)
+    while index < min(end, Int(heapCount), 1 + 4 + 16) {
+      if Double(heap[index].finish &- clock) <= reach {
+        prefetch_line(slab.records + Int(heap[index].slot))
+        body(heap[index].owner)
+        end = 4 * index + 5
+      }
+      index += 1
     }
   }
 

@@ -78,10 +78,7 @@ struct LinkClock<Event: BitwiseCopyable>: ~Copyable {
   mutating func next(before limit: SimTime) -> Step? {
     while true {
       let completion = link.nextCompletion ?? .distantFuture
-      guard completion <= queue.nextTime() ?? .distantFuture else {
-        guard let event = queue.popNext(before: limit) else { return nil }
-        return .event(event, at: queue.now)
-      }
+      if let event = queue.popNext(before: min(completion, limit)) { return .event(event, at: queue.now) }
       guard completion < limit else { return nil }
       if let flow = link.popCompleted(at: completion) { return .completed(owner: flow.owner, at: completion) }
     }

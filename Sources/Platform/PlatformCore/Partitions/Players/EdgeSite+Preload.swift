@@ -8,13 +8,16 @@ import SimEngine
 extension EdgeSiteState {
   /// Loads for a shorter time hardly overlap, and those for a longer one are evicted before they are used.
   private static var preloadedTime: ClosedRange<SimDuration> { .milliseconds(8)...SimDuration.milliseconds(20) }
+  /// A small site loads for longer, so that it has about ten requests at a time.
+  private static var viewerSeconds: Double { 45 }
   /// Fewer viewers stay in the processor's cache.
   private static var leastViewers: Int { 200 }
 
   /// Loads what the next steps will read; if possible those up to the end of the window, after which other sites run.
   @inline(never)
   mutating func preload(after now: SimTime, before limit: SimTime) {
-    let end = now + min(max(limit - now, Self.preloadedTime.lowerBound), Self.preloadedTime.upperBound)
+    let window = min(max(limit - now, Self.preloadedTime.lowerBound), Self.preloadedTime.upperBound)
+    let end = now + max(window, .seconds(Self.viewerSeconds / Double(max(Self.leastViewers, audience.viewers.count))))
     preloadedThrough = end
     guard audience.viewers.count >= Self.leastViewers else { return }
     let viewers = audience.viewers.addresses
@@ -32,7 +35,7 @@ extension EdgeSiteState {
     // Behind a varying line, the player gets its segment only at `lineSent`.
     let completed = audience.profile.lines.anyVaries ? ViewerAddresses.transfer : ViewerAddresses.whole
     audience.clock.link.peekCompletions(through: end) { viewers.prefetch(slot: $0, bytes: completed) }
-    if requests.predictor == nil { preloadRequests(of: requesters) }
+    if requests.predictor == nil, !requesters.isEmpty { preloadRequests(of: requesters) }
     requesters.removeAll(keepingCapacity: true)
     swap(&requesters, &preloaded.requesters)
   }

@@ -92,6 +92,7 @@ extension EdgeSiteState {
   }
 
   /// The viewer of a timeout, unless the request is over or nothing can hold it up any more.
+  @inline(always)  // Otherwise the whole site is copied for it.
   func timedViewer(_ ref: ViewerRef, _ number: UInt32) -> ViewerHandle? {
     waitingViewer(ref, number) ?? (audience.health.isImpaired ? requester(ref, number, .onLink) : nil)
   }

@@ -121,6 +121,7 @@ struct OriginTier: EgressTier, ~Copyable {
     }
   }
 
+  @inline(always)
   private func bytes(of key: SegmentKey) -> Int64 {
     key.title < catalog.firstLiveTitle ? catalog.bytes(of: key) : live?.bytes(of: key, catalog) ?? 0
   }

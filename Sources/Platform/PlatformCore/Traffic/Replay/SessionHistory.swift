@@ -35,10 +35,12 @@ struct SessionHistory {
     self.terms = terms
     var places = SegmentTable<Int32>()
     var keys: [SegmentKey] = []
-    var requests: [(place: Int32, session: Int32)] = []
-    var number = 0
+    // The place of each requested segment, and where the requests of each session end.
+    var (requests, ends) = ([Int32](), [Int]())
     let limit = Self.mostTouches * (terms.catalog.fileCount > terms.catalog.representationCount ? 2 : 1)
-    while number < Self.rounds * sessions, requests.count < limit, let session = draw.earlier(&stream) {
+    // Pages that stay unused cost nothing, whereas growing would copy all requests.
+    requests.reserveCapacity(limit + limit / 8)
+    while ends.count < Self.rounds * sessions, requests.count < limit, let session = draw.earlier(&stream) {
       let track = terms.catalog.audioTrack(ofTitle: Int(session.title), language: stream.next())
       Self.forEachSegment(of: session, recording.actions(session.actions), audioTrack: track, terms) { key in
         let place = Self.place(of: key, in: keys, after: requests) ?? places[key] ?? Int32(keys.count)
@@ -46,21 +48,23 @@ struct SessionHistory {
           places.set(place, for: key)
           keys.append(key)
         }
-        requests.append((place, Int32(number)))
+        requests.append(place)
       }
-      number += 1
+      ends.append(requests.count)
     }
-    if number == 0 { return nil }
-    count = number
+    if ends.isEmpty { return nil }
+    count = ends.count
     // Sorted by segment; the sessions of each stay in their order.
     var starts = [Int](repeating: 0, count: keys.count + 1)
-    for request in requests { starts[Int(request.place) + 1] += 1 }
+    for place in requests { starts[Int(place) + 1] += 1 }
     for place in keys.indices { starts[place + 1] += starts[place] }
     var next = starts
     var touches = [Int32](repeating: 0, count: requests.count)
-    for request in requests {
-      touches[next[Int(request.place)]] = request.session
-      next[Int(request.place)] += 1
+    for (session, end) in ends.enumerated() {
+      for place in requests[(session == 0 ? 0 : ends[session - 1])..<end] {
+        touches[next[Int(place)]] = Int32(session)
+        next[Int(place)] += 1
+      }
     }
     self.keys = keys
     self.places = places
@@ -73,11 +77,9 @@ struct SessionHistory {
   ///
   /// The session that first asked for a title added its video and audio segments in turn.
   @inline(__always)
-  private static func place(
-    of key: SegmentKey, in keys: [SegmentKey], after requests: [(place: Int32, session: Int32)]
-  ) -> Int32? {
+  private static func place(of key: SegmentKey, in keys: [SegmentKey], after requests: [Int32]) -> Int32? {
     for index in max(0, requests.count - 2)..<requests.count {
-      let next = Int(requests[index].place) + 1
+      let next = Int(requests[index]) + 1
       for place in next..<min(keys.count, next + 2) where keys[place] == key { return Int32(place) }
     }
     return nil
@@ -154,6 +156,7 @@ struct SessionHistory {
     }
     let reach = reach(findings, isFull: window.sessions < Double(count))
     var uses: [Use] = []
+    uses.reserveCapacity(keys.count)
     for row in content where row.isHeld {
       forEachSegment(of: row) { key in
         guard var finding = findings[key], finding.isHeld else { return }
@@ -166,6 +169,8 @@ struct SessionHistory {
       let last = lastUse(place, findings[key], stream.uniform())
       uses.append(Use(age: last.age, key: key, place: Int32(place), touch: Int32(last.touch)))
     }
+    // The radix sort leaves little for the exact one to do.
+    uses.sort(byTime: { SimTime(nanoseconds: Int64($0.age * 1e6)) })
     uses.sort { ($0.age, $0.key.rawValue) < ($1.age, $1.key.rawValue) }
     var room = settings.diskBytes
     // What was found missing on a disk that never fills is older than the whole history.
