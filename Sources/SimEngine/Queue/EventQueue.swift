@@ -140,6 +140,11 @@ public struct EventQueue<Event: BitwiseCopyable>: ~Copyable {
   @inline(__always)
   package func peek(through limit: SimTime, _ body: (Event) -> Void) { radix.peek(through: limit.nanoseconds, body) }
 
+  /// An event that is probably the next, for the same purpose.
+  @inlinable
+  @inline(__always)
+  package func peekNext() -> Event? { radix.peekNext() }
+
   /// Moves ``now`` to `time` without an event, for a model whose clock is also moved by other queues.
   ///
   /// `time` must lie neither before ``now`` nor after the next pending event.

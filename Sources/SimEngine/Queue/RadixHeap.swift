@@ -256,6 +256,14 @@ struct RadixHeap<Event: BitwiseCopyable>: ~Copyable {
     }
   }
 
+  /// An entry of the lowest bucket, which nearly always has no other.
+  @inlinable
+  @inline(__always)
+  func peekNext() -> Event? {
+    let index = lowestBucket
+    return index == Self.bucketCount ? nil : buckets[index].head[Int(buckets[index].headIndex)].event
+  }
+
   /// Removes the first entry of a level-0 bucket.
   @inlinable
   mutating func dropFirst(_ index: Int) {

@@ -13,7 +13,7 @@ extension EdgeSiteState {
   /// Fewer viewers stay in the processor's cache.
   private static var leastViewers: Int { 200 }
 
-  /// Loads what the next steps will read; if possible those up to the end of the window, after which other sites run.
+  /// Loads what the next requests and completions will read; if possible those up to the end of the window, after which other sites run.
   @inline(never)
   mutating func preload(after now: SimTime, before limit: SimTime) {
     let window = min(max(limit - now, Self.preloadedTime.lowerBound), Self.preloadedTime.upperBound)
@@ -24,13 +24,9 @@ extension EdgeSiteState {
     var requesters: [ViewerRef] = []
     swap(&requesters, &preloaded.requesters)
     audience.clock.queue.peek(through: end) { event in
-      switch event {
-      case .request(let ref, _):
-        requesters.append(ref)
-        viewers.prefetch(slot: ref.slot, bytes: 0..<ViewerAddresses.transfer.upperBound)
-      case .lineSent(let ref, _), .timer(let ref, _), .timesOut(let ref, _): viewers.prefetch(slot: ref.slot)
-      default: if let ref = event.watcher { viewers.prefetch(slot: ref.slot) }
-      }
+      guard case .request(let ref, _) = event else { return }
+      requesters.append(ref)
+      viewers.prefetch(slot: ref.slot, bytes: 0..<ViewerAddresses.transfer.upperBound)
     }
     // Behind a varying line, the player gets its segment only at `lineSent`.
     let completed = audience.profile.lines.anyVaries ? ViewerAddresses.transfer : ViewerAddresses.whole
@@ -38,6 +34,18 @@ extension EdgeSiteState {
     if requests.predictor == nil, !requesters.isEmpty { preloadRequests(of: requesters) }
     requesters.removeAll(keepingCapacity: true)
     swap(&requesters, &preloaded.requesters)
+  }
+
+  /// Loads the viewer of the next event while the present step runs.
+  @inline(always)
+  mutating func preloadNextViewer() {
+    guard audience.viewers.count >= Self.leastViewers, let event = audience.clock.queue.peekNext() else { return }
+    switch event {
+    case .request(let ref, _), .lineSent(let ref, _), .timer(let ref, _), .timesOut(let ref, _), .progress(let ref, _),
+      .firstByte(let ref, _), .windowOpens(let ref, _), .chunkComes(let ref, _):
+      audience.viewers.prefetch(ref)
+    default: break
+    }
   }
 
   private mutating func preloadRequests(of requesters: [ViewerRef]) {

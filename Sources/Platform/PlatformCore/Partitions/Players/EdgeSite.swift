@@ -131,6 +131,7 @@ struct EdgeSiteState: PartitionState {
     record.windowBegins()
     while let step = audience.clock.next(before: limit) {
       if audience.clock.queue.now > preloadedThrough { preload(after: audience.clock.queue.now, before: limit) }
+      preloadNextViewer()
       take(step)
     }
   }

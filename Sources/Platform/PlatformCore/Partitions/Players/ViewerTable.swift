@@ -67,6 +67,13 @@ struct ViewerTable {
   /// The place of the records until the next `insert`, for loading them ahead.
   @inline(__always) var addresses: ViewerAddresses { ViewerAddresses(first: slots) }
 
+  /// Starts to load all that an event of a viewer reads here.
+  @inline(__always)
+  func prefetch(_ ref: ViewerRef) {
+    generations.prefetch(Int(ref.slot))
+    addresses.prefetch(slot: ref.slot)
+  }
+
   /// Whether the viewer that an event names is still there.
   @inline(__always)
   func isPresent(_ ref: ViewerRef) -> Bool { generations[Int(ref.slot)] == ref.generation }
