@@ -106,6 +106,7 @@ struct LiveFollowerTests {
     }
 
     var latency: Double { live.latency(of: player, at: now, title: title).seconds }
+    var isShifted: Bool { settings.live.map(live.isShifted) ?? false }
   }
 
   private static func stream(chunks: Bool, begins: Double = -60.3) -> LiveStream {
@@ -245,15 +246,15 @@ struct LiveFollowerTests {
     var viewer = Viewer(abr, Self.stream(chunks: chunks))
     viewer.watch(until: .seconds(30))
     let before = viewer.latency
-    #expect(!viewer.live.isShifted(viewer.settings.liveSettings))
+    #expect(!viewer.isShifted)
     viewer.seek(to: viewer.playhead - .seconds(20))
     viewer.watch(until: .seconds(50))
-    #expect(viewer.live.isShifted(viewer.settings.liveSettings))
+    #expect(viewer.isShifted)
     // To the beginning of the segment that holds the scene, and the time that this takes to come.
     #expect((19.9...25).contains(viewer.latency - before), "\(viewer.latency), \(before) before")
     viewer.seek(to: nil)
     viewer.watch(until: .seconds(70))
-    #expect(!viewer.live.isShifted(viewer.settings.liveSettings) && viewer.live.jumps == 0)
+    #expect(!viewer.isShifted && viewer.live.jumps == 0)
     #expect(abs(viewer.latency - before) < (chunks ? 2.1 : 4.1), "\(viewer.latency), \(before) before")
   }
 
