@@ -15,10 +15,22 @@ extension DifferenceAnswer {
     let least = noticesChange ? effects(hasFigures: true).count : leastItems
     let hasFigures = !noticesChange || Self.fits(first(subject, items(hasFigures: true).prefix(least)))
     let items = items(hasFigures: hasFigures)
+    if noticesChange, !Self.fits(first(subject, items.prefix(least))) { return brief(subject, items, effects: least) }
     let count = (least...items.count).last { Self.fits(first(subject, items.prefix($0))) } ?? least
-    let rest = Array(items.dropFirst(count))
-    return first(subject, items.prefix(count)) + (rest.isEmpty ? "" : " \(Purchase.list(rest).capitalisedFirst).")
+    return first(subject, items.prefix(count)) + second(Array(items.dropFirst(count)))
   }
+
+  /// A first sentence with only the overload and what players notice, and a second with the amounts.
+  private func brief(_ subject: String, _ items: [String], effects: Int) -> String {
+    let amounts =
+      losses.dropFirst() + changes.filter { $0.metric == Metrics.unserved.throttledShare }.map(direction)
+    let noticed = items.prefix(effects).filter { !amounts.contains($0) }
+    let need = overloaded.prefix(1).map { "at the peak \($0.load.name) needs \($0.load.need)\(otherOverloads)" }
+    let rest = need + amounts + items.dropFirst(effects)
+    return first(subject, noticed[...], hasNeed: false) + second(rest)
+  }
+
+  private func second(_ items: [String]) -> String { items.isEmpty ? "" : " \(Purchase.list(items).capitalisedFirst)." }
 
   /// Whether the words for the change leave no room for the overload and the viewers who give up.
   var isSubjectTooLong: Bool { !Self.fits(first(subject, items(hasFigures: true).prefix(leastItems))) }
@@ -27,8 +39,9 @@ extension DifferenceAnswer {
 
   private static func fits(_ sentence: String) -> Bool { sentence.split(separator: " ").count <= mostWords }
 
-  private func first(_ subject: String, _ items: ArraySlice<String>) -> String {
-    let clauses = [overload, items.isEmpty ? nil : Purchase.list(Array(items))]
+  private func first(_ subject: String, _ items: ArraySlice<String>, hasNeed: Bool = true) -> String {
+    let need = overloaded.first.map { hasNeed ? ": it needs \($0.load.need)\(otherOverloads)" : "" } ?? ""
+    let clauses = [overload.map { $0 + need }, items.isEmpty ? nil : Purchase.list(Array(items))]
     return "With \(subject), \(clauses.compactMap(\.self).joined(separator: "; "))."
   }
 
@@ -56,14 +69,14 @@ extension DifferenceAnswer {
   var namedHarms: [Metric] { [Metrics.unserved.share] + namedChanges.map(\.metric) }
 
   private var overload: String? {
-    let all = overloaded
-    guard let (load, isWorse) = all.first else {
+    guard let (load, isWorse) = overloaded.first else {
       return month.today.loads.first(where: \.isOverloaded).map { "\($0.name) is no longer overloaded" }
     }
-    let others = all.count > 1 ? " (one of \(all.count) overloads)" : ""
     let length = namedOverload.map { " for \(DisplayNumber.duration($0.seconds))" } ?? ""
-    return "\(load.name) is \(isWorse ? "" : "still ")overloaded\(length): it needs \(load.need)\(others)"
+    return "\(load.name) is \(isWorse ? "" : "still ")overloaded\(length)"
   }
+
+  private var otherOverloads: String { overloaded.count > 1 ? " (one of \(overloaded.count) overloads)" : "" }
 
   private var losses: [String] {
     var losses: [String] = []
