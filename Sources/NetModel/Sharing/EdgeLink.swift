@@ -32,7 +32,7 @@ public struct EdgeLink: ~Copyable {
   private var capacityQuanta: Double
   private var now: Int64 = 0
   /// Earliest completion over the classes; valid unless `isStale`.
-  private var earliest = FairGroup.never
+  @usableFromInline var earliest = FairGroup.never
   /// The first class that has it.
   private var earliestClass = 0
   /// Whether members or capacity have changed since rates were last shared out.
@@ -40,7 +40,7 @@ public struct EdgeLink: ~Copyable {
   /// Whether some group's first completion may have changed.
   private var isStale: Bool { changed != 0 }
   /// The classes that this concerns, a bit each; beyond 64, several classes share a bit.
-  private var changed: UInt64 = 0
+  @usableFromInline var changed: UInt64 = 0
   /// The first completion of each class, as it was last settled.
   private let dues: UnsafeMutablePointer<Int64>
   /// The sum of the caps of all flows, and whether the last water-filling has left any below its cap.
@@ -171,12 +171,14 @@ public struct EdgeLink: ~Copyable {
   /// When the next flow is complete, rounded up to the nanosecond; `nil` while every flow is starved or none is there.
   ///
   /// Complexity: O(classes) after a change, else O(1).
-  public var nextCompletion: SimTime? {
+  @inlinable public var nextCompletion: SimTime? {
     mutating get {
-      settle()
-      return earliest == FairGroup.never ? nil : SimTime(nanoseconds: earliest)
+      if changed != 0 { settleOutOfLine() }
+      return earliest == .max ? nil : SimTime(nanoseconds: earliest)
     }
   }
+
+  @usableFromInline mutating func settleOutOfLine() { settle() }
 
   /// Shows `body` the owners of most flows that will be complete by `time`, so that their state can be prefetched.
   package func peekCompletions(through time: SimTime, _ body: (UInt32) -> Void) {

@@ -163,8 +163,10 @@ public struct EventQueue<Event: BitwiseCopyable>: ~Copyable {
   ///
   /// Otherwise the queue and ``now`` stay as they are.
   @inlinable
+  @inline(__always)
   public mutating func popNext(before limit: SimTime) -> Event? {
-    pop(through: limit.nanoseconds &- 1)
+    // Every window ends with a call that finds nothing.
+    backing == .radix && radix.hasNothing(before: limit.nanoseconds) ? nil : pop(through: limit.nanoseconds &- 1)
   }
 
   /// Takes out the next event if it is due at or before `limit`, and moves ``now`` to its time.

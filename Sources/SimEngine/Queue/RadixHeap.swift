@@ -110,6 +110,11 @@ struct RadixHeap<Event: BitwiseCopyable>: ~Copyable {
     return word &* 64 &+ occupied[word].trailingZeroBitCount
   }
 
+  /// Whether no entry, not even a cancelled one, is due before a time.
+  @inlinable
+  @inline(__always)
+  func hasNothing(before limit: Int64) -> Bool { occupiedWords == 0 || buckets[lowestBucket].minimum >= limit }
+
   /// Adds an entry that is not due before the clock.
   ///
   /// O(1).

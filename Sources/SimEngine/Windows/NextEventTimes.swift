@@ -25,10 +25,19 @@ struct NextEventTimes {
   }
 
   /// Appends the partitions that have an event before `limit`, in ascending order.
-  func appendPartitions(before limit: SimTime, to found: inout [Int], below node: Int = 1) {
-    guard nodes[node] < limit else { return }
-    guard node < leaves else { return found.append(node - leaves) }
-    appendPartitions(before: limit, to: &found, below: 2 * node)
-    appendPartitions(before: limit, to: &found, below: 2 * node + 1)
+  func appendPartitions(before limit: SimTime, to found: inout [Int]) {
+    var node = 1
+    repeat {
+      if nodes[node] < limit {
+        guard node >= leaves else {
+          node *= 2
+          continue
+        }
+        found.append(node - leaves)
+      }
+      // The next subtree to the right; after the last one, that is the root.
+      node += 1
+      node >>= node.trailingZeroBitCount
+    } while node > 1
   }
 }

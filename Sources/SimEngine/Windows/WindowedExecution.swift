@@ -69,30 +69,47 @@ package struct WindowedExecution {
     let crew = threads > 1 ? WindowCrew(partitions: partitions, helpers: threads - 1) : nil
     defer { crew?.dismiss() }
     var next = NextEventTimes(count: partitions.count)
-    var (active, changed) = ([Int](), Array(partitions.indices))
+    var (active, receivers) = ([Int](), [Int]())
     var isFirstWindow = true
-    while true {
-      for index in changed { next.set(partitions[index].nextEventTime, for: index) }
-      changed.removeAll(keepingCapacity: true)
-      let start = next.earliest
-      if start >= end { return end }
-      let limit = end - start <= lookahead ? end : start + lookahead
-      active.removeAll(keepingCapacity: true)
-      next.appendPartitions(before: limit, to: &active)
-      if let crew, active.count > 1 {
-        crew.run(active, before: limit)
+    for index in partitions.indices { next.set(partitions[index].nextEventTime, for: index) }
+    func limit(from start: SimTime) -> SimTime { end - start <= lookahead ? end : start + lookahead }
+    while next.earliest < end {
+      var reached = limit(from: next.earliest)
+      next.appendPartitions(before: reached, to: &active)
+      if active.count == 1, !isFirstWindow {
+        // In a small run, one partition is often alone for many windows, which then need no search.
+        let (index, alone) = (active[0], partitions[active[0]])
+        next.set(.distantFuture, for: index)
+        while true {
+          alone.run(before: reached)
+          exchange(active, &receivers)
+          if !keepsGoing(reached) { return reached }
+          let start = alone.nextEventTime
+          guard receivers.isEmpty, start < end, limit(from: start) <= next.earliest else {
+            next.set(start, for: active.removeLast())
+            break
+          }
+          reached = limit(from: start)
+        }
       } else {
-        for index in active { partitions[index].run(before: limit) }
+        if let crew, active.count > 1 {
+          crew.run(active, before: reached)
+        } else {
+          for index in active { partitions[index].run(before: reached) }
+        }
+        // Any partition may hold messages from before this call.
+        exchange(isFirstWindow ? Array(partitions.indices) : active, &receivers)
+        isFirstWindow = false
+        if !keepsGoing(reached) { return reached }
       }
-      // Any partition may hold messages from before this call.
-      exchange(isFirstWindow ? Array(partitions.indices) : active, &changed)
-      isFirstWindow = false
-      if changed.count < partitions.count {
-        changed += active
-      } else {
-        changed.replaceSubrange(changed.indices, with: partitions.indices)
+      if receivers.count > partitions.count {
+        receivers.replaceSubrange(receivers.indices, with: partitions.indices)
+        active.removeAll(keepingCapacity: true)
       }
-      if !keepsGoing(limit) { return limit }
+      while let index = active.popLast() ?? receivers.popLast() {
+        next.set(partitions[index].nextEventTime, for: index)
+      }
     }
+    return end
   }
 }

@@ -135,4 +135,18 @@ struct WindowedExecutionTests {
     #expect(sparse.digests == dense.digests)
     #expect(sparse.polls * 10 < dense.polls)
   }
+
+  @Test("the partitions with an event before a time are found in order", arguments: [1, 2, 3, 8, 13])
+  func search(count: Int) {
+    var stream = RandomStream(StreamKey(seed: 1, replication: 0, entity: "tree", purpose: "times"))
+    var (tree, times) = (NextEventTimes(count: count), [SimTime](repeating: .distantFuture, count: count))
+    for _ in 0..<500 {
+      let (index, limit) = (stream.below(count), SimTime(nanoseconds: Int64(stream.below(12))))
+      times[index] = SimTime(nanoseconds: Int64(stream.below(10)))
+      tree.set(times[index], for: index)
+      var found: [Int] = []
+      tree.appendPartitions(before: limit, to: &found)
+      #expect(found == times.indices.filter { times[$0] < limit })
+    }
+  }
 }

@@ -36,6 +36,9 @@ final class Assembly {
   /// Whether all of the history has passed through the caches; `nil` before it begins.
   private var isWarm: Bool?
 
+  /// Exact mode reports its progress after whichever comes first; a report takes longer than a small window.
+  private static let progressStep = (windows: 32, time: SimDuration.seconds(1))
+
   init(
     _ scenario: Scenario, catalog: Catalog, pattern: SegmentPattern, edgeTrace: CapacityTrace?, identity: RunIdentity
   ) throws {
@@ -146,10 +149,17 @@ final class Assembly {
   private func runExactly(until end: SimTime, jobs: Int, _ keepsGoing: (SimTime) -> Bool) -> SimTime {
     let lookahead = scenario.lookahead
     var (reached, goesOn) = (SimTime.zero, true)
+    var lastReport = (time: SimTime.zero - Self.progressStep.time, windowsAgo: 0)
     while reached < end, goesOn {
       // Plans are made on time, wherever windows would end.
       let stop = min(end, handover?.nextPlan ?? end)
       reached = partitions.run(partitions, until: stop, lookahead: lookahead, jobs: jobs) {
+        lastReport.windowsAgo += 1
+        guard lastReport.windowsAgo >= Self.progressStep.windows || $0 - lastReport.time >= Self.progressStep.time
+        else {
+          return true
+        }
+        lastReport = ($0, 0)
         goesOn = keepsGoing($0)
         return goesOn
       }

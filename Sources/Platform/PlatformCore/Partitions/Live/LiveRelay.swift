@@ -218,9 +218,10 @@ extension CacheTier {
   }
 }
 
+// These change nothing, but a reading call would copy the whole tier for every request.
 extension OriginTier {
   /// Whether nothing of a live segment is ready, and the origin says so instead of waiting.
-  func refusesEarly(_ key: SegmentKey, at now: SimTime) -> Bool {
+  mutating func refusesEarly(_ key: SegmentKey, at now: SimTime) -> Bool {
     guard let live, live.refusesEarly(key) else { return false }
     return live.stream(ofTitle: key.title).chunksReady(ofSegment: key.segment, at: now) == 0
   }
@@ -229,7 +230,7 @@ extension OriginTier {
   ///
   /// - Parameter sent: chunks that the asker has.
   /// - Returns: `false` for a title on demand.
-  func sendsLive(
+  mutating func sendsLive(
     _ key: SegmentKey, after sent: Int, to asker: PartitionIndex, at now: SimTime, _ egress: inout SegmentEgress,
     _ outbox: inout Outbox
   ) -> Bool {

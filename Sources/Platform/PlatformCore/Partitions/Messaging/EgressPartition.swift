@@ -149,6 +149,8 @@ struct EgressPartition<Tier: EgressTier & ~Copyable>: PartitionState, ~Copyable 
     checkInvariants(at: now)
   }
 
+  // Seldom due: kept out of the loop over events, which would carry its copies of tier and link.
+  @inline(never)
   private mutating func checkInvariants(at now: SimTime) {
     record.expectNone(tier.contradiction, at: now)
     record.expectNone(egress.contradiction, at: now)

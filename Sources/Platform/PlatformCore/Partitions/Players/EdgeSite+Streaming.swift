@@ -60,9 +60,10 @@ extension SiteAudience {
   /// A request on demand has missed at the edge, and so may the small files before it.
   @inline(never)
   mutating func noteMiss(of viewer: ViewerHandle, at cache: CacheContent, _ now: SimTime) {
+    let delay = health.upstream.faults.isEmpty ? .zero : health.upstream.delay(at: now)
     viewer.download.smallFiles.noteMiss(
       of: viewer.key(profile.catalog), quality: Int(viewer.download.quality),
       files: profile.settings(of: viewer.choice).pointee.openingRequests,
-      renditions: profile.title(of: viewer.choice).ladder.count, at: cache, delay: health.upstream.delay(at: now), now)
+      renditions: profile.title(of: viewer.choice).ladder.count, at: cache, delay: delay, now)
   }
 }

@@ -247,6 +247,7 @@ struct EdgeSiteState: PartitionState {
   }
 
   /// The same for a request that waits for the upstream tier: for its first byte, or for its last.
+  @inline(always)  // Otherwise the whole site is copied for it.
   func waitingViewer(_ ref: ViewerRef, _ number: UInt32) -> ViewerHandle? {
     requester(ref, number, .atCache) ?? requester(ref, number, .onLink).flatMap { $0.download.isStreamed ? $0 : nil }
   }

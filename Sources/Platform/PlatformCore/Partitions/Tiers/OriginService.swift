@@ -12,12 +12,19 @@ struct OriginService: ~Copyable {
   /// Failures of the origin itself, and which requests they hit.
   private let health: Health
   private var failureStream: RandomStream
-  private var objects: ObjectStore?
+  private let store: Store?
   /// Failures and repairs of the store's devices; no request sees them, so they are caught up with when observed.
   private var devices: BackendQueue
   private var objectsAtWarmup = CallTotals()
   /// Waits for a prefix at its maximum throughput, which fast mode does not predict.
   private(set) var queueing = Mispredictions()
+
+  /// As a field of its own, the object store would be copied by every event that asks whether there is one.
+  private final class Store {
+    @exclusivity(unchecked) var objects: ObjectStore
+
+    init(_ objects: ObjectStore) { self.objects = objects }
+  }
 
   /// How long the origin waits when the object store tells it to slow down.
   static let slowDownPause = SimDuration.milliseconds(100)
@@ -28,29 +35,29 @@ struct OriginService: ~Copyable {
     health = scenario.health(of: .origin)
     failureStream = RandomStream(run.key(entity: "origin", purpose: "failures"))
     devices = BackendQueue(backing: run.queue)
-    objects = scenario.services?.objectStore.map { settings in
-      ObjectStore(settings.scaled(by: scale.keptShare)) { purpose in
-        RandomStream(run.key(entity: "origin", purpose: purpose))
-      }
+    store = scenario.services?.objectStore.map { settings in
+      Store(
+        ObjectStore(settings.scaled(by: scale.keptShare)) { RandomStream(run.key(entity: "origin", purpose: $0)) })
     }
-    objects?.start(&devices)
+    store?.objects.start(&devices)
   }
 
   /// Draws of all streams so far.
-  var draws: UInt64 { failureStream.draws &+ (objects?.draws ?? 0) }
+  var draws: UInt64 { failureStream.draws &+ (store?.objects.draws ?? 0) }
 
   /// Whether a failure of the origin hits the next request.
   mutating func fails(at now: SimTime) -> Bool {
+    guard !health.faults.isEmpty else { return false }
     let remaining = health.servedShare(at: now)
     return remaining < 1 && failureStream.uniform() >= remaining
   }
 
   /// When the first byte of a segment can be sent; `nil` if the store asks to come back later.
   mutating func firstByte(of key: SegmentKey, bytes: Int64, at now: SimTime) -> SimTime? {
-    switch objects?.get(key: UInt64(key.title), bytes: bytes, at: now) {
+    switch store?.objects.get(key: UInt64(key.title), bytes: bytes, at: now) {
     case .sending(let firstByte, let lastByte):
       // The link carries the transfer at its own rate, so the wait for a full prefix comes first.
-      let start = max(firstByte, lastByte - (objects?.transferTime(bytes: bytes) ?? .zero))
+      let start = max(firstByte, lastByte - (store?.objects.transferTime(bytes: bytes) ?? .zero))
       queueing.add(requests: 0, wait: start - firstByte)
       return start
     case .throttled: return nil
@@ -65,26 +72,27 @@ struct OriginService: ~Copyable {
     let first = firstByte(of: key, bytes: bytes, at: now)
     let wait = first.map { $0 - now } ?? Self.slowDownPause + times.time(of: key)
     let (further, refused) = first == nil ? (count, 1) : (count - 1, 0)
-    let throttled = objects?.repeatGet(key: UInt64(key.title), bytes: bytes, times: further, latency: wait, at: now)
+    let throttled = store?.objects.repeatGet(
+      key: UInt64(key.title), bytes: bytes, times: further, latency: wait, at: now)
     return (wait, refused + (throttled ?? 0))
   }
 
   /// Lets the store's devices fail and be repaired up to `now`.
   mutating func catchUp(to now: SimTime) {
-    while case .objects(let timer)? = devices.popNext(through: now) { objects?.handle(timer, &devices) }
+    while case .objects(let timer)? = devices.popNext(through: now) { store?.objects.handle(timer, &devices) }
   }
 
   mutating func endWarmup() {
-    objects?.resetLatencies()
-    objectsAtWarmup = objects?.totals ?? CallTotals()
+    store?.objects.resetLatencies()
+    objectsAtWarmup = store?.objects.totals ?? CallTotals()
   }
 
   /// What does not hold of the store, if anything.
-  var contradiction: String? { objects?.invariantViolation }
+  var contradiction: String? { store?.objects.invariantViolation }
 
   /// The object store at the end, if there is one.
   var objectStore: ObjectStoreSpan? {
-    objects.map { ObjectStoreSpan(store: $0, calls: $0.totals - objectsAtWarmup) }
+    store.map { ObjectStoreSpan(store: $0.objects, calls: $0.objects.totals - objectsAtWarmup) }
   }
 }
 
