@@ -120,8 +120,9 @@ struct FittedScenario {
   /// Lines of the rungs: as their names tell (`720p`, `1280x720`), else those that pictures of their rate usually have.
   private var heights: [Int64] {
     var last: Int64 = 0
+    let height = #/(?:^|[^0-9])([0-9]{3,4})(?:[pP]|$|[^0-9kKmM.])/#
     return catalog.ladder.map { rung in
-      let named = rung.name.matches(of: #/(?:^|[^0-9])([0-9]{3,4})(?:[pP]|$|[^0-9kKmM.])/#).last
+      let named = rung.name.matches(of: height).last
         .flatMap { Int64($0.output.1) }.flatMap { Self.usualHeights.map(\.lines).contains($0) ? $0 : nil }
       last = max(last + (live == nil ? 0 : 2), named ?? Self.usualHeight(kbps: rung.bitsPerSecond / 1000))
       return last

@@ -9,8 +9,6 @@ enum ViewingChecks {
   private static let leastSessions = 10
   /// Titles times renditions beyond which the ladder is not fitted.
   private static let mostTracks = 20_000_000
-  /// No segment lasts this long, in microseconds, or has this many bytes.
-  private static let (longestSegment, largestSegment): (Int64, Int64) = (30_000_000, 100_000_000)
   private static let urlAdvice = "give the URL pattern: --url '/vod/{title}/{rendition}/seg-{segment}.m4s'"
 
   /// Refuses logs of which no sessions can be made.
@@ -30,28 +28,10 @@ enum ViewingChecks {
   }
 
   /// Refuses a log of progressive downloads, in which a play is one response, or one for each seek.
-  ///
-  /// Numbered files such as `lesson-01.mp4` look like segments, but have no manifest, and are too long or too large.
   static func refuseWholeFiles(_ log: ViewingLog.Content, _ found: ViewingSessions, source: InputPlace)
     throws(InputError)
   {
-    let several = found.sessions.filter { $0.fetchedSegments > 1 }
-    let areLong =
-      several.count { $0.lastNewSegment - $0.begin > Int64($0.fetchedSegments - 1) * longestSegment } * 2
-      > several.count
-    let areFew = several.count { $0.fetchedSegments > 4 } * 10 <= found.sessions.count
-    let streamed = Set(log.addresses.entries.lazy.filter { $0.kind == .manifest }.map(\.title))
-    var (files, all) = (0.0, 0.0)
-    for request in log.requests.prefix(100_000) where request.isViewer {
-      all += Double(request.bytes)
-      let (object, entry) = (Int(request.object), log.addresses.entries[Int(request.object)])
-      let isNumberedFile =
-        entry.segment >= 0 && !streamed.contains(entry.title) && (areLong || request.bytes > largestSegment)
-      let isWhole =
-        isNumberedFile || areFew && (entry.segment < 0 || log.objects.starts[object] >= 0 || request.bytes > 20_000_000)
-      if isWhole, request.bytes > 2_000_000, log.objects.isPlayableFile(object) { files += Double(request.bytes) }
-    }
-    guard files > all / 2 else { return }
+    guard log.hasMostlyWholeFiles(in: found) else { return }
     throw InputError(
       source,
       "the log has downloads of whole MP4 files, not HLS or DASH segments, so it does not show what was watched",

@@ -9,7 +9,7 @@ extension AddressLearning {
   func patterns() -> [AddressPattern] {
     func isCompound(_ track: [UInt8]) -> Bool { track.contains(Self.partMark) || track.contains(Self.timeMark) }
     // A ladder has a dozen rungs at most: where a number takes more values it is the segment's.
-    let long = order.filter { tracks[$0]?.objects.count ?? 0 > 12 }
+    let long = order.filter { segments(of: $0)?.objects.count ?? 0 > 12 }
     let compound = patterns(of: long.filter(isCompound))
     func isNew(_ track: [UInt8], to known: [AddressPattern]) -> Bool {
       !isCompound(track) && !known.contains { $0.match(track.map { $0 == Self.mark ? 0x31 : $0 }[...]) != nil }
@@ -21,7 +21,7 @@ extension AddressLearning {
 
   /// Whether a short or rare track, such as a pre-roll, has segments of media, and is no set of renditions.
   private func isClip(_ track: [UInt8]) -> Bool {
-    guard let segments = tracks[track], let mark = track.firstIndex(of: Self.mark) else { return false }
+    guard let segments = segments(of: track), let mark = track.firstIndex(of: Self.mark) else { return false }
     let isLastNumber = !track[mark...].prefix { $0 != UInt8(ascii: ".") }.contains(where: Self.isDigit)
     return FileEnding.isMedia(track[...]) && !track[mark...].contains(UInt8(ascii: "/"))
       && Self.segmentBytes ~= segments.bytes / Double(segments.objects.count)
@@ -39,8 +39,8 @@ extension AddressLearning {
       let name = "\(separators) \(String(decoding: Self.ending(file), as: UTF8.self)) \(file.contains(Self.mark))"
       if groups[name] == nil { names.append(name) }
       groups[name, default: Group(separators: separators)].tracks.append(parts)
-      groups[name]?.requests += tracks[track]?.objects.count ?? 0
-      groups[name]?.segments.append(tracks[track] ?? Segments())
+      groups[name]?.requests += segments(of: track)?.objects.count ?? 0
+      groups[name]?.segments.append(segments(of: track) ?? Segments())
       if let part = switchedTo[track] { groups[name]?.switches.append(part) }
     }
     let found = names.compactMap { groups[$0] }.sortedOutOfLine { $0.requests > $1.requests }

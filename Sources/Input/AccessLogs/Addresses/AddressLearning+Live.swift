@@ -7,9 +7,9 @@ extension AddressLearning {
   ///
   /// - Parameter isRecent: whether the client has just requested an address.
   /// - Returns: the track, and a value that a true track has many of; `nil` if the addresses differ in another way.
-  static func compoundTrack(_ name: [UInt8], after other: [UInt8], isRecent: ([UInt8]) -> Bool) -> (
-    track: [UInt8], value: Int64
-  )? {
+  static func compoundTrack(
+    _ name: UnsafeBufferPointer<UInt8>, after other: UnsafeBufferPointer<UInt8>, isRecent: ([UInt8]) -> Bool
+  ) -> (track: [UInt8], value: Int64)? {
     var changes: [(at: Range<Int>, inOther: Range<Int>, from: Int64, to: Int64)] = []
     var (here, there) = (0, 0)
     while here < name.count, there < other.count {
@@ -18,24 +18,22 @@ extension AddressLearning {
         (here, there) = (here + 1, there + 1)
         continue
       }
-      let (new, old) = (name[here...].prefix(while: isDigit), other[there...].prefix(while: isDigit))
-      if new != old {
-        guard let to = new.withUnsafeBytes(DecimalText.whole), let from = old.withUnsafeBytes(DecimalText.whole) else {
-          return nil
-        }
-        changes.append((new.indices, old.indices, from, to))
+      let (new, old) = (digits(in: name, from: here), digits(in: other, from: there))
+      if !new.elementsEqual(old) {
+        guard changes.count < 2, let to = DecimalText.whole(new), let from = DecimalText.whole(old) else { return nil }
+        changes.append((here..<here + new.count, there..<there + old.count, from, to))
       }
-      (here, there) = (new.endIndex, old.endIndex)
+      (here, there) = (here + new.count, there + old.count)
     }
     guard here == name.count, there == other.count, changes.count == 2,
       let index = changes.firstIndex(where: { $0.to - 1 == $0.from }),
-      !name[changes[0].at.lowerBound...].withoutQuery.contains(UInt8(ascii: "/"))
+      !ArraySlice(name[changes[0].at.lowerBound...]).withoutQuery.contains(UInt8(ascii: "/"))
     else { return nil }
     let (segment, second) = (changes[index], changes[1 - index])
     // A small number that rises by one may be that of a rendition.
     let isTime = second.to > second.from && second.at.count >= 4 && segment.to > 16
     if !isTime {
-      var before = other
+      var before = Array(other)
       let digits = Array("\(second.from - 1)".utf8)
       before.replaceSubrange(
         second.inOther, with: Array(repeating: 0x30, count: max(0, second.at.count - digits.count)) + digits)
@@ -47,7 +45,7 @@ extension AddressLearning {
         return nil
       }
     }
-    var track = name
+    var track = Array(name)
     for change in changes.reversed() {
       var range = change.at
       if isTime, range == second.at, range.count == 6, range.lowerBound > segment.at.upperBound + 9 || index == 1,
@@ -59,6 +57,13 @@ extension AddressLearning {
       track.replaceSubrange(range, with: [range == segment.at ? mark : isTime ? timeMark : partMark])
     }
     return (track, isTime ? second.to : segment.to)
+  }
+
+  /// The digits from a position on.
+  static func digits(in name: UnsafeBufferPointer<UInt8>, from start: Int) -> UnsafeRawBufferPointer {
+    var end = start
+    while end < name.count, isDigit(name[end]) { end += 1 }
+    return UnsafeRawBufferPointer(start: name.baseAddress?.advanced(by: start), count: end - start)
   }
 
   /// Whether some tracks are the renditions of one stream: their sizes differ, and their segments appear together.

@@ -23,11 +23,12 @@ struct AddressLearning {
   /// The least ratio of the segment sizes of two rungs.
   private static let rungRatio = 1.3
 
-  /// The objects of each track.
-  private(set) var tracks: [[UInt8]: Segments] = [:]
+  /// The tracks in the order of their first request, their numbers in that order, and their objects.
+  private(set) var order: [[UInt8]] = []
+  private var numbers = NameTable(keepsNames: false)
+  private var segments: [Segments] = []
   /// The playlists like `stream_0.m3u8`, without their ending: ffmpeg appends the segment's number to that digit.
   private var playlists: Set<ArraySlice<UInt8>> = []
-  private(set) var order: [[UInt8]] = []
   private var recent: [Int32: [Int32]] = [:]
   private var requests = 0
   /// The track and segment number that each client asked for last.
@@ -38,18 +39,23 @@ struct AddressLearning {
   /// Requests that are looked at.
   static let sample = 200_000
 
+  /// The objects of a track.
+  func segments(of track: [UInt8]) -> Segments? {
+    numbers.find(hash: NameTable.hash(of: track[...])).map { segments[Int($0)] }
+  }
+
   /// Takes the next request of a client for an object.
   mutating func note(client: Int32, object: Int32, objects: LoggedObjects) {
     if requests >= Self.sample { return }
     requests += 1
-    var last = recent[client] ?? []
-    if last.contains(object) { return }
+    if recent[client]?.contains(object) == true { return }
     let name = objects.names.name(Int(object))
     if name.count > AddressPattern.longestAddress || name.contains(where: { $0 <= Self.timeMark }) { return }
     if FileEnding.manifests.contains(FileEnding(name.withoutQuery)) {
       if case let stem = name.withoutQuery.dropLast(5), stem.last.map(Self.isDigit) == true { playlists.insert(stem) }
       return
     }
+    var last = recent.removeValue(forKey: client) ?? []
     let bytes = objects.bytes[Int(object)]
     if objects.starts[Int(object)] >= 0 {
       // A range of a file: the whole address names the track.
@@ -65,10 +71,13 @@ struct AddressLearning {
       } else {
         noteSwitch(to: Int(object), after: last, objects)
       }
-      let (own, names) = (Array(name), last.map { objects.names.name(Int($0)) })
-      for other in names.suffix(3) {
-        guard let (track, value) = Self.compoundTrack(own, after: Array(other), isRecent: { names.contains($0[...]) })
-        else { continue }
+      func isRecent(_ address: [UInt8]) -> Bool { last.contains { objects.names.name(Int($0)) == address[...] } }
+      for before in last.suffix(3) {
+        let other = objects.names.name(Int(before))
+        let found = name.withUnsafeBufferPointer { name in
+          other.withUnsafeBufferPointer { Self.compoundTrack(name, after: $0, isRecent: isRecent) }
+        }
+        guard let (track, value) = found else { continue }
         add(track, object, number: value, bytes: bytes)
       }
     }
@@ -82,10 +91,9 @@ struct AddressLearning {
     guard let before = positions.updateValue((track, number), forKey: client), before.track != track,
       (0...2).contains(number - before.number), number > 3
     else { return }
-    let (old, new) = (Self.slices(before.track).parts, Self.slices(track).parts)
-    if old.count == new.count && old.count > 2 && old.dropLast(2) == new.dropLast(2)
-      && old[old.count - 2] != new[new.count - 2]
-    {
+    let (old, new) = (Self.ranges(before.track).parts, Self.ranges(track).parts)
+    func isSame(_ part: Int) -> Bool { before.track[old[part]] == track[new[part]] }
+    if old.count == new.count, old.count > 2, !isSame(new.count - 2), (0..<new.count - 2).allSatisfy(isSame) {
       switchedTo[track] = new.count - 2
     }
   }
@@ -115,28 +123,37 @@ struct AddressLearning {
 
   /// The directories, the file name and the query parameters of a track, and what stands between them.
   static func split(_ track: [UInt8]) -> (parts: Track, separators: [UInt8]) {
-    let (parts, directories) = slices(track)
+    let (parts, directories) = ranges(track)
     let separators = parts.indices.dropFirst().map {
       UInt8(ascii: $0 < directories ? "/" : $0 == directories ? "?" : "&")
     }
-    return (parts.map(Array.init), separators)
+    return (parts.map { Array(track[$0]) }, separators)
   }
 
-  /// The same parts without copies, and how many of them belong to the path.
-  private static func slices(_ track: [UInt8]) -> (parts: [ArraySlice<UInt8>], directories: Int) {
-    let path = track[...].withoutQuery
-    let directories = path.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
-    return (directories + track.dropFirst(path.count + 1).split(separator: UInt8(ascii: "&")), directories.count)
+  /// Where these parts are, and how many of them belong to the path; an empty parameter is left out.
+  private static func ranges(_ track: [UInt8]) -> (parts: [Range<Int>], directories: Int) {
+    var (parts, directories, start) = ([Range<Int>](), Int?.none, 0)
+    parts.reserveCapacity(8)
+    for end in 0...track.count {
+      let isLast = end == track.count
+      let endsPath = directories == nil && (isLast || track[end] == UInt8(ascii: "?"))
+      guard isLast || endsPath || track[end] == UInt8(ascii: directories == nil ? "/" : "&") else { continue }
+      if directories == nil || start < end { parts.append(start..<end) }
+      if endsPath { directories = parts.count }
+      start = end + 1
+    }
+    return (parts, directories ?? parts.count)
   }
 
   private mutating func add(_ track: [UInt8], _ object: Int32, number: Int64, bytes: Int64) {
-    if tracks[track] == nil {
-      if order.count >= Self.mostTracks { return }
+    let hash = NameTable.hash(of: track[...])
+    guard order.count < Self.mostTracks || numbers.find(hash: hash) != nil else { return }
+    let place = Int(track.withUnsafeBytes { numbers.number(hash: hash, name: $0) })
+    if place == order.count {
       order.append(track)
+      segments.append(Segments())
     }
-    if tracks[track, default: Segments()].objects.updateValue(object, forKey: number) == nil {
-      tracks[track]?.bytes += Double(bytes)
-    }
+    if segments[place].objects.updateValue(object, forKey: number) == nil { segments[place].bytes += Double(bytes) }
   }
 
   /// The address with the one number marked in which it differs from another; nil if they differ in anything else.
@@ -155,13 +172,11 @@ struct AddressLearning {
       guard differs > start else { return nil }
       start += 1
     }
-    func end(_ bytes: UnsafeBufferPointer<UInt8>) -> Int {
-      var end = start
-      while end < bytes.count && Self.isDigit(bytes[end]) { end += 1 }
-      return end
-    }
-    let (stop, otherStop) = (end(name), end(other))
-    if stop == start || otherStop == start || !name[stop...].elementsEqual(other[otherStop...]) { return nil }
+    let stop = start + Self.digits(in: name, from: start).count
+    let otherStop = start + Self.digits(in: other, from: start).count
+    guard stop > start, otherStop > start, name.count - stop == other.count - otherStop,
+      (0..<name.count - stop).allSatisfy({ name[stop + $0] == other[otherStop + $0] })
+    else { return nil }
     var track = Array(name)
     track.replaceSubrange(start..<stop, with: CollectionOfOne(Self.mark))
     return track

@@ -41,6 +41,8 @@ struct SampledSegments {
     keys.hasSessionSuffixes = true
     var name = [UInt8](repeating: 0, count: LineInterpreter.addressBytes + 1)
     var named = 0
+    requests.reserveCapacity(lines.count)
+    ends.reserveCapacity(1 + lines.count * fields.count)
     for line in lines {
       line.withUnsafeBytes { line in
         guard cutter.cut(line), interpreter.request(cutter, into: &logged) == nil, (200...206).contains(logged.status),

@@ -43,11 +43,14 @@ enum ViewerTokens {
 
   /// Where a file name has Wowza's `_w123456789` or a servlet's `;jsessionid=...`.
   static func sessionSuffix(in file: Slice<UnsafeRawBufferPointer>) -> Range<Int>? {
-    if let semicolon = file.firstIndex(of: UInt8(ascii: ";")), file[semicolon...].starts(with: ";jsessionid=".utf8) {
-      return semicolon..<file.endIndex
-    }
-    for start in file.indices.dropLast() where file[start] == UInt8(ascii: "_") && file[start + 1] == UInt8(ascii: "w")
+    let (bytes, end) = (file.base, file.endIndex)
+    if let semicolon = (file.startIndex..<end).first(where: { bytes[$0] == UInt8(ascii: ";") }),
+      file[semicolon...].starts(with: ";jsessionid=".utf8)
     {
+      return semicolon..<end
+    }
+    for start in (file.startIndex..<end).dropLast()
+    where bytes[start] == UInt8(ascii: "_") && bytes[start + 1] == UInt8(ascii: "w") {
       let digits = file[(start + 2)...].prefix { $0 &- 0x30 <= 9 }
       // Four digits are the width of a picture.
       if digits.count >= 5 { return start..<digits.endIndex }
