@@ -122,7 +122,7 @@ let package = Package(
       [
         "PlatformCore", "Scenarios", "SimEngine", "TextFormats", "CDNModel", "ClusterModel", "PlayerModel",
         "BackendModel", "IngestModel",
-      ], isCold: true),
+      ]),
 
     // What library users import.
     module(
@@ -130,14 +130,14 @@ let package = Package(
       isCold: true),
 
     // Studies load, run, decide and report. Each of these modules may also import what the ones before it depend on.
-    module("Studies/Reporting", ["SimEngine", "TextFormats", "CSQLite"], isCold: true),
+    module("Studies/Reporting", ["SimEngine", "TextFormats", "CSQLite"]),
     module(
       "Studies/ScenarioFiles",
       [
         "Findings", "Platform", "Scenarios", "CDNModel", "NetModel", "PlayerModel", "Reporting", "SimEngine",
         "TextFormats", "ViewingData", "ViewingExports",
       ], isCold: true),
-    module("Studies/Runs", ["ScenarioFiles"], isCold: true),
+    module("Studies/Runs", ["ScenarioFiles"]),
     module("Studies/Advice", ["Runs"], isCold: true),
     module("Studies/Workflows", name: "Studies", ["Advice"], isCold: true),
 

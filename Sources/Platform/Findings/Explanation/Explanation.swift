@@ -26,7 +26,7 @@ package struct Explanation: Sendable {
   /// The same where it is known who is played.
   package init(scenario: Scenario, pattern: SegmentPattern, sample: ViewerSample) {
     let audience = Audience(scenario: scenario)
-    let demand = MediaDemand(scenario: scenario, pattern: pattern)
+    let demand = MediaDemand.shared(scenario: scenario, pattern: pattern)
     let pilot = PilotTraffic(scenario: scenario, pattern: pattern)
     let delivery = Delivery(scenario: scenario, pilot: pilot, audience: audience, demand: demand)
     var rows = audience.rows + delivery.rows

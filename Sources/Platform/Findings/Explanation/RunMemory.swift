@@ -30,7 +30,7 @@ package struct RunMemory {
     if scenario.runsCachesOnly {
       self.init(CacheRunCost(scenario: scenario, pattern: pattern), of: scenario)
     } else {
-      self.init(scenario: scenario, demand: MediaDemand(scenario: scenario, pattern: pattern), sample: sample)
+      self.init(scenario: scenario, demand: MediaDemand.shared(scenario: scenario, pattern: pattern), sample: sample)
     }
   }
 

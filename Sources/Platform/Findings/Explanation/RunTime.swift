@@ -82,7 +82,7 @@ package struct RunTime {
   }
 
   private static func playedRun(_ scenario: Scenario, pattern: SegmentPattern, sample: ViewerSample) -> Parts {
-    let demand = MediaDemand(scenario: scenario, pattern: pattern)
+    let demand = MediaDemand.shared(scenario: scenario, pattern: pattern)
     var whole = scenario
     whole.warmup = .zero
     let (audience, scale) = (Audience(scenario: whole), PlatformScale(scenario: scenario))

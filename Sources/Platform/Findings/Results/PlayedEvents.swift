@@ -38,15 +38,6 @@ extension MonthAccounts {
   }
 }
 
-extension TrafficAccounts {
-  /// The highest mean of the viewers at some places.
-  func peakViewers(at places: [Int]) -> Double {
-    zip(periods, rows).reduce(0) { peak, entry in
-      max(peak, places.reduce(0) { $0 + entry.1[$1].watched.total } / entry.0.seconds)
-    }
-  }
-}
-
 extension PlatformResults {
   /// The peak and the full time of the busiest of some links.
   ///

@@ -4,7 +4,12 @@ package struct SessionTrace: Sendable {
     case startup, playing, stall, seek, pause, failover, request, line, buffer, latency
 
     /// Whether it says what the viewer sees.
-    package var isOfPlayback: Bool { [.startup, .playing, .stall, .seek, .pause, .failover].contains(self) }
+    package var isOfPlayback: Bool {
+      switch self {
+      case .startup, .playing, .stall, .seek, .pause, .failover: true
+      case .request, .line, .buffer, .latency: false
+      }
+    }
   }
 
   package enum Outcome: String, Sendable {

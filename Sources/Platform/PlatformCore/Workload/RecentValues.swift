@@ -1,7 +1,7 @@
 import Synchronization
 
 /// Keeps the latest results of a pure function, so that the runs of a study compute each of them once.
-final class RecentValues<Key: Equatable & Sendable, Value: Sendable>: Sendable {
+package final class RecentValues<Key: Equatable & Sendable, Value: Sendable>: Sendable {
   private final class Entry: Sendable {
     let key: Key
     let size: Double
@@ -19,13 +19,13 @@ final class RecentValues<Key: Equatable & Sendable, Value: Sendable>: Sendable {
   private let maxSize: Double
 
   /// - Parameter maxSize: the limit on the sizes of all values but the latest, in any unit.
-  init(maxCount: Int, maxSize: Double = .infinity) {
+  package init(maxCount: Int, maxSize: Double = .infinity) {
     self.maxCount = maxCount
     self.maxSize = maxSize
   }
 
   /// The value of a key; the first thread that needs it computes it, and others wait.
-  func value(for key: Key, size: Double = 0, compute: () -> Value) -> Value {
+  package func value(for key: Key, size: Double = 0, compute: () -> Value) -> Value {
     let entry = entries.withLock { entries in
       let entry = entries.lastIndex { $0.key == key }.map { entries.remove(at: $0) } ?? Entry(key, size: size)
       while entries.count >= maxCount || entries.reduce(0, { $0 + $1.size }) > maxSize { entries.removeFirst() }

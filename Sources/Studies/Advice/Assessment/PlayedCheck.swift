@@ -15,12 +15,12 @@ package struct PlayedCheck {
 
   /// `nil` if the design was not played.
   package init?(of design: String, in extra: ExtraRuns) {
+    guard Self.runNames(of: design).allSatisfy({ !extra.replications(of: $0).isEmpty }) else { return nil }
     let sides: [ResultFiles.Configuration] = Self.runNames(of: design).map {
       var side = ResultFiles.Configuration(named: $0, in: nil)
       side.replications = extra.replications(of: $0)
       return side
     }
-    guard sides.allSatisfy({ !$0.replications.isEmpty }) else { return nil }
     let assessment = Assessment.of(sides)
     let rebuffering = Metrics.playback.rebufferRatio
     changes = assessment.viewerChanges

@@ -7,6 +7,7 @@ enum SVGText {
   /// Text with the characters escaped that markup reads as its own; control characters, which XML cannot hold, are
   /// replaced.
   static func escaped(_ text: String) -> String {
+    if text.utf8.allSatisfy(isPlain) { return text }
     var escaped = ""
     for scalar in text.unicodeScalars {
       switch scalar {
@@ -20,6 +21,15 @@ enum SVGText {
       }
     }
     return escaped
+  }
+
+  /// Whether a byte is an ASCII character that `escaped` keeps.
+  private static func isPlain(_ byte: UInt8) -> Bool {
+    switch Unicode.Scalar(byte) {
+    case "&", "<", ">", "\"": false
+    case "\n", "\t", " "..."~": true
+    default: false
+    }
   }
 
   /// A coordinate to a tenth of a pixel.

@@ -1,3 +1,5 @@
+import TextFormats
+
 /// The values that the cursor of a timeline shows, as markup for `ReportPage.cursorScript`.
 ///
 /// The cursor stops in the middle of each window and at each event. All its texts are made here, so the script only
@@ -80,7 +82,7 @@ struct TimelineCursor {
 
   private static func text(_ value: Double, unit: String) -> String {
     let number = abs(value) < 1_000 ? DisplayNumber.significant(value, digits: 3) : DisplayNumber.grouped(value)
-    return number.replacing("\u{202F}", with: ",") + (unit.isEmpty ? "" : " \(unit)")
+    return number.replacingIfPresent("\u{202F}", with: ",") + (unit.isEmpty ? "" : " \(unit)")
   }
 
   private func state(of lane: LaneChart.Lane, at time: Double) -> String {

@@ -1,6 +1,6 @@
 package import Findings
 package import Platform
-import Reporting
+package import Reporting
 
 /// One incident as causes.csv has it: the people by cause, the links that filled, and the end of the recovery.
 ///

@@ -1,5 +1,6 @@
 import Findings
 package import Platform
+package import Reporting
 package import SimEngine
 import TextFormats
 

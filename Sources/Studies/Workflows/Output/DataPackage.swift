@@ -101,7 +101,9 @@ package struct DataPackage: Sendable {
 
   /// The columns of a file: the declared ones, the ranked metrics among them, and the varied keys after them.
   private static func fields(of table: TableSchema, at path: String) throws -> [TableSchema.Field] {
-    let reader = try TableReader(OpenedFiles.ignoring { try TextInput(path: path) }, columns: table.names)
+    let known = Set(table.names.map(TableLayout.key))
+    let hints = TableLayout.Hints(delimiter: UInt8(ascii: ","), isKnown: known.contains)
+    let reader = try TableReader(OpenedFiles.ignoring { try TextInput(path: path) }, hints)
     let names = reader.header.names
     let firstKey = names.firstIndex { $0 == table.fields.last?.name }.map { $0 + 1 } ?? names.count
     var rows: [[String]] = []

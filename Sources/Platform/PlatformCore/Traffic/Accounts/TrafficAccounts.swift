@@ -54,6 +54,13 @@ package struct TrafficAccounts: Sendable {
     RateSeries(periods: periods, rates: rates(flow, of: links))
   }
 
+  /// The highest mean of the viewers at some places.
+  package func peakViewers(at places: [Int]) -> Double {
+    zip(periods, rows).reduce(0) { peak, entry in
+      max(peak, places.reduce(0) { $0 + entry.1[$1].watched.total } / entry.0.seconds)
+    }
+  }
+
   /// The requests of some links together in each period; the flow is `sent`, `upstream` or `transit`.
   package func requests(_ flow: Flow, of links: [Int]) -> [Double] {
     guard flow != .sent else { return rows.map { row in links.reduce(0) { $0 + row[$1].requests.total } } }
@@ -148,6 +155,11 @@ package struct TrafficAccounts: Sendable {
       return row
     }
     return TrafficAccounts(topology: topology, periods: others, rows: resampled)
+  }
+
+  /// The same traffic at a later time.
+  func later(by time: SimDuration) -> TrafficAccounts {
+    TrafficAccounts(topology: topology, periods: periods.map { $0.later(by: time) }, rows: rows)
   }
 
   /// The five-minute periods of some days.

@@ -4,7 +4,7 @@ import ViewingData
 
 /// Shares of the viewers by the file of a title that suits them best: their device's codec and the highest rendition
 /// that device, access and player allow.
-package struct RepresentationShares {
+package struct RepresentationShares: Sendable {
   private let catalog: Catalog
   /// Shares by file, for each `Catalog.fileSet`.
   private var byFileSet: [Int: [Double]] = [:]

@@ -6,7 +6,7 @@ import SimEngine
 /// viewers of one site will have asked for it by each moment of a grid, and its place in what caches are filled with.
 ///
 /// In a large catalog, small files that are requested about equally often form a bundle, which counts as one file.
-package struct FilePieces {
+package struct FilePieces: Sendable {
   /// Stretches of a file.
   package static let stretches = 6
 

@@ -1,20 +1,28 @@
-import Reporting
-import TextFormats
+package import TextFormats
 
 /// A row of a results table, whose fields are found by the names of their columns.
 package struct TableRecord {
   fileprivate let columns: [String: Int]
-  fileprivate let fields: [String]
+  fileprivate let fields: [Table.Cell]
 
   /// Empty where the table lacks the column.
-  package subscript(column: String) -> String { columns[column].flatMap { $0 < fields.count ? fields[$0] : nil } ?? "" }
+  package subscript(column: String) -> String { cell(column).plainText }
 
-  package func number(_ column: String) -> Double? { Double(self[column]).flatMap { $0.isFinite ? $0 : nil } }
+  package func number(_ column: String) -> Double? {
+    let cell = cell(column)
+    let number = if case .number(let number) = cell { number } else { Double(cell.plainText) ?? .nan }
+    return number.isFinite ? number : nil
+  }
+
+  private func cell(_ column: String) -> Table.Cell {
+    columns[column].flatMap { $0 < fields.count ? fields[$0] : nil } ?? .empty
+  }
 }
 
 extension TableRecord {
-  init(_ cells: KeyValuePairs<String, String>) {
-    self.init(columns: Dictionary(zip(cells.map(\.key), 0...), uniquingKeysWith: min), fields: cells.map(\.value))
+  package init(_ cells: KeyValuePairs<String, String>) {
+    self.init(
+      columns: Dictionary(zip(cells.map(\.key), 0...), uniquingKeysWith: min), fields: cells.map { .text($0.value) })
   }
 }
 
@@ -23,7 +31,7 @@ extension ResultFolder {
   package func records(_ file: String) throws -> [TableRecord] {
     guard let table = try table(file) else { return [] }
     let columns = Dictionary(table.columns.enumerated().map { ($1, $0) }, uniquingKeysWith: min)
-    return table.rows.map { TableRecord(columns: columns, fields: $0) }
+    return table.rows.map { TableRecord(columns: columns, fields: $0.map(Table.Cell.text)) }
   }
 
   /// The rows of one run in a table.
@@ -38,7 +46,7 @@ extension Table {
   package var records: [TableRecord] {
     // determinism: `columns` is the table's array here
     let places = Dictionary(columns.enumerated().map { ($1.name, $0) }, uniquingKeysWith: Swift.min)
-    return rows.map { TableRecord(columns: places, fields: $0.map(\.plainText)) }
+    return rows.map { TableRecord(columns: places, fields: $0) }
   }
 }
 
