@@ -116,6 +116,18 @@ struct AssessmentTests {
     #expect(!sentence(played: large, [row(rate, 3_000), row(quality, 80)]).contains("bit rate"))
   }
 
+  @Test("a rise of the bit rate that the lost viewers cannot explain is not put down to them")
+  func bitRateBesideLosses() {
+    let (rate, quality, gaveUp) = (Metrics.playback.meanBitrate, Metrics.playback.pictureQuality, Metrics.people.gaveUp)
+    func text(kbps: Double, lost: Double) -> String {
+      let today = [row(rate, 3_000), row(quality, 80), row(gaveUp, 0)]
+      return sentence(played: today, [row(rate, kbps), row(quality, 90), row(gaveUp, lost)])
+    }
+    #expect(text(kbps: 3_600, lost: 300_000).contains("bit rate rises for those who stay"))
+    let larger = text(kbps: 9_000, lost: 50_000)
+    #expect(larger.contains("bit rate rises") && !larger.contains("who stay"))
+  }
+
   @Test("of a new live audience, those who give up on any platform do not count")
   func missingViewers() {
     let crowd = [row(Metrics.people.gaveUp, 9_000), row(Metrics.people.gaveUp, 2_000, of: "delivery")]

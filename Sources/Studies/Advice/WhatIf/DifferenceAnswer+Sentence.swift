@@ -131,11 +131,18 @@ extension DifferenceAnswer {
   private var doubtfulChanges: [String] {
     let noticed = noticed(in: played).map(\.metric)
     let gains = (played?.changes ?? []).filter { !$0.isWorse && !noticed.contains($0.metric) }
-    let phrases = gains.map { direction(of: $0) + (losses.isEmpty ? "" : " for those who stay") }
+    let phrases = gains.map { direction(of: $0) + (mayComeFromLosses($0) ? " for those who stay" : "") }
     guard let bitRate = played?.bitRateAgainstPicture else { return phrases }
     let isExplained = !bitRate.isWorse && assessment.isHarmed(in: Metrics.playback.pictureQuality)
     let picture = isExplained ? "" : " while video quality \(bitRate.isWorse ? "rises" : "falls")"
     return phrases + [direction(of: bitRate) + picture]
+  }
+
+  /// A few viewers can dominate a mean wait, but their leaving raises the mean bit rate by their share at most.
+  private func mayComeFromLosses(_ gain: ViewerChange) -> Bool {
+    guard gain.metric == Metrics.playback.meanBitrate, !assessment.isHarmed(in: Metrics.unserved.share), let loss
+    else { return !losses.isEmpty }
+    return gain.design * (1 - loss.share) <= gain.today
   }
 
   private func direction(of change: ViewerChange) -> String { "\(change.words) \(change.verb)" }

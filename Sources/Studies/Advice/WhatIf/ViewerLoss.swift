@@ -4,8 +4,9 @@ import Runs
 
 /// The people who give up because of a change, beyond today's share, and why.
 struct ViewerLoss {
-
   let gaveUp: Double
+  /// Their share of the played audience.
+  let share: Double
   let causes: [Incident.Cause]
   private let returned: Double
   private let lost: Double
@@ -30,6 +31,7 @@ struct ViewerLoss {
       let more = results.moreViewers(extent.hasLikeAudiences ? (all[0].map { $0 * growth }, all[1]) : ofCauses, in: 1)
     else { return nil }
     gaveUp = more * extent.shareOfPlatform
+    share = more / results.audience(of: 1)
     returned = min(more, excess(counts(Metrics.people.returned))) * extent.shareOfPlatform
     lost = min(gaveUp - returned, excess(counts(Metrics.people.lost)) * extent.shareOfPlatform)
     let simulated = runs.changed.mean(Metrics.monthlyCost.simulatedShare) ?? 1
