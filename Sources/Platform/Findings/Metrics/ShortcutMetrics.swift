@@ -1,5 +1,5 @@
 import PlatformCore
-import Scenarios
+package import Scenarios
 import SimEngine
 
 /// Where a run has met the limits of its shortcuts.
@@ -44,6 +44,13 @@ package struct ShortcutMetrics: MetricGroup {
       "the origin is down for {} ('failures'), and a cache run does not show which viewers stall and leave; "
         + "compare without --shadow"), when: { $0.shadowOutageS > 0 }
   ) { $0.shadowOutageS }
+}
+
+extension ShortcutLimit {
+  /// The metric that a run has if it only approximates this situation.
+  package var notPlayedMetric: Metric {
+    Metrics.shortcuts[dynamicMember: \.unplayed[Self.allCases.prefix { $0 != self }.count]]
+  }
 }
 
 extension ShortcutReport {

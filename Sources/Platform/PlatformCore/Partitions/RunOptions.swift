@@ -3,10 +3,12 @@ package import SimEngine
 
 /// How a world is run.
 ///
-/// Nothing in here but `purpose`, `tolerance`, `viewerSample` and the known full links changes a result.
+/// Nothing in here but `purpose`, `playedTraffic`, `tolerance`, `viewerSample` and the known full links changes a result.
 package struct RunOptions {
   package var jobs: Int
   package var purpose = RunPurpose()
+  /// That of the purpose's `sharedEvents`, once they have been played.
+  package var playedTraffic: PlayedTraffic?
   /// Starts of the windows in which an upstream link is known to be full.
   package var fullLinks: [SimTime] = []
   /// The exact time in a fast run beyond which the whole run becomes exact.

@@ -70,7 +70,8 @@ public final class World {
       cacheRun.phases = options.phases
       options.phases.begin(.caches)
       defer { options.phases.begin(.output) }
-      let records = cacheRun.run(for: options.purpose, jobs: options.jobs) { done in
+      let records = cacheRun.run(for: options.purpose, playedTraffic: options.playedTraffic, jobs: options.jobs) {
+        done in
         cacheRun.pluginFailure == nil
           && keepsGoing(
             RunProgress(time: .seconds(done * scenario.duration.seconds), end: .zero + scenario.duration, events: { 0 })

@@ -14,6 +14,8 @@ package struct RunPurpose: Sendable, Equatable {
   package var listsWeek = false
   /// The period that was asked for, if events have extended or moved it; it has the ordinary days of the bill.
   package var requestedPeriod: RunPeriod?
+  /// The numbers of the live events that its study plays anyway, so that the bill can use that run.
+  package var sharedEvents: [Int] = []
 
   package init(isCutShort: Bool = false, needsOnlyDemand: Bool = false) {
     self.isCutShort = isCutShort

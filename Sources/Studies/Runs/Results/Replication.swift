@@ -27,6 +27,8 @@ package struct Replication: Sendable {
   package var failure: String?
   /// What other prices apply to; `nil` if the run has no bill.
   var traffic: StoredTraffic.Quantities?
+  /// The traffic of the run itself, if its source asks for that.
+  package var accounts: TrafficAccounts?
   /// Whether it came from the store.
   package var isReused = false
   /// Events and CPU time by kind of event, if they were counted.

@@ -14,6 +14,10 @@ package struct RunSource: Sendable {
   private(set) var unpricedInput: String
   /// Whether its runs are `ExtraRuns`, which have a shorter hash.
   let isExtra: Bool
+  /// Whether its runs keep their `accounts`; the store has no place for these, so such a run is always simulated.
+  package var keepsAccounts = false
+  /// That of the `sharedEvents` of a cache run; the context must identify it.
+  package var playedTraffic: PlayedTraffic?
 
   /// - Parameter context: what changes its runs besides the scenario, given the hash of any other scenario that takes part.
   package init(

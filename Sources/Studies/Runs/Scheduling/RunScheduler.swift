@@ -90,16 +90,19 @@ package struct RunScheduler: Sendable {
   private func perform(_ task: RunRequest.Task, of request: RunRequest, threads: Int, progress: Progress) throws
     -> [Replication]
   {
+    let first = request.sources[task.sources[0]]
     func simulate(_ file: ScenarioFile, progress: Progress) throws -> Replication {
       var options = RunOptions(jobs: threads)
+      options.playedTraffic = first.playedTraffic
       options.phases = request.engine.phases ?? PhaseTimes()
       return try withRecord(
         of: file, request.identity(of: file, task.number), options, history: task.history, progress: progress
       ) {
-        Replication(try PlatformResults($0), hasSeries: request.hasSeries, jobs: threads)
+        var run = Replication(try PlatformResults($0), hasSeries: request.hasSeries, jobs: threads)
+        if first.keepsAccounts { run.accounts = $0.ownAccounts }
+        return run
       }
     }
-    let first = request.sources[task.sources[0]]
     guard request.isComparison, first.file.scenario.runsCachesOnly else {
       let run = try simulate(first.file, progress: progress)
       store?.save(run, of: first)

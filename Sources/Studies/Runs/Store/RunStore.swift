@@ -64,7 +64,9 @@ package final class RunStore: Sendable {
     for number in request.numbers {
       if number > (found.last?.number ?? request.numbers.lowerBound) + Self.widestGap { break }
       for (index, source) in request.sources.enumerated()
-      where tableRun(number, of: source) != nil || checkpoints.contains(.init(number, of: source)) {
+      where !source.keepsAccounts
+        && (tableRun(number, of: source) != nil || checkpoints.contains(.init(number, of: source)))
+      {
         found.append(RunRequest.Run(source: index, number: number))
       }
     }
@@ -89,7 +91,7 @@ package final class RunStore: Sendable {
   /// Saves a run as a checkpoint, if it is complete.
   func save(_ run: Replication, of source: RunSource) {
     let key = Checkpoints.Run(Int(run.number), of: source)
-    guard run.isComplete, let checkpoints else { return }
+    guard run.isComplete, !source.keepsAccounts, let checkpoints else { return }
     checkpoints.save(run, as: key)
     if checkpoints.contains(key) { state.withLock { _ = $0.saved.insert(key) } }
   }

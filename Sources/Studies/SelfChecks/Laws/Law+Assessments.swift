@@ -8,6 +8,7 @@ extension Law {
   /// `what-if` says what `compare` finds, and an overload comes first.
   static let ofAssessments: [Law] = [
     Law("one-assessment", check: whatIfAgreesWithCompare), Law("overload-first", check: overloadIsNamed),
+    Law("one-event", check: eventAgreesWithPlainRun),
   ]
 
   /// A design with another capacity, and another cache or ladder; today's may be over a limit too.
@@ -82,6 +83,35 @@ extension Law {
     }
     let codes = try [answer, comparison].map { try $0.warnings.withoutRepeats.filter(doubts.contains).sorted() }
     trial.expect(codes[0] == codes[1], "what-if warns of \(codes[0]), and compare of \(codes[1])")
+  }
+
+  /// The bill of a new event rests on the players of the answer, whereas a plain run plays others.
+  private static func eventAgreesWithPlainRun(_ trial: LawTrial) throws {
+    var stream = RandomStream(
+      StreamKey(seed: UInt64(trial.platform.seed), replication: 0, entity: "swarm", purpose: "new event"))
+    let limit = trial.platform.sites.isEmpty ? "cdn.providers.0.capacity=8Gbit/s" : "network.edge_link_factor=0.3"
+    // With overflow, chance decides how much of a crowd stays at a site, also if everyone is played. Near the capacity,
+    // that changes the whole traffic too.
+    let overflows = trial.platform.overflow != nil
+    let threshold = overflows ? ["cdn.overflow.above=0.7"] : []
+    let (viewers, minutes) = (1_000 + 500 * stream.below(7), 20 + stream.below(30))
+    let event = "\(viewers):at=20:\(10 + stream.below(40)),for=\(minutes)min"
+    let answer = try trial.simrun("what-if", set: [limit] + threshold, with: ["--event", event])
+    // The saved scenarios may have a longer period than the question, and so other ordinary days.
+    let plain = try ["today", "changed"].map { try trial.simrun("run", file: "\(answer.folder)/\($0).json", days: nil) }
+    let rows = try answer.rows("difference").filter { $0["entity"] == "all" }
+    func answered(_ column: String, of metric: String) -> Double {
+      rows.first { $0["metric"] == metric }?.number(column) ?? 0
+    }
+    let bytes = "month_traffic_bytes"
+    // On full links an event adds almost nothing, so the tolerance follows what its viewers ask for.
+    let wanted = try Double(viewers * minutes) / 60 * plain[0].value(bytes) / plain[0].value("month_viewing_hours")
+    try trial.expect(
+      "the traffic of the event", answered("difference", of: bytes),
+      equals: plain[1].value(bytes) - plain[0].value(bytes), within: 0, plus: 0.1 * wanted)
+    for metric in ["month_peak_gbps"] + (overflows ? [] : ["month_edge_utilisation_peak"]) {
+      try trial.expect(metric, answered("changed", of: metric), equals: plain[1].metric(metric) ?? 0, within: 0.12)
+    }
   }
 
   /// The warnings that follow from results, and not from the options of a command.

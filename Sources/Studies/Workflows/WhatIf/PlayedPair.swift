@@ -45,7 +45,7 @@ struct PlayedPair {
   private let sides: [Scenario]
   private let areEventsNew: Bool
   /// When the changed side starts, in the time of the cache runs.
-  private let start: SimTime
+  let start: SimTime
 
   /// The players at once and the longest period; a later pair is taken if an earlier one would take too long.
   private static let efforts = [(800.0, PlayedPeriod.longest), (300, PlayedPeriod.longest), (300, PlayedPeriod.hour)]

@@ -143,19 +143,27 @@ struct PlayedPeriod {
     return Self.occurrences(of: scenario, in: measured, inAnyWeek: trouble.isEmpty && !overloads.isEmpty) + recent
   }
 
-  /// The run of one side.
-  func run(of scenario: Scenario) -> EventRun {
-    // Both sides start before the crowds that are under way, and before the end of those failures.
+  /// Both sides start before the crowds that are under way, and before the end of those failures.
+  private var start: SimTime {
     let firsts = sides.flatMap(occurrences).map {
       $0.event.kind == .failure && !$0.event.isClusterScript ? $0.span.upperBound : $0.span.lowerBound
     }
-    let start = max(.zero, firsts.reduce(measured.lowerBound, min) - Self.margin)
+    return max(.zero, firsts.reduce(measured.lowerBound, min) - Self.margin)
+  }
+
+  /// The events and failures of a side as its run has them.
+  func events(of scenario: Scenario) -> [Occurrence] {
     var events = occurrences(of: scenario)
     for (index, event) in events.enumerated() where event.event.kind == .failure {
       let isPostponed = postponed.contains { $0.event.isSame(as: event.event) && $0.span == event.span }
       events[index].span = event.span.clamped(to: (isPostponed ? measured.lowerBound : start)..<SimTime.distantFuture)
     }
-    var run = scenario.playedRun(of: start..<measured.upperBound, with: events)
+    return events
+  }
+
+  /// The run of one side.
+  func run(of scenario: Scenario) -> EventRun {
+    var run = scenario.playedRun(of: start..<measured.upperBound, with: events(of: scenario))
     run.scenario.warmup = measured.lowerBound - run.start
     return run
   }

@@ -14,63 +14,68 @@ extension WhatIfStudy {
     let difference: PlayedDifference
   }
 
+  /// What was played for a question, and why anything was not.
+  struct PlayedViewers {
+    /// The one in which viewers notice most comes first.
+    var periods: [PlayedSides] = []
+    var remarks: [String] = []
+    var exceedsBudget = false
+  }
+
   var changedKeys: [String] { sides[0].scenario.keys(thatDifferFrom: sides[1].scenario) }
 
   /// Viewers cannot notice a price, and every other change is played.
   var changesOnlyPrices: Bool { sides[0].scenario.withoutPrices == sides[1].scenario.withoutPrices }
 
-  /// Adds what viewers see to the answer, or else how to find out.
+  /// Plays the periods in which viewers may notice the change.
   ///
   /// - Parameters:
   ///   - events: those that the change adds.
   ///   - budget: the work that players may take; what they took is subtracted.
-  /// - Returns: the runs in which viewers notice most; `nil` if nothing was played.
+  ///   - keepsAccounts: whether the bill needs the traffic of the changed side.
   func play(
-    _ events: [Occurrence], after cacheRuns: [Replication], on scheduler: RunScheduler,
-    budget: inout Double, into answer: inout DifferenceAnswer
-  ) throws -> PlayedSides? {
+    _ events: [Occurrence], after cacheRuns: [Replication], on scheduler: RunScheduler, budget: inout Double,
+    keepsAccounts: Bool = false
+  ) throws -> PlayedViewers {
     if let plugin = sides.lazy.compactMap(\.scenario.pluginSetting).first {
-      answer.remarks.append("Players cannot be simulated with \(plugin).")
-      return nil
+      return PlayedViewers(remarks: ["Players cannot be simulated with \(plugin)."])
     }
+    let answer = DifferenceAnswer("", results(of: cacheRuns, differingIn: changedKeys))
     let month = PlayedPair.Month(
       sides: sides, runs: cacheRuns,
       changesCaches: answer.changesCaches || changedKeys.contains { Feature.of(key: $0)?.keepsRequests == true })
-    var all: [PlayedSides] = []
+    var viewers = PlayedViewers()
     for subject in subjects(with: events) {
       let pair: PlayedPair?
       do {
         pair = try PlayedPair.fitting(subject, of: month, overloads: answer.overloads, budget: budget)
       } catch let error as InputError {
-        answer.remarks.append("Players cannot be simulated: \(error)")
+        viewers.remarks.append("Players cannot be simulated: \(error)")
         continue
       }
       guard let pair else {
-        answer.playCommand = playCommand
+        viewers.exceedsBudget = true
         continue
       }
-      if all.contains(where: { $0.pair.period.covers(pair.period.measured) }) { continue }
+      if viewers.periods.contains(where: { $0.pair.period.covers(pair.period.measured) }) { continue }
       budget -= pair.work
-      let runs = try Self.run(
-        zip(Self.names, pair.files).map { RunSource(name: "\($0), played", file: $1) }, on: scheduler)
+      var sources = zip(Self.names, pair.files).map { RunSource(name: "\($0), played", file: $1) }
+      sources[1].keepsAccounts = keepsAccounts
+      let runs = try Self.run(sources, on: scheduler)
       let results = runs.indices.map {
         ResultFiles.Configuration(pair.files[$0], name: Self.names[$0], replications: [runs[$0]])
       }
-      all.append(PlayedSides(pair: pair, results: results, difference: pair.difference(of: results)))
+      viewers.periods.append(PlayedSides(pair: pair, results: results, difference: pair.difference(of: results)))
     }
-    all.sort { $0.difference.isMoreNotable(than: $1.difference) }
-    guard let main = all.first else { return nil }
-    answer.played = main.difference
-    answer.alsoPlayed = all.dropFirst().first?.difference
-    answer.remarks += main.pair.period.remarks
-    return main
+    viewers.periods.sort { $0.difference.isMoreNotable(than: $1.difference) }
+    viewers.remarks += viewers.periods.first?.pair.period.remarks ?? []
+    return viewers
   }
 
   /// The same runs for a comparison, which judges them itself.
   func playWithoutAnswer(on scheduler: RunScheduler, budget: inout Double) throws -> PlayedSides? {
     let runs = try Self.run(zip(Self.names, sides).map { RunSource(name: $0, file: $1) }, on: scheduler)
-    var answer = DifferenceAnswer("", results(of: runs, differingIn: changedKeys))
-    return try play([], after: runs, on: scheduler, budget: &budget, into: &answer)
+    return try play([], after: runs, on: scheduler, budget: &budget).periods.first
   }
 
   /// A new event or outage is the question itself; any other change meets the scenario's own failures, and its peak.

@@ -112,12 +112,23 @@ package struct WhatIfStudy {
 
   /// Runs both sides, and writes their tables, their scenarios and the page.
   package func run(on scheduler: RunScheduler, writer: ResultWriter) throws -> DifferenceAnswer {
-    let sources = zip(Self.names, sides).map { RunSource(name: $0, file: $1) }
     try writer.check(for: sides[0].scenario)
     let events = Self.newEvents(of: sides[1].scenario, beside: sides[0].scenario)
+    let shared = SharedEvents(events, of: sides[1], name: Self.names[1])
+    var sources = [RunSource(name: Self.names[0], file: sides[0]), shared.beforePlayers]
     let needsPlayers = !changesOnlyPrices
-    let runs = try scheduler.leavingProgress(needsPlayers ? Self.playedShareOfTime : 0) {
+    var runs = try scheduler.leavingProgress(needsPlayers ? Self.playedShareOfTime : 0) {
       try Self.run(sources, on: scheduler)
+    }
+    let awaitsPlayers = shared.areAwaited(by: runs[1])
+    var budget = playCommand == nil ? .infinity : PlayedPair.budget(for: sides)
+    let viewers =
+      try needsPlayers
+      ? play(events, after: runs, on: scheduler, budget: &budget, keepsAccounts: awaitsPlayers) : PlayedViewers()
+    let played = viewers.periods.first
+    if awaitsPlayers {
+      sources[1] = shared.after(played)
+      runs[1] = try Self.run([sources[1]], on: scheduler)[0]
     }
     let results = results(of: runs)
     var answer = DifferenceAnswer(
@@ -127,8 +138,10 @@ package struct WhatIfStudy {
     if sides[0].scenario.cdn.edge.sites != sides[1].scenario.cdn.edge.sites, sides[0].scenario.has(.drawnViewers) {
       answer.remarks.append("Other sites draw other viewers, so small differences are chance.")
     }
-    var budget = playCommand == nil ? .infinity : PlayedPair.budget(for: sides)
-    let played = try needsPlayers ? play(events, after: runs, on: scheduler, budget: &budget, into: &answer) : nil
+    answer.remarks += viewers.remarks
+    answer.played = played?.difference
+    answer.alsoPlayed = viewers.periods.dropFirst().first?.difference
+    if viewers.exceedsBudget { answer.playCommand = playCommand }
     for warning in ScenarioFile.warningsOfUnusedOverrides(in: sides, besides: played?.pair.files ?? []) {
       WarningLog.post(RunWarning("unused-key", warning))
     }

@@ -26,7 +26,7 @@ package struct MonthWork {
     let curves = DemandCurves(scenario, topology)
     let dailyViewingS = scenario.sessionsPerDay > 0 ? scenario.sessionsPerDay * scenario.regularSessionS : 0
     for first in events {
-      guard let number = first.event.number else { continue }
+      guard let number = first.event.number, !purpose.sharedEvents.contains(number) else { continue }
       let (channel, title) = (scenario.live[number], catalog.firstLiveTitle + number)
       let perSite = Double(channel.audience.viewers) / Double(scenario.cdn.edge.sites)
       let shares = topology.sites.map { topology.shares[$0] * scenario.scale.viewers }

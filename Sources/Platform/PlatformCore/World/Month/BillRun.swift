@@ -32,10 +32,8 @@ struct BillRun {
   func accounts(of run: EventRun, replication: UInt64, keepsGoing: () -> Bool) -> TrafficAccounts? {
     let identity = RunIdentity(seed: world.identity.seed, replication: replication)
     let inputs = Inputs(scenario: run.scenario, pattern: world.pattern, seed: identity.seed, replication: replication)
-    var accounts = Self.recent.value(for: inputs) { simulate(run.scenario, identity, keepsGoing) }
-    let periods = accounts?.periods.map { $0.later(by: run.start.sinceStart) }
-    accounts?.periods = periods ?? []
-    return accounts
+    let accounts = Self.recent.value(for: inputs) { simulate(run.scenario, identity, keepsGoing) }
+    return accounts?.later(by: run.start.sinceStart)
   }
 
   private func simulate(_ scenario: Scenario, _ identity: RunIdentity, _ keepsGoing: () -> Bool) -> TrafficAccounts? {
@@ -51,7 +49,7 @@ struct BillRun {
     guard let record = platform?.run(options, keepsGoing: { _ in keepsGoing() }),
       record.reached == .zero + scenario.duration
     else { return nil }
-    return record.accounts(in: ObservationGrid(record.counters.moments, of: scenario))
+    return record.ownAccounts
   }
 
   /// The viewer sampling rate that leaves each link enough players at its peak.

@@ -13,6 +13,8 @@ struct EventRunner {
   let runs: BillRun
   let scenario: Scenario
   let continuation: RunContinuation?
+  /// The live events that the study plays, and their traffic; until that is known, they stay unplayed.
+  let shared: (events: [Int], traffic: PlayedTraffic?)
 
   private var replication: UInt64 { runs.world.identity.replication }
 
@@ -27,6 +29,10 @@ struct EventRunner {
   /// The accounts of a period with played viewers; `nil` if they cannot be played, or the run was stopped.
   func play(_ part: EventPeriods.Part, keepsGoing: () -> Bool) -> TrafficAccounts? {
     let period = part.period.lowerBound..<part.period.upperBound.next(TrafficAccounts.interval)
+    if isShared(part) {
+      guard let traffic = shared.traffic else { return nil }
+      if let accounts = traffic.accounts(covering: part.period, with: part.occurrences) { return accounts }
+    }
     // While the origin is down, the content of the caches decides who can go on.
     let keepsCaches = part.limit == .outages && scenario.originDowntimes.contains(where: period.overlaps)
     guard var played = scenario.runForBill(of: period, with: part.occurrences, keepsCaches: keepsCaches) else {
@@ -38,5 +44,11 @@ struct EventRunner {
     played.scenario.viewers.chosenSampleRate = .number(rate)
     guard part.fillsLink || Work.of(played.scenario, catalog: runs.world.catalog) <= runs.budget else { return nil }
     return runs.accounts(of: played, replication: replication, keepsGoing: keepsGoing)
+  }
+
+  /// Any other event in the period is also in the bills of other designs, which should all play it alike.
+  private func isShared(_ part: EventPeriods.Part) -> Bool {
+    let live = part.occurrences.filter { $0.event.kind == .live }.compactMap(\.event.number)
+    return part.limit == .busyEvents && !live.isEmpty && live.allSatisfy(shared.events.contains)
   }
 }

@@ -9,6 +9,7 @@ struct MonthRunner {
   let world: WorldPlan
   let jobs: Int
   var continuation: RunContinuation?
+  var playedTraffic: PlayedTraffic?
 
   /// A separate day samples about this many requests, unless the smallest disk then holds fewer samples than this.
   private static let sampledRequests = 500_000.0
@@ -46,7 +47,9 @@ struct MonthRunner {
       }
       let parts = MonthParts(record, plan: plan, eventFree: eventFree, days: ordinary, events: events[index])
       let runs = BillRun(for: record, in: world, jobs: jobs)
-      let runner = EventRunner(runs: runs, scenario: record.scenario, continuation: continuation)
+      let runner = EventRunner(
+        runs: runs, scenario: record.scenario, continuation: continuation,
+        shared: (record.purpose.sharedEvents, playedTraffic))
       for first in plan.firstOccurrences where first.event.every != nil {
         parts.audiences += [runner.audience(of: first, keepsGoing: goesOn)].compactMap(\.self)
       }
@@ -83,7 +86,7 @@ struct MonthRunner {
     guard let played = platform?.run(RunOptions(jobs: jobs), keepsGoing: { _ in keepsGoing() }),
       played.reached == record.reached
     else { return nil }
-    return played.accounts(in: ObservationGrid(played.counters.moments, of: played.scenario))
+    return played.ownAccounts
   }
 
   /// The traffic of a cache run for each record that needs one; runs with the same sampling rate share their visits.
@@ -136,14 +139,17 @@ struct MonthRunner {
 extension CacheRun {
   /// The record of each scenario with its month; `nil` if the run was stopped.
   ///
-  /// - Parameter keepsGoing: receives the share of the work that is done.
-  package func run(for purpose: RunPurpose = RunPurpose(), jobs: Int, keepsGoing: (Double) -> Bool) -> [RunRecord]? {
+  /// - Parameters:
+  ///   - playedTraffic: that of the purpose's `sharedEvents`, once they have been played.
+  ///   - keepsGoing: receives the share of the work that is done.
+  package func run(
+    for purpose: RunPurpose = RunPurpose(), playedTraffic: PlayedTraffic? = nil, jobs: Int, keepsGoing: (Double) -> Bool
+  ) -> [RunRecord]? {
     let branches = MonthPlan(world.scenario, purpose: purpose).branches(world.scenario)
     guard var records = records(branches: branches, jobs: jobs, keepsGoing: keepsGoing) else { return nil }
     for index in records.indices { records[index].purpose = purpose }
-    MonthRunner(world: world, jobs: jobs).complete(&records, histories: batches.plans.map(\.historyTraffic)) {
-      keepsGoing(1)
-    }
+    let month = MonthRunner(world: world, jobs: jobs, playedTraffic: playedTraffic)
+    month.complete(&records, histories: batches.plans.map(\.historyTraffic)) { keepsGoing(1) }
     return keepsGoing(1) && !records[0].wasInterrupted ? records : nil
   }
 }

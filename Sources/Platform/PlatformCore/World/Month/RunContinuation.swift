@@ -28,9 +28,8 @@ final class RunContinuation {
   func accounts(through period: Range<SimTime>, with occurrences: [Occurrence], rate: Int, keepsGoing: () -> Bool)
     -> TrafficAccounts?
   {
-    let own = platform.scenario.occurrences.filter { $0.span.overlaps(period) }
-    guard var run = record, period.lowerBound >= .zero, period.upperBound <= end, own.count == occurrences.count,
-      own.allSatisfy({ one in occurrences.contains { $0.event.isSame(as: one.event) && $0.span == one.span } })
+    guard var run = record, period.lowerBound >= .zero, period.upperBound <= end,
+      platform.scenario.occurrences.match(occurrences, in: period)
     else { return nil }
     if period.upperBound > run.reached {
       let work = (period.upperBound - run.reached).seconds * run.viewerSample.playedShare(of: run.scenario)
@@ -43,7 +42,7 @@ final class RunContinuation {
       run = platform.record(at: stop, of: scheduler, playing: run.viewerSample, options)
       record = run
     }
-    return run.accounts(in: ObservationGrid(run.counters.moments, of: run.scenario))
+    return run.ownAccounts
   }
 }
 

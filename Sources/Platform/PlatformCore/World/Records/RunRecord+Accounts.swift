@@ -4,6 +4,9 @@ import SimEngine
 
 extension RunRecord {
   /// The accounts of the run itself.
+  package var ownAccounts: TrafficAccounts { accounts(in: ObservationGrid(counters.moments, of: scenario)) }
+
+  /// The same for a grid that is already known.
   package func accounts(in grid: ObservationGrid) -> TrafficAccounts {
     let moments = counters.moments
     let periods = grid.accounts.map { ($0.start.map { moments[$0] } ?? .zero)..<moments[$0.end] }
