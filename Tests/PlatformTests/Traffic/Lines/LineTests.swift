@@ -43,6 +43,10 @@ struct LineTests {
     #expect(line.completion == .seconds(220))
     #expect(line.undelivered(at: .seconds(200)) == 1_625_000)
     #expect(line.rate.end(ofSending: 1_500_000 + 1_125_000, from: .seconds(299)) == .seconds(301))
+    // The peak is that of the last period, of one in the margin, or of one that the download has passed.
+    #expect(line.rate.peak(sending: 1_125_000, from: .seconds(160), margin: .seconds(44)) == 900_000)
+    #expect(line.rate.peak(sending: 1_125_000, from: .seconds(160), margin: .seconds(46)) == 2_600_000)
+    #expect(line.rate.peak(sending: 1_500_000 + 1_125_000, from: .seconds(299), margin: .seconds(1)) == 12_000_000)
     withExtendedLifetime(model) {}
   }
 

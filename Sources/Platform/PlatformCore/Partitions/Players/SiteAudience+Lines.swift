@@ -9,8 +9,7 @@ extension SiteAudience {
     guard viewer.viewerEvents.link.rate.varies else { return viewer.choice.accessClass }
     // Slow start can hold the transfer back for some round trips.
     let (bytes, margin) = (profile.tcp.wireBytes(payload: viewer.download.bytes), viewer.roundTrip * 10)
-    return profile.lines.linkClass(
-      peak: viewer.viewerEvents.link.peak(sending: bytes, from: now, margin: margin))
+    return profile.lines.linkClass(peak: viewer.viewerEvents.link.rate.peak(sending: bytes, from: now, margin: margin))
   }
 
   /// Whether a transfer that the edge link has sent must still wait for the viewer's line; plans its end if so.

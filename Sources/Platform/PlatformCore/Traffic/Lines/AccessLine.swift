@@ -56,13 +56,4 @@ struct AccessLine: FlowCarrier, BitwiseCopyable {
   func rate(of flow: FlowID) -> BitRate? { isBusy ? BitRate(bitsPerSecond: rate.bitsPerSecond) : nil }
 
   mutating func finish() { completion = .distantFuture }
-
-  /// The highest rate in bit/s while the line carries so many bytes from `start` on, and for `margin` longer.
-  func peak(sending bytes: Int64, from start: SimTime, margin: SimDuration) -> Double {
-    var peak = 0.0
-    rate.forEachPeriod(from: start, to: rate.end(ofSending: bytes, from: start) + margin) { rate, _, _ in
-      peak = max(peak, rate)
-    }
-    return peak
-  }
 }

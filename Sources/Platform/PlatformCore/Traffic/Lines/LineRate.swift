@@ -145,14 +145,32 @@ struct LineRate: BitwiseCopyable, @unchecked Sendable {
 
   /// When the line has carried so many bytes that it begins with at `start`.
   func end(ofSending bytes: Int64, from start: SimTime) -> SimTime {
+    var line = self
+    return line.send(bytes, from: start) { _ in }
+  }
+
+  /// The highest rate in bit/s while the line carries so many bytes from `start` on, and for `margin` longer.
+  func peak(sending bytes: Int64, from start: SimTime, margin: SimDuration) -> Double {
+    var (line, peak) = (self, 0.0)
+    let end = line.send(bytes, from: start) { peak = max(peak, $0) }
+    line.forEachPeriod(from: start, to: end + margin) { rate, _, _ in peak = max(peak, rate) }
+    return peak
+  }
+
+  /// Moves on to the period in which the last byte is sent, and returns that time.
+  ///
+  /// - Parameter passing: is called with the rate of each earlier period.
+  @inline(__always)
+  private mutating func send(_ bytes: Int64, from start: SimTime, passing: (Double) -> Void) -> SimTime {
     guard until < .distantFuture else { return start + BitRate(bitsPerSecond: bitsPerSecond).time(for: bytes) }
-    var (line, time, bits) = (self, start, Double(bytes) * 8)
+    var (time, bits) = (start, Double(bytes) * 8)
     for _ in 0..<Self.longestLookAhead {
       if bits <= 0 { return time }
-      line.advance(to: time)
-      let carried = line.bitsPerSecond * (line.until - time).seconds
-      if carried >= bits { return time + .nanoseconds(Int64((bits * 1e9 / line.bitsPerSecond).rounded(.up))) }
-      (time, bits) = (line.until, bits - carried)
+      advance(to: time)
+      let carried = bitsPerSecond * (until - time).seconds
+      if carried >= bits { return time + .nanoseconds(Int64((bits * 1e9 / bitsPerSecond).rounded(.up))) }
+      passing(bitsPerSecond)
+      (time, bits) = (until, bits - carried)
     }
     return time + .seconds(bits / mean)
   }
