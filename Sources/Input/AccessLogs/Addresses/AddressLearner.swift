@@ -30,10 +30,9 @@ package struct AddressLearner: Sendable {
   package func addresses(of objects: LoggedObjects, patterns given: [AddressPattern] = []) -> MediaAddresses {
     var patterns = given
     if patterns.isEmpty {
-      var learning = AddressLearning()
       let parts = objects.namingParts
-      let named = objects.named(withHost: parts.host, withQuery: parts.query)
-      for pair in pairs { learning.note(client: pair.client, object: pair.object, objects: named) }
+      var learning = AddressLearning(objects.named(withHost: parts.host, withQuery: parts.query))
+      for pair in pairs { learning.note(client: Int(pair.client), object: pair.object) }
       patterns = learning.patterns()
     }
     var addresses = MediaAddresses(objects: objects, patterns: patterns)

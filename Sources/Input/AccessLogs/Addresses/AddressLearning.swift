@@ -18,6 +18,13 @@ struct AddressLearning {
     var bytes = 0.0
   }
 
+  private struct Client {
+    /// The objects that it asked for last.
+    var recent: [Int32] = []
+    /// The track and number of its last segment.
+    var position: (track: [UInt8], number: Int64)?
+  }
+
   /// Tracks that are kept: enough to learn from, whatever the size of the log.
   private static let mostTracks = 20_000
   /// The least ratio of the segment sizes of two rungs.
@@ -29,15 +36,15 @@ struct AddressLearning {
   private var segments: [Segments] = []
   /// The playlists like `stream_0.m3u8`, without their ending: ffmpeg appends the segment's number to that digit.
   private var playlists: Set<ArraySlice<UInt8>> = []
-  private var recent: [Int32: [Int32]] = [:]
-  private var requests = 0
-  /// The track and segment number that each client asked for last.
-  private var positions: [Int32: (track: [UInt8], number: Int64)] = [:]
+  private var clients: [Client] = []
+  private let objects: LoggedObjects
   /// Tracks that a player changed to in the middle of a title, with the directory that changed.
   private(set) var switchedTo: [[UInt8]: Int] = [:]
 
   /// Requests that are looked at.
   static let sample = 200_000
+
+  init(_ objects: LoggedObjects) { self.objects = objects }
 
   /// The objects of a track.
   func segments(of track: [UInt8]) -> Segments? {
@@ -45,17 +52,16 @@ struct AddressLearning {
   }
 
   /// Takes the next request of a client for an object.
-  mutating func note(client: Int32, object: Int32, objects: LoggedObjects) {
-    if requests >= Self.sample { return }
-    requests += 1
-    if recent[client]?.contains(object) == true { return }
+  mutating func note(client: Int, object: Int32) {
+    while clients.count <= client { clients.append(Client()) }
+    if clients[client].recent.contains(object) { return }
     let name = objects.names.name(Int(object))
     if name.count > AddressPattern.longestAddress || name.contains(where: { $0 <= Self.timeMark }) { return }
     if FileEnding.manifests.contains(FileEnding(name.withoutQuery)) {
       if case let stem = name.withoutQuery.dropLast(5), stem.last.map(Self.isDigit) == true { playlists.insert(stem) }
       return
     }
-    var last = recent.removeValue(forKey: client) ?? []
+    var last = exchange(&clients[client].recent, with: [])
     let bytes = objects.bytes[Int(object)]
     if objects.starts[Int(object)] >= 0 {
       // A range of a file: the whole address names the track.
@@ -69,7 +75,7 @@ struct AddressLearning {
         add(latest, object, number: number ?? Int64(object), bytes: bytes)
         if let number { noteSwitch(client, to: latest, number: number) }
       } else {
-        noteSwitch(to: Int(object), after: last, objects)
+        noteSwitch(to: Int(object), after: last)
       }
       func isRecent(_ address: [UInt8]) -> Bool { last.contains { objects.names.name(Int($0)) == address[...] } }
       for before in last.suffix(3) {
@@ -83,12 +89,12 @@ struct AddressLearning {
     }
     last.append(object)
     if last.count > 6 { last.removeFirst() }
-    recent[client] = last
+    clients[client].recent = last
   }
 
-  private mutating func noteSwitch(_ client: Int32, to track: [UInt8], number: Int64) {
+  private mutating func noteSwitch(_ client: Int, to track: [UInt8], number: Int64) {
     // The first segment of a track is not known as one, so the number may have gone on by two.
-    guard let before = positions.updateValue((track, number), forKey: client), before.track != track,
+    guard let before = exchange(&clients[client].position, with: (track, number)), before.track != track,
       (0...2).contains(number - before.number), number > 3
     else { return }
     let (old, new) = (Self.ranges(before.track).parts, Self.ranges(track).parts)
@@ -99,7 +105,7 @@ struct AddressLearning {
   }
 
   /// Notes a segment that continues a recent one in a sibling directory, where the client has not fetched it.
-  private mutating func noteSwitch(to object: Int, after recent: [Int32], _ objects: LoggedObjects) {
+  private mutating func noteSwitch(to object: Int, after recent: [Int32]) {
     func file(_ name: ArraySlice<UInt8>) -> ArraySlice<UInt8> { name[(name.lastIndex(of: 0x2F) ?? name.startIndex)...] }
     let name = objects.names.name(object)
     guard !recent.contains(where: { file(objects.names.name(Int($0))) == file(name) }) else { return }

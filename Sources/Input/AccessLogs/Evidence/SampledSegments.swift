@@ -55,7 +55,7 @@ struct SampledSegments {
         withVariants += keys.variant.bits == 0 ? 0 : 1
         named += logged.player.session >= 0 ? 1 : 0
         for field in fields {
-          texts += fieldCutter.slices[slot: field].prefix(400)
+          texts += fieldCutter.slices[slot: field].assumingMemoryBound(to: UInt8.self).prefix(400)
           ends.append(UInt32(truncatingIfNeeded: texts.count))
         }
       }

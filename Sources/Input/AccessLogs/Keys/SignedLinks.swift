@@ -49,8 +49,10 @@ package enum SignedLinks {
   static func signedDirectories(_ directories: [Slice<UnsafeRawBufferPointer>], at now: Int64) -> [Int] {
     // Some links have the time of their signing instead: in decimal, in hexadecimal, or as YYYYMMDDhhmm.
     func isRecent(_ directory: Slice<UnsafeRawBufferPointer>) -> Bool {
+      let hexadecimalDigits = 8
+      guard directory.count >= hexadecimalDigits else { return false }
       let text = String(decoding: directory, as: UTF8.self)
-      let hexadecimal = text.utf8.count == 8 ? Int64(text, radix: 16) : nil
+      let hexadecimal = text.utf8.count == hexadecimalDigits ? Int64(text, radix: 16) : nil
       return hasExpiry(directory, at: now - 7 * day) || hexadecimal.map { isUpcoming($0, at: now - 7 * day) } == true
         || text.utf8.count == 12 && text.hasPrefix("20") && Int64(text) != nil
     }
