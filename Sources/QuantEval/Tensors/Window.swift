@@ -78,34 +78,51 @@ package struct Window: Sendable, Hashable {
     _ image: UnsafePointer<Float>, channels: Int, height: Int, width: Int, outputWidth: Int, rows: Range<Int>,
     into columns: UnsafeMutablePointer<Float>
   ) {
-    var target = columns
-    for channel in 0..<channels {
-      let plane = image + channel * height * width
-      for tapRow in 0..<kernelHeight {
-        for tapColumn in 0..<kernelWidth {
-          let shift = tapColumn * dilationAcross - padLeft
-          // Output columns whose tap lies inside the image.
-          let first = min(outputWidth, shift >= 0 ? 0 : (-shift + strideAcross - 1) / strideAcross)
-          let last = max(first, min(outputWidth, width > shift ? (width - shift - 1) / strideAcross + 1 : 0))
-          for row in rows {
-            let y = row * strideDown + tapRow * dilationDown - padTop
-            if y < 0 || y >= height {
-              target.update(repeating: 0, count: outputWidth)
+    // If the rows of the image and of the output are equally far apart, one copy moves all of them.
+    let isContiguous = strideAcross == 1 && strideDown * width == outputWidth
+    let (taps, length) = (kernelHeight * kernelWidth, rows.count * outputWidth)
+    for tap in 0..<taps {
+      let down = rows.lowerBound * strideDown + tap / kernelWidth * dilationDown - padTop
+      let across = tap % kernelWidth * dilationAcross - padLeft
+      let inRows = Self.outputs(of: rows.count, inside: height, shift: down, stride: strideDown)
+      let inColumns = Self.outputs(of: outputWidth, inside: width, shift: across, stride: strideAcross)
+      for channel in 0..<channels {
+        let target = columns + (channel * taps + tap) * length
+        guard !inRows.isEmpty, !inColumns.isEmpty else {
+          target.update(repeating: 0, count: length)
+          continue
+        }
+        let first = inRows.lowerBound * outputWidth + inColumns.lowerBound
+        let end = (inRows.upperBound - 1) * outputWidth + inColumns.upperBound
+        let line = channel * height + inRows.lowerBound * strideDown + down
+        let offset = line * width + inColumns.lowerBound * strideAcross + across
+        let source = image + offset
+        if isContiguous {
+          (target + first).update(from: source, count: end - first)
+        } else {
+          for row in 0..<inRows.count {
+            let (from, to) = (source + row * strideDown * width, target + first + row * outputWidth)
+            if strideAcross == 1 {
+              to.update(from: from, count: inColumns.count)
             } else {
-              let source = plane + y * width
-              if first > 0 { target.update(repeating: 0, count: first) }
-              if strideAcross == 1 {
-                if last > first { (target + first).update(from: source + (first + shift), count: last - first) }
-              } else {
-                for column in first..<last { target[column] = source[column * strideAcross + shift] }
-              }
-              if last < outputWidth { (target + last).update(repeating: 0, count: outputWidth - last) }
+              for column in 0..<inColumns.count { to[column] = from[column * strideAcross] }
             }
-            target += outputWidth
           }
         }
+        // The padding: before the first value, between the rows, and after the last value.
+        target.update(repeating: 0, count: first)
+        for column in inColumns.count..<outputWidth {
+          for row in 0..<inRows.count - 1 { target[first + row * outputWidth + column] = 0 }
+        }
+        (target + end).update(repeating: 0, count: length - end)
       }
     }
+  }
+
+  /// Those of some outputs along one axis whose tap, at `output * stride + shift`, lies inside the image.
+  private static func outputs(of count: Int, inside size: Int, shift: Int, stride: Int) -> Range<Int> {
+    let first = min(count, shift >= 0 ? 0 : (-shift + stride - 1) / stride)
+    return first..<max(first, min(count, size > shift ? (size - shift - 1) / stride + 1 : 0))
   }
 
   /// Adds a matrix of patches back onto an image: the transpose of ``unfold(_:channels:height:width:outputWidth:rows:into:)``.
