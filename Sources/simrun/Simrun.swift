@@ -8,7 +8,7 @@ import TextFormats
 /// The tool: a table of verbs, and the way from arguments to an exit status.
 enum Simrun {
   /// Version and source revision.
-  static let version = ToolVersion(number: "0.12.0", revision: SourceRevision.ofThisExecutable())
+  static let version = ToolVersion(number: "0.13.0", revision: SourceRevision.ofThisExecutable())
 
   /// The command line.
   static let table = CommandTable(

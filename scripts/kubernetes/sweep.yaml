@@ -24,7 +24,7 @@ spec:
       restartPolicy: Never
       containers:
         - name: simrun
-          image: localhost/simrun:0.12.0
+          image: localhost/simrun:0.13.0
           imagePullPolicy: IfNotPresent
           workingDir: /simulations
           args: ["run", "--from", "SWEEP/design.txt", "--index", "$(JOB_COMPLETION_INDEX)"]
