@@ -87,7 +87,7 @@ package struct EdgeSettings: SettingsGroup, Equatable {
       .group("session_keys", \.cache.sessionKeys, "Sessions whose tokens or CMCD are part of the cache key.")
       .value(
         "signed_links", \.signedLinks, SettingsCodec<[String]>.list(.text, 0...64, initial: "").orWord("none"),
-        "Write none if the content is public or the caches check access themselves; only then does simrun compare "
+        "Write none if the content stays public or the caches check access themselves; only then does simrun compare "
           + "write server files that keep copies for longer. A list names the parts of requests with a signature, an "
           + "expiry time or a token, such as ?expires or path, as simrun fit finds them. An empty list means unknown."
       )

@@ -3,14 +3,15 @@ import ScenarioFiles
 import Scenarios
 package import TextFormats
 
-/// The rule for server files: they change what a cache stores and evicts only if the scenario states `"signed_links": "none"`.
+/// The rule for server files: they are written only if the scenario states `"signed_links": "none"`.
 ///
 /// A hit skips the origin's access checks, so a cache that keeps a copy for longer serves requests that were refused before.
+/// Revalidation does so too: nginx ignores `private` in a 304, and renews the copy of a title that is no longer public.
 /// No log shows that content is public, because cookies, headers and opaque tokens can carry the credentials.
 package enum AccessRule {
   private static let key = "cdn.edge.signed_links"
   private static let statement = #""signed_links": "none""#
-  private static let condition = "the content is public or the cache checks access itself"
+  private static let condition = "the content stays public or the cache checks access itself"
 
   /// Whether a scenario has the statement; a varied value is none.
   static func isMet(by file: ScenarioFile) -> Bool {
@@ -29,7 +30,7 @@ package enum AccessRule {
   /// - Parameter scenario: as run.json has it.
   package static func caution(about stored: [Fact], scenario: JSONValue?) -> [Fact] {
     guard scenario?["cdn"]?["edge"]?["signed_links"] != .text("none"),
-      stored.contains(where: { $0.label == Deployment.label && $0.text.contains(".conf") })
+      stored.contains(where: { $0.text.contains(".conf") })
     else { return [] }
     let text =
       "these server files can make a cache serve requests that the origin refuses; use them only if \(condition)"

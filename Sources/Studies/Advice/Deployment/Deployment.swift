@@ -252,7 +252,6 @@ package struct Deployment {
     if storesNothing { text = "no directive helps a cache that stores nothing (its disk is 0 in the scenario)" }
     let hasSaving = keepsSettings || !measured.isEmpty
     steps.append(Step(decision: decision, candidate: active, fact: Fact(Self.label, text), hasSaving: hasSaving))
-    if isWithheld, !storesNothing { addRevalidation(among: changing, of: decision) }
     let gains = keyGains(of: keepsSettings ? active : best, in: decision)
     var conditions = "but only use it if the edge checks access itself and responses do not differ by request headers"
     for case (let label, let part, let gain?) in [("CMCD", "it", gains.cmcd), ("Tokens", "them", gains.tokens)] {
@@ -260,22 +259,6 @@ package struct Deployment {
       steps.append(Step(decision: decision, candidate: gain.design, fact: fact))
       if facts.last?.label == label { conditions = "on the same conditions" }
     }
-  }
-
-  /// Adds nginx's revalidation if it saves money by itself, because it needs no statement about access.
-  private mutating func addRevalidation(among candidates: [Int], of decision: Decision) {
-    let alone = candidates.first { candidate in
-      decision.keys(thatDiffer: decision.reference, candidate).allSatisfy {
-        decision.settings.paths[$0].hasSuffix(".revalidate")
-      } && changes(by: candidate, in: decision).allSatisfy { $0.setup.software == .nginx }
-    }
-    guard let alone, case let saving = Self.saving(of: alone, in: decision), saving > 0 else { return }
-    let names = changes(by: alone, in: decision).map { "nginx-\($0.tier)-location.conf" }
-    directives = names.map { ($0, NginxIncludes.revalidation) }
-    let text =
-      "proxy_cache_revalidate alone saves \(decision.candidates.currency.text(saving)) a year, and keeps the origin's "
-      + "access checks (\(names.joined(separator: ", ")))"
-    steps.append(Step(decision: decision, candidate: alone, fact: Fact("Revalidate", text)))
   }
 
   /// A file for each disk size that the servers of a tier have.

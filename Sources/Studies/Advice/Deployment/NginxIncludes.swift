@@ -9,14 +9,6 @@ struct NginxIncludes {
   let cache: CacheSettings
   let today: ServerSetup.Today
 
-  /// The file for the location if nothing else may change; the origin checks a revalidation like any other request.
-  static let revalidation = """
-    # Include this file in the location that already caches segments, and keep all your other directives.
-    # It keeps no copy for longer, and needs ETag or Last-Modified from the origin.
-    proxy_cache_revalidate on;
-
-    """
-
   var http: [String] {
     let path = """
       # Include this file in the http block, in place of your proxy_cache_path. From that line, take

@@ -84,7 +84,7 @@ package struct ServerSetup {
   /// What every file says first.
   var cautions: [String] {
     [
-      "# Use this file only if the content is public or the cache checks access itself, as the scenario states.",
+      "# Use this file only if the content stays public or the cache checks access itself, as the scenario states.",
       "# Keep your own cache key and lifetime. A hit skips the origin's access checks until the copy expires",
       "# or is evicted. "
         + (software == .nginx ? "A longer inactive prolongs this, for the whole zone." : "More storage prolongs this."),
