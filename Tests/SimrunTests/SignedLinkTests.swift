@@ -99,10 +99,11 @@ struct SignedLinkTests {
     #expect(try scratch.rows("p/placement.csv").allSatisfy { $0["path"] == "" })
   }
 
-  @Test("the random ID of an asset stays in its path", arguments: ["/HASH/FILE", "/OPAQUE/r0/SEGMENT"])
+  @Test("the random ID of an asset is written only on request", arguments: ["/HASH/FILE", "/OPAQUE/r0/SEGMENT"])
   func assetIDs(pattern: String) throws {
     try writeLog(pattern)
-    #expect(try shell("\(Self.fit) > said; cat m/titles.csv").contains(/\/(a3f9c1e7b5|Qx7Kp2Zr)/))
+    #expect(try !shell("\(Self.fit); cat m/titles.csv").contains(/a3f9c1e7b5|Qx7Kp2Zr/))
+    #expect(try shell("\(Self.fit) --public-paths > said; cat m/titles.csv").contains(/\/(a3f9c1e7b5|Qx7Kp2Zr)/))
   }
 
   @Test("a plan leaves out the signed paths that an earlier release has fitted")
@@ -152,21 +153,12 @@ struct SignedLinkTests {
     #expect(try shell(#"simrun s.json --dry-run --set 'cdn.edge.signed_links=["none"]'"#).contains(#"["none"]"#))
   }
 
-  @Test("revalidation needs no statement, and has the saving of that line alone", .long)
+  @Test("revalidation needs the statement too, because nginx renews the copy of a title that has become private", .long)
   func slowTierRevalidation() throws {
     let today = "--set cdn.edge.policy=nginx:inactive=30min --set cdn.edge.ttl=5min --set cdn.edge.revalidate=false"
-    #expect(try compare(today).lines == "proxy_cache_revalidate on;\n")
-    let row = try scratch.rows("a/deploy.csv").first { $0["step"] == "Revalidate" }
-    let saving = try #require(row?["saving_per_year"].flatMap(Double.init))
-    func cost(_ options: String) throws -> Double {
-      try shell("simrun s.json -q -j 1 --no-html -o r \(options)")
-      let rows = try scratch.rows("r/summary.csv")
-      return try #require(rows.first { $0["metric"] == "cost_per_month" }?["value"].flatMap(Double.init))
-    }
-    let expected = try 12 * (cost(today) - cost(today.replacing("=false", with: "=true")))
-    #expect(expected > 0 && abs(saving / expected - 1) < 1e-6)
-    // Varnish revalidates only what it keeps for longer.
-    #expect(try compare(today.replacing("nginx:inactive=30min", with: "varnish")).lines.isEmpty)
+    #expect(try compare(today).lines.isEmpty)
+    #expect(try scratch.rows("a/deploy.csv").map { $0["step"] } == ["Configure"])
+    #expect(try compare(today + Self.none).lines.contains("proxy_cache_revalidate on;\n"))
   }
 
   @Test(

@@ -32,7 +32,7 @@ extension FitStudy {
     let source = InputPlace(source: first.source)
     let logOnly = [
       ("--url", !patterns.isEmpty), ("--foretell", foretellUntil != nil), ("--cache-key", logOptions.key != nil),
-      ("a log format", logOptions.format != nil),
+      ("a log format", logOptions.format != nil), ("--public-paths", hasPublicPaths),
     ]
     if let (option, _) = logOnly.first(where: \.1) {
       throw InputError(source, "this is viewing data, and \(option) applies to access logs only")

@@ -19,7 +19,7 @@ extension FitStudy {
     let unused = [
       ("--url", !patterns.isEmpty), ("--foretell", foretellUntil != nil), ("--cache-key", logOptions.key != nil),
       ("--disk", !disks.isEmpty), ("--site", logs.contains { $0.site != nil }),
-      ("--length", exportOptions.lengthS != nil),
+      ("--length", exportOptions.lengthS != nil), ("--public-paths", hasPublicPaths),
     ]
     if let (option, _) = unused.first(where: \.1) {
       throw InputError(source, "this is a table of concurrent viewers, to which \(option) does not apply")

@@ -277,7 +277,7 @@ struct FittedScenario {
       : "players buffer \(Int(sessions.bufferS))\(range(sessions.bufferRange)) s"
     var lines = [
       "format      \(log.formatName), \(log.lines) lines",
-      "addresses   " + log.addresses.patterns.map(\.text).joined(separator: ", "),
+      "addresses   " + log.addresses.patternTexts.joined(separator: ", "),
       "sites       " + sites.joined(separator: ", "),
       "sessions    \(sessions.all.count), \(DisplayNumber.significant(watch.mean, digits: 3))\(interval) s watched "
         + "on average; \(buffer)",

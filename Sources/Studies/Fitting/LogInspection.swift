@@ -35,7 +35,7 @@ package enum LogInspection {
     lines.append(
       ("lines", "\(log.lines), with \(log.requests.count) requests for \(log.objects.count) objects\(span ?? "")"))
     if !log.sites.isEmpty { lines.append(("sites", log.sites.joined(separator: ", ").shortened(to: 300))) }
-    let learned = log.addresses.patterns.map { $0.text + (patterns.isEmpty ? "  guess; --url overrides it" : "") }
+    let learned = log.addresses.patternTexts.map { $0 + (patterns.isEmpty ? "  guess; --url overrides it" : "") }
     lines += labelled("addresses", learned.isEmpty ? ["no pattern was found; give one with --url"] : learned)
     lines += viewing(log, source: source)
     lines += labelled("skipped", log.leftOut.isEmpty ? ["no lines"] : log.leftOut)

@@ -40,7 +40,7 @@ enum ViewingChecks {
 
   static func warn(_ log: ViewingLog.Content, _ found: ViewingSessions, _ catalog: FittedCatalog, source: InputPlace) {
     SessionChecks(log, found).warn(source: source)
-    let patterns = log.addresses.patterns.map(\.text).joined(separator: ", ").shortened(to: 200)
+    let patterns = log.addresses.patternTexts.joined(separator: ", ").shortened(to: 200)
     if catalog.ladder.count > mostRungs {
       InputWarnings.post(
         source,

@@ -39,6 +39,7 @@ enum FitVerb {
       .value("jobs", "N", short: "j", "Threads for the runs of a scenario; all processors by default."),
     ] + LogsVerb.options + [
       LogsVerb.urlOption,
+      .flag("public-paths", "Write the parts of URLs that look random, instead of their digests; they may be tokens."),
       .repeated("site", "NAME=LOG", "A log with the name of its site; several logs may share a site."),
       .repeated("disk", "NAME=SIZE", "Disk size of a site; estimated from hits and misses by default."),
       .value(
@@ -98,6 +99,7 @@ enum FitVerb {
     }
     study.summary = LogsVerb.showSummary
     study.patterns = try invocation.texts("url").map { try AddressPattern($0) }
+    study.hasPublicPaths = invocation.flag("public-paths")
     for text in invocation.texts("disk") {
       let (name, size) = try pair(text, "disk", invocation)
       do throws(QuantityError) { study.disks.append((name, try Quantity.bytes(size))) } catch {

@@ -116,7 +116,7 @@ struct LoggedTrace {
         newContent.removeFirst()
       }
       if tells && trace.answers[index] == .unknown {
-        leftOut.add(.notCached, example: objects.names.text(object).shortened(to: 80))
+        leftOut.add(.notCached, example: SecretParts.masked(objects.names.text(object)).shortened(to: 80))
         continue
       }
       if sizes[object] == 0 {

@@ -181,7 +181,9 @@ struct TextTraceParser {
   }
 
   private func wrong(_ name: String, _ cell: UnsafeRawBufferPointer, expected: String) -> InputError {
-    let text = String(decoding: cell.prefix(160), as: UTF8.self).shortened(to: 40)
+    let written = String(decoding: cell.prefix(2_048), as: UTF8.self)
+    // The wrong column may be that of the URL.
+    let text = (written.contains("/") ? SecretParts.masked(written) : written).shortened(to: 40)
     return InputError(
       table.place(of: cell), "\(name) '\(text)' is not a number in range",
       suggestion: "expected \(expected); --columns says where time, id and size are, --log-format reads an access log")

@@ -27,17 +27,26 @@ package struct AddressLearner: Sendable {
   }
 
   /// Titles, renditions and segments of all objects, by the given patterns or by those that the log shows.
-  package func addresses(of objects: LoggedObjects, patterns given: [AddressPattern] = []) -> MediaAddresses {
+  ///
+  /// - Parameter masksSecrets: whether the names have digests in place of their secret parts.
+  package func addresses(of objects: LoggedObjects, patterns given: [AddressPattern] = [], masksSecrets: Bool = false)
+    -> MediaAddresses
+  {
     var patterns = given
     if patterns.isEmpty {
       let parts = objects.namingParts
-      var learning = AddressLearning(objects.named(withHost: parts.host, withQuery: parts.query))
+      let named = objects.named(withHost: parts.host, withQuery: parts.query)
+      var learning = AddressLearning(named)
       for pair in pairs { learning.note(client: Int(pair.client), object: pair.object) }
-      patterns = learning.patterns()
+      for learned in learning.patterns() {
+        let pattern = learned.withoutSecrets.ignoringTokens(asRenditionsOf: named)
+        if !patterns.contains(pattern) { patterns.append(pattern) }
+      }
     }
-    var addresses = MediaAddresses(objects: objects, patterns: patterns)
+    let oneFormat = patterns.map { _ in 0 }
+    var addresses = MediaAddresses(objects: objects, patterns: patterns, formats: oneFormat, masksSecrets: masksSecrets)
     if case let formats = formats(of: addresses), Set(formats).count > 1 {
-      addresses = MediaAddresses(objects: objects, patterns: patterns, formats: formats)
+      addresses = MediaAddresses(objects: objects, patterns: patterns, formats: formats, masksSecrets: masksSecrets)
     }
     for rendition in audioRenditions(addresses, objects) { addresses.setAudio(rendition: rendition) }
     addresses.mergeRenditions(objects)

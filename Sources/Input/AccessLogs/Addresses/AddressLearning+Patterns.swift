@@ -54,7 +54,12 @@ extension AddressLearning {
     }
     let named = directories.filter { !isRungPart[$0] }
     let most = named.map { distinct[$0] }.max() ?? 1
-    let title = most > 1 ? named.first { distinct[$0] == most } : named.last { !tracks[0][$0].isEmpty }
+    // A title that has a token of its own keeps its name.
+    let candidates = named.filter { distinct[$0] == most }
+    let readable = candidates.first { part in
+      2 * tracks.count { $0[part].withUnsafeBytes { RandomText.isRandom($0.indices, in: $0) } } < tracks.count
+    }
+    let title = most > 1 ? readable ?? candidates.first : named.last { !tracks[0][$0].isEmpty }
     guard let title, hasQuery || directories.contains(where: { distinct[$0] > 1 }) else { return flat(tracks) }
     let span = EpisodeDirectories(tracks: tracks, isRung: isRungPart).span(around: title)
     if span.count > 1 && !hasQuery { return patterns(of: written.joining(span)) }

@@ -3,7 +3,7 @@ package import TextFormats
 /// How an address names title, rendition and segment: `/vod/{title}/{rendition}/seg-{segment}.m4s`.
 ///
 /// `{title}` may hold slashes; where it stands twice, both must be equal. `{segment}` is a number, as is `{part}` in
-/// low-latency HLS, and `{}` is anything without a slash.
+/// low-latency HLS. `{}` is anything without a slash, and `{32}` is any 32 bytes.
 /// The rest is compared as it is. A pattern that begins with `//` includes the host, one with `?` the query.
 package struct AddressPattern: Sendable, Equatable {
   enum Part: Sendable, Equatable {
@@ -13,6 +13,7 @@ package struct AddressPattern: Sendable, Equatable {
     case segment
     case part
     case anything
+    case bytes(Int)
   }
 
   /// Longer addresses are no media: matching takes more than linear time.
@@ -25,6 +26,8 @@ package struct AddressPattern: Sendable, Equatable {
     self.parts = parts
     hasQuery = parts.contains { if case .text(let text) = $0 { text.contains(UInt8(ascii: "?")) } else { false } }
   }
+
+  var hasHost: Bool { text.hasPrefix("//") }
 
   /// Reads a pattern.
   ///
@@ -44,9 +47,12 @@ package struct AddressPattern: Sendable, Equatable {
       let fields: [String: Part] = [
         "title": .title, "rendition": .rendition, "segment": .segment, "part": .part, "": .anything,
       ]
-      guard let field = fields[name] else { throw wrong("there is no field '{\(name)}'") }
-      let endsRendition = parts.last == .rendition && field == .segment
-      if case .text = parts.last ?? .text([]) {} else if !endsRendition { throw wrong("two fields are adjacent") }
+      let length = Int(name).flatMap { 1...Self.longestAddress ~= $0 ? Part.bytes($0) : nil }
+      guard let field = fields[name] ?? length else { throw wrong("there is no field '{\(name)}'") }
+      switch (parts.last, field) {
+      case (nil, _), (.text?, _), (.bytes?, _), (_, .bytes), (.rendition?, .segment), (.anything?, .segment): break
+      default: throw wrong("two fields are adjacent")
+      }
       parts.append(field)
       rest = rest[(close + 1)...]
     }
@@ -65,6 +71,7 @@ package struct AddressPattern: Sendable, Equatable {
       case .segment: "{segment}"
       case .part: "{part}"
       case .anything: "{}"
+      case .bytes(let count): "{\(count)}"
       }
     }.joined()
   }
@@ -101,6 +108,9 @@ package struct AddressPattern: Sendable, Equatable {
       for offset in 0..<text.count where bytes[start + offset] != text[offset] { return false }
       return match(bytes, part + 1, start + text.count, &found)
     }
+    if case .bytes(let count) = parts[part] {
+      return start + count <= bytes.count && match(bytes, part + 1, start + count, &found)
+    }
     if parts[part] == .title, let title = found.title {
       let end = start + title.count
       if end > bytes.count || !bytes[title].elementsEqual(bytes[start..<end]) { return false }
@@ -122,7 +132,7 @@ package struct AddressPattern: Sendable, Equatable {
       case .segment:
         found.segmentStart = found.segmentStart ?? start
         found.segment = DecimalText.whole(UnsafeRawBufferPointer(rebasing: bytes[start..<end]))
-      case .text, .anything, .part: break
+      case .text, .anything, .bytes, .part: break
       }
       if match(bytes, part + 1, end, &found) { return true }
       found = before

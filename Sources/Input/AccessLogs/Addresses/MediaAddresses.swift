@@ -34,6 +34,8 @@ package struct MediaAddresses: Sendable {
   package private(set) var titles: [String] = []
   /// Names of the renditions, in order of appearance.
   package private(set) var renditions: [String] = []
+  /// The same as the log has them, even if they are secret.
+  private var loggedRenditions: [String] = []
   /// The parts of the path that name each rendition, before any are merged.
   private var renditionParts: [[String]] = []
   /// The objects that are parts of a segment.
@@ -45,26 +47,31 @@ package struct MediaAddresses: Sendable {
   private(set) var restartedTitles: Set<Int32> = []
   /// Patterns that the addresses follow.
   package let patterns: [AddressPattern]
+  /// What the names of titles and renditions have as digests; `nil` if they are as the log has them.
+  let secrets: SecretParts?
+
+  /// The patterns as they may be shown; those that the user gave may contain a token.
+  package var patternTexts: [String] { patterns.map(\.withoutSecrets.text) }
 
   /// Reads addresses by patterns: given ones, or learned with `AddressLearner`.
   ///
-  /// - Complexity: O(objects log objects).
-  init(objects: LoggedObjects, patterns: [AddressPattern]) {
-    self.init(objects: objects, patterns: patterns, formats: patterns.map { _ in 0 })
-  }
-
   /// - Parameter formats: a number for each pattern. A title in two formats becomes two titles, as it is for a cache.
-  init(objects: LoggedObjects, patterns: [AddressPattern], formats: [Int]) {
+  /// - Complexity: O(objects log objects).
+  init(objects: LoggedObjects, patterns: [AddressPattern], formats: [Int], masksSecrets: Bool) {
     self.patterns = patterns
     patternNumbers = Array(repeating: 0, count: objects.count)
-    let objects = objects.named(withHost: patterns.contains { $0.text.hasPrefix("//") }, withQuery: true)
+    let objects = objects.named(withHost: patterns.contains(where: \.hasHost), withQuery: true)
+    secrets =
+      masksSecrets
+      ? SecretParts(count: objects.count) { Self.withoutSegmentNumber(objects.names.name($0), patterns) } : nil
     entries = [Entry](repeating: Entry(), count: objects.count)
-    var titleNumbers = NameTable(keepsNames: true)
+    var titleNumbers = NameTable(keepsNames: false)
+    var titleNames: [String] = []
     var renditionNumbers = NameTable(keepsNames: false)
     var numbers = [Int64](repeating: -1, count: objects.count)
     var folders = TitleFolders()
     var isSound: [Bool] = []
-    var renditionNames: [(last: String, whole: String)] = []
+    var shownParts: [[String]] = []
     for object in 0..<objects.count {
       let name = objects.names.name(object)
       entries[object].kind = Self.kind(name)
@@ -77,6 +84,7 @@ package struct MediaAddresses: Sendable {
           let text = UnsafeRawBufferPointer(rebasing: bytes[title])
           let hash = NameTable.hash(text) ^ NameTable.mix(Int64(formats[number]), 0)
           entries[object].title = titleNumbers.number(hash: hash, name: text)
+          if titleNames.count < titleNumbers.count { titleNames.append(shown(title, of: name)) }
           folders.add(UnsafeRawBufferPointer(rebasing: bytes[..<title.upperBound]), entries[object].title)
           if let rendition = match.rendition {
             let text = UnsafeRawBufferPointer(rebasing: bytes[rendition])
@@ -87,7 +95,7 @@ package struct MediaAddresses: Sendable {
               let words = [earlier, text].filter { !$0.isEmpty }.map { NameTable.text(of: ArraySlice($0)) }
               isSound.append(words.contains(where: Self.isSound))
               renditionParts.append(words)
-              renditionNames.append((words[words.count - 1], words.joined(separator: "-")))
+              shownParts.append([match.earlierRendition, rendition].compactMap { $0.map { shown($0, of: name) } })
             }
           }
         }
@@ -115,19 +123,41 @@ package struct MediaAddresses: Sendable {
       if entries[object].title >= 0 && isMedia { entries[object].kind = .initialisation }
     }
     var uses: [String: Int] = [:]
-    for name in (0..<titleNumbers.count).map(titleNumbers.text) {
+    for name in titleNames {
       titles.append(uses[name].map { "\(name) (format \($0 + 1))" } ?? name)
       uses[name, default: 0] += 1
     }
-    let isUnique = Set(renditionNames.map(\.last)).count == renditionNames.count
-    renditions = renditionNames.map { isUnique ? $0.last : $0.whole }
+    renditions = Self.names(ofParts: shownParts)
+    loggedRenditions = Self.names(ofParts: renditionParts)
     numberSegments(numbers, objects, formats: formats)
+  }
+
+  /// A range of an address as it is written and printed.
+  func shown(_ range: Range<Int>, of address: ArraySlice<UInt8>) -> String {
+    secrets?.masked(Self.withoutSegmentNumber(address, patterns), in: range)
+      ?? NameTable.text(of: address.prefix(range.upperBound).suffix(range.count))
+  }
+
+  /// An address with points in place of its segment's number; a long media time would make the file's name look random.
+  private static func withoutSegmentNumber(_ address: ArraySlice<UInt8>, _ patterns: [AddressPattern])
+    -> ArraySlice<UInt8>
+  {
+    guard let offset = patterns.lazy.compactMap({ $0.match(address) }).first?.segmentStart else { return address }
+    var result = Array(address)
+    for index in result[offset...].prefix(while: AddressLearning.isDigit).indices { result[index] = UInt8(ascii: ".") }
+    return result[...]
+  }
+
+  /// The last part of each rendition if that tells them apart, and otherwise all its parts.
+  private static func names(ofParts renditions: [[String]]) -> [String] {
+    let lastParts = renditions.compactMap(\.last)
+    return Set(lastParts).count == renditions.count ? lastParts : renditions.map { $0.joined(separator: "-") }
   }
 
   /// Makes one rendition of copies, and of those that are the same rung under another name in each title.
   mutating func mergeRenditions(_ objects: LoggedObjects) {
     merge(into: RungMerging.originals(entries, bytes: objects.bytes, names: renditionParts))
-    var found = renditions.map { RungMerging.Rendition(name: $0, titles: [], meanBytes: 0) }
+    var found = loggedRenditions.map { RungMerging.Rendition(name: $0, titles: [], meanBytes: 0) }
     var counts = [Double](repeating: 0, count: found.count)
     for (object, entry) in entries.enumerated() where entry.kind == .video && entry.rendition >= 0 && entry.segment >= 0
     {
@@ -148,6 +178,7 @@ package struct MediaAddresses: Sendable {
       entries[object].rendition = numbers[representatives[Int(entries[object].rendition)]]
     }
     renditions = kept.map { renditions[$0] }
+    loggedRenditions = kept.map { loggedRenditions[$0] }
   }
 
   /// Whether an address is that of a Smooth Streaming audio fragment, whose rendition may be a bare bit rate.

@@ -6,7 +6,7 @@ package struct RenditionPath: Sendable {
   package let entry: MediaAddresses.Entry
   /// The name in this title's URLs.
   package let name: String?
-  /// `nil` unless most of its segments have a prefix that no other rendition has.
+  /// `nil` unless most of its segments have a prefix that no other rendition has; secret parts may be digests.
   package fileprivate(set) var prefix: String?
 }
 
@@ -16,7 +16,7 @@ extension ViewingLog.Content {
     var isDelivered = [Bool](repeating: false, count: objects.count)
     for request in requests where request.isSuccess { isDelivered[Int(request.object)] = true }
     let entries = addresses.entries
-    let named = objects.named(withHost: addresses.patterns.contains { $0.text.hasPrefix("//") }, withQuery: true)
+    let named = objects.named(withHost: addresses.patterns.contains(where: \.hasHost), withQuery: true)
     let segments = entries.indices.filter { isDelivered[$0] && entries[$0].title >= 0 && entries[$0].segment >= 0 }
     let tracks = Dictionary(grouping: segments) {
       SIMD3(entries[$0].title, entries[$0].rendition, Int32(entries[$0].kind.rawValue))
@@ -35,9 +35,14 @@ extension ViewingLog.Content {
       }
       let usual = found.max { $0.count < $1.count } ?? found[0]
       let isShared = 2 * usual.count > Set(sample.map { entries[$0].segment }).count
+      let address = named.names.name(usual.object)
+      func shown(_ part: ArraySlice<UInt8>) -> String {
+        let start = part.startIndex - address.startIndex
+        return addresses.shown(start..<start + part.count, of: address)
+      }
       return RenditionPath(
-        entry: entries[usual.object], name: usual.parts.rendition.map(NameTable.text),
-        prefix: isShared ? usual.parts.prefix.map { "/" + NameTable.text(of: $0) } : nil)
+        entry: entries[usual.object], name: usual.parts.rendition.map(shown),
+        prefix: isShared ? usual.parts.prefix.map { "/" + shown($0) } : nil)
     }
     let sorted = paths.indices.compactMap { index in paths[index].prefix.map { ($0, index) } }.sortedOutOfLine(by: <)
     for (first, second) in zip(sorted, sorted.dropFirst()) where second.0.hasPrefix(first.0) {
@@ -59,10 +64,6 @@ extension ViewingLog.Content {
     let end = match?.segmentStart ?? pathEnd
     let isSpecific = end <= pathEnd && max(match?.title?.upperBound ?? 0, match?.rendition?.upperBound ?? 0) <= end
     let prefix = address.prefix(end).dropFirst(address.count - objects.names.name(object).count).drop { $0 == 0x2F }
-    let mask = CacheKeys.maskPrefix.utf8
-    let isMasked = prefix.indices.contains {
-      ($0 == prefix.startIndex || prefix[$0 - 1] == 0x2F) && prefix[$0...].starts(with: mask)
-    }
-    return (name, isSpecific && !prefix.isEmpty && !isMasked ? prefix : nil)
+    return (name, isSpecific && !prefix.isEmpty ? prefix : nil)
   }
 }

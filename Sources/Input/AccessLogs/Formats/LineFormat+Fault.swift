@@ -14,7 +14,7 @@ extension LineFormat {
     while let last = shorter.sources.popLast() {
       shorter.sources.append(FieldSource(.agent))
       if let row = shorter.rows(in: [line]).first {
-        let rest = row[row.count - 1].shortened(to: 40)
+        let rest = SecretParts.masked(row[row.count - 1]).shortened(to: 40)
         return shorter.wrongValue(in: row)
           ?? (rest.isEmpty ? "the line ends before \(last.place)" : "\(last.place) does not fit '\(rest)'")
       }
@@ -34,7 +34,7 @@ extension LineFormat {
         default: false
         }
       let kind = source.role.label.name == "bytes" ? "size" : source.role.label.name
-      if isWrong { return "\(source.place) has '\(value.shortened(to: 40))', which is no \(kind)" }
+      if isWrong { return "\(source.place) has '\(SecretParts.masked(value).shortened(to: 40))', which is no \(kind)" }
     }
     return nil
   }

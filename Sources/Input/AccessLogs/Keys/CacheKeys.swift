@@ -37,6 +37,9 @@ struct CacheKeys: Sendable {
     var name: String
     var isKept: Bool
     var isGuess = false
+
+    /// A token can stand in place of the name.
+    var shownName: String { SecretParts.masked(name) }
   }
 
   let choice: CacheKeyChoice?
@@ -50,17 +53,12 @@ struct CacheKeys: Sendable {
   /// Directories, counted from 1, that are left out where they look like a token or have the length of one.
   var tokenDirectories: [Int] = []
   var tokenLengths: Set<Int> = []
-  /// Directories, counted from 1, whose signatures also tell titles apart, and so are replaced by a hash.
-  var maskedDirectories: [Int] = []
   /// Whether file names have the session numbers of Wowza or of servlet containers.
   var hasSessionSuffixes = false
   /// Whether a token was taken out of a path.
   private(set) var hasPathTokens = false
   /// What `write` has left out of the last key.
   private(set) var variant = KeyVariant()
-
-  /// How a directory begins that stands for a signature.
-  static let maskPrefix = "link~"
 
   init(choice: CacheKeyChoice?) {
     self.choice = choice
@@ -85,9 +83,7 @@ struct CacheKeys: Sendable {
   @inline(__always)
   mutating func write(_ address: RequestAddress, into key: UnsafeMutableRawBufferPointer) -> Int {
     var count = address.path.count
-    if hasSessionSuffixes || !tokenDirectories.isEmpty || !maskedDirectories.isEmpty
-      || LineCutter.index(of: 0x3D, in: address.path, from: 0) != nil
-    {
+    if hasSessionSuffixes || !tokenDirectories.isEmpty || LineCutter.index(of: 0x3D, in: address.path, from: 0) != nil {
       count = writeWithoutTokens(address.path, into: key)
     } else {
       key.copyMemory(from: address.path)
@@ -159,19 +155,7 @@ struct CacheKeys: Sendable {
       let isLearned =
         tokenDirectories.contains(directory)
         && (choice != nil || tokenLengths.contains(name.count) || ViewerTokens.looksLikeOne(name))
-      if end == nil && !isLearned {
-        if name.count >= ViewerTokens.leastRandomLength, maskedDirectories.contains(directory),
-          tokenLengths.contains(name.count) || ViewerTokens.looksLikeOne(name)
-        {
-          let hash = String(NameTable.hash(UnsafeRawBufferPointer(rebasing: name)) | 1 << 63, radix: 16)
-          let mask = (Self.maskPrefix + hash).utf8.prefix(ViewerTokens.leastRandomLength)
-          UnsafeMutableRawBufferPointer(rebasing: key[count...]).copyBytes(from: mask)
-          count += mask.count
-          append(slash..<slash + 1)
-        } else {
-          append(start..<slash + 1)
-        }
-      }
+      if end == nil && !isLearned { append(start..<slash + 1) }
       start = (end ?? slash) + 1
       directory += 1
     }

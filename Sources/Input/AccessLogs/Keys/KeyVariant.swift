@@ -35,6 +35,6 @@ extension ViewingLog.Content {
         CacheKeys.forEachParameter(in: query) { name, _ in names.insert(String(decoding: name, as: UTF8.self)) }
       }
     }
-    return names.sortedOutOfLine()
+    return names.sortedOutOfLine().map { addresses.secrets == nil ? $0 : SecretParts.masked($0) }
   }
 }

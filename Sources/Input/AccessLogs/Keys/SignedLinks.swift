@@ -14,7 +14,7 @@ package enum SignedLinks {
     var parts: Set<String> = keys.hasPathTokens ? [path] : []
     if requests.contains(where: { $0.variant.token != 0 }) {
       parts.formUnion(
-        keys.parameters.filter { !$0.isKept && !ViewerTokens.isPlayerParameter($0.name) }.map { "?" + $0.name })
+        keys.parameters.filter { !$0.isKept && !ViewerTokens.isPlayerParameter($0.name) }.map { "?" + $0.shownName })
     }
     // A link that viewers share stays in the object's name, unless its spelling is known.
     for index in stride(from: 0, to: requests.count, by: 1 + requests.count / sampledRequests) {
@@ -28,7 +28,7 @@ package enum SignedLinks {
           )
           guard !ViewerTokens.isPlayerParameter(name) else { return }
           if ViewerTokens.isCredential(name) || isSignature(value) || hasExpiry(value, at: now) {
-            parts.insert("?" + name)
+            parts.insert("?" + SecretParts.masked(name))
           }
         }
       }

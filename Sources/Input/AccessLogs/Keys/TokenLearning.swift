@@ -3,7 +3,7 @@ import TextFormats
 /// Finds the tokens that no list knows, from a sample of a log's requests.
 ///
 /// A token belongs to one viewer, and does not change the response: two addresses that differ only in it have the same size.
-/// Signatures in the path are found even if viewers share them, so that they get into no title and no path of a result.
+/// Signatures in the path are found even if viewers share them, because a renewed one leads to the same objects.
 struct TokenLearning {
   private struct Request {
     var client: Int32
@@ -77,34 +77,27 @@ struct TokenLearning {
     return 4 * other <= same.count && (same.count >= 3 || 2 * folders(from: index + 1) > folders(from: 0))
   }
 
-  /// Takes the signatures that viewers share out of paths, or masks them where they also name the title.
+  /// Takes the signatures that viewers share out of paths, unless they also name the title.
   private func removeSignatures(from keys: inout CacheKeys, without parameters: [String]) {
     let known = keys.tokenDirectories.map { $0 - 1 }
     let signed = signedDirectories.filter { !known.contains($0) }
-    var dropped: [Int] = []
-    if keys.choice == nil {
-      let subsets =
-        signed.indices.reversed().map { Array(signed[...$0]) } + signed.indices.dropFirst().map { Array(signed[$0...]) }
-      dropped =
-        subsets.first { subset in
-          let (same, other) = compare(without: known + subset, parameters, largerThan: 0)
-          return 4 * other <= same.count
-        } ?? []
-      if known.isEmpty, signed.isEmpty {
-        dropped = suspectDirectories.first { hasOpaqueTokens(inDirectory: $0, without: parameters) }.map { [$0] } ?? []
-      }
+    let subsets =
+      signed.indices.reversed().map { Array(signed[...$0]) } + signed.indices.dropFirst().map { Array(signed[$0...]) }
+    var dropped =
+      subsets.first { subset in
+        let (same, other) = compare(without: known + subset, parameters, largerThan: 0)
+        return 4 * other <= same.count
+      } ?? []
+    if known.isEmpty, signed.isEmpty {
+      dropped = suspectDirectories.first { hasOpaqueTokens(inDirectory: $0, without: parameters) }.map { [$0] } ?? []
     }
     func lengths(_ index: Int) -> [Int] {
       signed.isEmpty
         ? values(ofDirectory: index).map(\.count)
         : requests.filter { $0.signed.contains(index) }.map { $0.directories[index].count }
     }
-    // Once a signature is out, a random name on the other side of its time is that of the title.
-    let hasSignature = (known + dropped).contains { lengths($0).contains { $0 >= ViewerTokens.leastRandomLength } }
-    let masked = hasSignature ? [] : signed.filter { !dropped.contains($0) }
     keys.tokenDirectories += dropped.map { $0 + 1 }
-    keys.maskedDirectories = masked.map { $0 + 1 }
-    keys.tokenLengths.formUnion((dropped + masked).flatMap(lengths))
+    keys.tokenLengths.formUnion(dropped.flatMap(lengths))
   }
 
   /// Whether there is anything to decide, for which more requests are worth reading.
@@ -116,10 +109,7 @@ struct TokenLearning {
   /// - Parameter includingPaths: false once objects are known, whose keys must not change.
   func apply(to keys: inout CacheKeys, includingPaths: Bool) {
     if hasSessionSuffixes { keys.hasSessionSuffixes = true }
-    guard keys.choice == nil else {
-      if includingPaths { removeSignatures(from: &keys, without: []) }
-      return
-    }
+    guard keys.choice == nil else { return }
     var (suspects, shortOnes) = ([String](), [String]())
     for name in undecidedParameters(keys) {
       let uses = requests.compactMap { request in

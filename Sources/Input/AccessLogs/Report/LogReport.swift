@@ -67,17 +67,18 @@ package struct LogReport: Sendable {
   }
 
   /// Keeps the first three requests as they were parsed.
-  mutating func addExample(_ request: LoggedRequest, _ interpreter: LineInterpreter, _ slices: LineSlices) {
+  mutating func addExample(
+    _ request: LoggedRequest, _ interpreter: LineInterpreter, _ slices: LineSlices, secrets: SecretParts
+  ) {
     func text(_ bytes: UnsafeRawBufferPointer) -> String { String(decoding: bytes, as: UTF8.self).shortened(to: 120) }
     guard examples.count < 3 else { return }
     let time = slices[.time].isEmpty ? text(slices[.date]) + " " + text(slices[.clock]) : text(slices[.time])
     if LogTime.lacksZone(time) { lacksTimeZone = true }
     let client = [.forwardedFor, .client, .clientWithPort].map { slices[$0] }.first { !$0.isEmpty }
-    let address = interpreter.address
+    let url = secrets.masked(interpreter.address.whole[...])
     let parts: [String?] = [
-      DateText.isoText(microseconds: request.begin), client.map(text),
-      text(address.host) + text(address.path) + (address.query.isEmpty ? "" : "?" + text(address.query)),
-      "status \(request.status)", "\(request.bytes) bytes",
+      DateText.isoText(microseconds: request.begin), client.map { SecretParts.masked(text($0)) },
+      url.shortened(to: 240), "status \(request.status)", "\(request.bytes) bytes",
       request.rangeStart < 0 ? nil : "range \(request.rangeStart)-\(request.rangeEnd < 0 ? "" : "\(request.rangeEnd)")",
       request.duration < 0 ? nil : "\(NumberText.shortest(Double(request.duration) / 1e6)) s",
       request.cache == .unknown ? nil : "\(request.cache)",
@@ -88,7 +89,7 @@ package struct LogReport: Sendable {
 
   private static func describe(_ keys: CacheKeys) -> (kept: [String], dropped: [String]) {
     func names(_ parameters: [CacheKeys.Parameter]) -> [String] {
-      parameters.prefix(8).map { "?\($0.name.shortened(to: 30))\($0.isGuess ? " (guess)" : "")" }
+      parameters.prefix(8).map { "?\($0.shownName.shortened(to: 30))\($0.isGuess ? " (guess)" : "")" }
         + (parameters.count > 8 ? ["..."] : [])
     }
     let kept =
@@ -152,6 +153,11 @@ package struct LogReport: Sendable {
     lines += examples.enumerated().map { ($0 == 0 ? "requests" : "", $1) }
     return lines + [("cache key", key)] + allNotes.map { ("note", $0) }
   }
+}
+
+extension RequestAddress {
+  /// The host, the path and the query.
+  var whole: [UInt8] { Array(host) + path + (query.isEmpty ? [] : [UInt8(ascii: "?")] + query) }
 }
 
 extension FieldSource {

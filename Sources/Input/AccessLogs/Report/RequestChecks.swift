@@ -135,7 +135,7 @@ struct RequestChecks {
     guard isUnique || firstHits * 2 > distinct.count - paths.count else { return }
     let suspect =
       kept.isEmpty
-      ? "the host" : "the query (\(kept.prefix(4).map { $0.name.shortened(to: 30) }.joined(separator: ", ")))"
+      ? "the host" : "the query (\(kept.prefix(4).map { $0.shownName.shortened(to: 30) }.joined(separator: ", ")))"
     warn(
       "\(suspect) makes \(distinct.count) objects of \(paths.count) paths, and "
         + (isUnique ? "none is requested twice" : "the log's own cache hits on \(firstHits) first requests"),

@@ -235,8 +235,10 @@ package struct ViewingLog: ~Copyable {
 
   /// Everything that was read, in order.
   ///
-  /// - Parameter patterns: Patterns of the addresses; empty to learn them.
-  package mutating func finish(patterns: [AddressPattern] = []) -> Content {
+  /// - Parameters:
+  ///   - patterns: Patterns of the addresses; empty to learn them.
+  ///   - hasPublicPaths: Whether titles, renditions and paths keep the parts that look random.
+  package mutating func finish(patterns: [AddressPattern] = [], hasPublicPaths: Bool = false) -> Content {
     reader.judgeRanges()
     let objects = reader.objects
     nameUnnamed()
@@ -246,7 +248,7 @@ package struct ViewingLog: ~Copyable {
     requests.sort { $0.begin < $1.begin }
     leaveOutWrongTimes()
     let wholes = objects.wholes()
-    var addresses = learner.addresses(of: objects, patterns: patterns)
+    var addresses = learner.addresses(of: objects, patterns: patterns, masksSecrets: !hasPublicPaths)
     if objects.rangesAreObjects {
       for index in requests.indices { requests[index].object = wholes[Int(requests[index].object)] }
       addresses.align(requests)
@@ -261,7 +263,7 @@ package struct ViewingLog: ~Copyable {
       if !request.isViewer {
         content.skipped.add(.program, example: reader.firstProgram.shortened(to: 80))
       } else if addresses.entries[object].kind == .other {
-        content.skipped.add(.notMedia, example: objects.names.text(object).shortened(to: 80))
+        content.skipped.add(.notMedia, example: SecretParts.masked(objects.names.text(object)).shortened(to: 80))
       }
     }
     content.signedLinks = SignedLinks.parts(of: requests, objects: objects, keys: reader.keys)

@@ -97,10 +97,13 @@ package struct PlacementPlan {
       remarks.append("left out for a signature in the path: \(all.count - files.count) (repeat simrun fit)")
     }
     let wanted = safe.filter { $0.action != .remove }
-    if case let unknown = wanted.count(where: \.path.isEmpty), unknown > 0 {
-      remarks.append("no path could be derived for \(unknown) of \(wanted.count)")
+    let unknown = wanted.count(where: \.path.isEmpty)
+    if unknown > 0 { remarks.append("no path could be derived for \(unknown) of \(wanted.count)") }
+    let secret = wanted.count { SecretParts.hasDigest($0.path) }
+    if secret > 0 {
+      remarks.append("\(secret) of \(wanted.count) paths look random, and need simrun fit --public-paths")
     }
-    if !wanted.allSatisfy(\.path.isEmpty) { remarks.append("only for content without tokens or other access control") }
+    if unknown + secret < wanted.count { remarks.append("only for content without tokens or other access control") }
   }
 
   package var fact: Fact {
@@ -125,7 +128,7 @@ package struct PlacementPlan {
         rows.append(file.bytes)
         rows.append(file.action.rawValue)
         rows.append(Int64(file.server))
-        rows.append(file.path)
+        rows.append(SecretParts.hasDigest(file.path) ? "" : file.path)
         rows.append(date)
         rows.endRow()
       }
