@@ -174,9 +174,15 @@ struct PresetParameterTests {
         "hls.js:max_rate=1Mbit/s",
         "and on MANIFEST_PARSED the property hls.autoLevelCapping=the index of the last level up to 1000000 bit/s"
       ),
-      ("media3:buffer=90s", "minBufferMs=90000 maxBufferMs=90000"),
+      (
+        "media3:buffer=90s",
+        "minBufferMs=90000 maxBufferMs=90000 bufferForPlaybackMs=1000 bufferForPlaybackAfterRebufferMs=2000"
+      ),
       ("dash.js:max_rate=3Mbit/s", "streaming.abr.maxBitrate.video=3000"),
-      ("media3:buffer=30s", "minBufferMs=30000 maxBufferMs=30000"), ("media3:refill_below=15s", "minBufferMs=15000"),
+      (
+        "media3:refill_below=15s",
+        "minBufferMs=15000 maxBufferMs=50000 bufferForPlaybackMs=1000 bufferForPlaybackAfterRebufferMs=2000"
+      ),
     ])
   func realSettings(abr: String, settings: String) throws {
     let player = try AbrSpecification(parsing: abr)
@@ -189,10 +195,29 @@ struct PresetParameterTests {
     (real.resumeBuffer, real.requestTimeout, real.requestRetries) = (.seconds(12), .seconds(4), 2)
     #expect(
       real.list(for: .media3) == [
-        "bufferForPlaybackAfterRebufferMs=12000", "connectTimeoutMs=4000", "readTimeoutMs=4000",
+        "minBufferMs=50000", "maxBufferMs=50000", "bufferForPlaybackMs=1000", "bufferForPlaybackAfterRebufferMs=12000",
+        "connectTimeoutMs=4000", "readTimeoutMs=4000",
         "minimumLoadableRetryCount=2",
       ])
     #expect(real.list(for: .shaka).last == "streaming.retryParameters.maxAttempts=3")
     #expect([AbrName.dashJs, .hlsJs, .shaka, .media3].filter(real.coversResumeBuffer) == [.media3])
+  }
+
+  @Test("hls.js gets its whole fragLoadPolicy, because a configuration replaces the default one")
+  func wholeLoadPolicy() {
+    func policy(timeout: Int, timeoutRetries: Int, errorRetries: Int) -> [String] {
+      let onTimeout = "timeoutRetry: {maxNumRetry: \(timeoutRetries), retryDelayMs: 0, maxRetryDelayMs: 0}"
+      let onError = "errorRetry: {maxNumRetry: \(errorRetries), retryDelayMs: 1000, maxRetryDelayMs: 8000}"
+      return [
+        "fragLoadPolicy={default: {maxTimeToFirstByteMs: \(timeout), maxLoadTimeMs: 120000, \(onTimeout), \(onError)}}"
+      ]
+    }
+    var real = RealSettings(PlayerParameters())
+    #expect(real.list(for: .hlsJs).isEmpty)
+    real.requestTimeout = .seconds(3)
+    #expect(real.list(for: .hlsJs) == policy(timeout: 3_000, timeoutRetries: 4, errorRetries: 6))
+    real.requestTimeout = nil
+    real.requestRetries = 2
+    #expect(real.list(for: .hlsJs) == policy(timeout: 10_000, timeoutRetries: 2, errorRetries: 2))
   }
 }

@@ -56,7 +56,7 @@ package struct RealSettings {
     number(stated.safetyFactor.flatMap { $0 < share ? $0 : nil })
   }
 
-  /// dash.js 5.1.1: core/Settings.js.
+  /// dash.js 5.1.1: core/Settings.js, whose `mixinSettings` keeps the defaults of all other keys.
   private var ofDashJs: Table {
     [
       ("streaming.abr.initialBitrate.video", number(stated.firstEstimateKbps)),
@@ -80,9 +80,7 @@ package struct RealSettings {
       ("abrBandWidthUpFactor", safetyFactor(below: HlsJs.raiseShare)),
       ("maxBufferLength", number(stated.buffer?.seconds)),
       ("maxMaxBufferLength", number(stated.buffer?.seconds)),
-      ("fragLoadPolicy.default.maxTimeToFirstByteMs", milliseconds(requestTimeout)),
-      ("fragLoadPolicy.default.timeoutRetry.maxNumRetry", requestRetries.map(String.init)),
-      ("fragLoadPolicy.default.errorRetry.maxNumRetry", requestRetries.map(String.init)),
+      ("fragLoadPolicy", hlsJsLoadPolicy),
       (
         "and on MANIFEST_PARSED the property hls.autoLevelCapping",
         bits(stated.maxRateKbps).map { "the index of the last level up to \($0) bit/s" }
@@ -90,7 +88,22 @@ package struct RealSettings {
     ]
   }
 
-  /// Shaka 5.2.4: util/player_configuration.js and net/backoff.js.
+  /// The whole `fragLoadPolicy`, because `mergeConfig` replaces each top-level key and fills in no defaults below it.
+  ///
+  /// Without `maxLoadTimeMs`, every download times out at once.
+  private var hlsJsLoadPolicy: String? {
+    guard requestTimeout != nil || requestRetries != nil else { return nil }
+    let defaults = RequestRetries.hlsJs
+    let members = [
+      "maxTimeToFirstByteMs: \(milliseconds(requestTimeout ?? defaults.timeout) ?? "")",
+      "maxLoadTimeMs: \(milliseconds(defaults.loadTimeout.map { max($0, requestTimeout ?? .zero) }) ?? "")",
+      "timeoutRetry: {maxNumRetry: \(requestRetries ?? defaults.limit ?? 0), retryDelayMs: 0, maxRetryDelayMs: 0}",
+      "errorRetry: {maxNumRetry: \(requestRetries ?? defaults.errors.retries ?? 0), retryDelayMs: 1000, maxRetryDelayMs: 8000}",
+    ]
+    return "{default: {\(members.joined(separator: ", "))}}"
+  }
+
+  /// Shaka 5.2.4: util/player_configuration.js and net/backoff.js; `mergeConfigObjects` keeps all other defaults.
   private var ofShaka: Table {
     [
       ("abr.defaultBandwidthEstimate", bits(stated.firstEstimateKbps)),
@@ -112,14 +125,27 @@ package struct RealSettings {
     [
       ("initialBitrateEstimate", bits(stated.firstEstimateKbps)),
       ("bandwidthFraction", number(stated.safetyFactor)),
-      ("minBufferMs", milliseconds(stated.refillBelow ?? stated.buffer)),
-      ("maxBufferMs", milliseconds(stated.buffer)),
-      ("bufferForPlaybackMs", milliseconds(stated.startupBuffer)),
-      ("bufferForPlaybackAfterRebufferMs", milliseconds(resumeBuffer)),
+    ] + media3BufferDurations + [
       ("maxVideoBitrate", bits(stated.maxRateKbps)),
       ("connectTimeoutMs", milliseconds(requestTimeout)),
       ("readTimeoutMs", milliseconds(requestTimeout)),
       ("minimumLoadableRetryCount", requestRetries.map(String.init)),
+    ]
+  }
+
+  /// All four durations if any is stated, because `setBufferDurationsMs` takes them together.
+  private var media3BufferDurations: Table {
+    let durations = [stated.refillBelow, stated.buffer, stated.startupBuffer, resumeBuffer]
+    guard durations.contains(where: { $0 != nil }) else { return [] }
+    let defaults = PlayerSettings.standard(for: .media3)
+    let buffer = stated.buffer ?? defaults.bufferCapacity
+    let refillLevel = stated.refillBelow ?? buffer
+    // It refuses a level for starting or resuming above `minBufferMs`.
+    return [
+      ("minBufferMs", milliseconds(refillLevel)),
+      ("maxBufferMs", milliseconds(buffer)),
+      ("bufferForPlaybackMs", milliseconds(stated.startupBuffer ?? min(refillLevel, defaults.startThreshold))),
+      ("bufferForPlaybackAfterRebufferMs", milliseconds(resumeBuffer ?? min(refillLevel, defaults.resumeThreshold))),
     ]
   }
 }
