@@ -113,8 +113,60 @@ struct PlayedBillTests {
 
   @Test("what cannot be played is named in one warning")
   func notPlayed() throws {
-    let full = try run(["network.origin_link=100Mbit/s", "cdn.edge.coalescing=false"])
+    let full = try run(["network.origin_link=100Mbit/s", "cdn.edge.lock_timeout=1s"])
     let warning = try #require(full.warnings.first { $0.code == "not-played" })
     #expect(warning.text.contains("full upstream links") && flags("not_played_", full) == ["full_upstream_links"])
+  }
+
+  private static let channel = [
+    "fidelity=exact", "duration=10min", "warmup=2min", "viewers.memberships=0", "player.abr=dash.js",
+    #"live=[{"name": "news", "segment": "6s", "latency": "20s", "audience": {"viewers": 100}}]"#,
+    "cdn.edge.sites=4", "cdn.origin.service=500ms",
+  ]
+
+  /// A metric of the month, over what the eight measured minutes would give in 30 days.
+  private func ratio(of monthly: String, to measured: String, _ run: Replication) -> Double {
+    value(monthly, run) / (value(measured, run) * 30 * 24 * 60 / 8)
+  }
+
+  @Test(
+    "without request coalescing, the month has the live fetches of the run",
+    arguments: [
+      ["cdn.edge.live.coalescing=none"], ["cdn.edge.coalescing=false", #"cdn.shield={"coalescing": false}"#],
+      [#"cdn.shield={"coalescing": false}"#],
+    ])
+  func unsharedFetches(settings: [String]) throws {
+    let shared = try run(Self.channel)
+    let unshared = try run(Self.channel + settings)
+    #expect(flags("bill_played_", unshared) == ["unshared_fetches"] && flags("bill_played_", shared).isEmpty)
+    #expect(abs(ratio(of: "month_origin_bytes", to: "origin_bytes", unshared) - 1) < 0.1)
+    let days = try run(Self.channel + settings + ["fidelity=caches"])
+    #expect(abs(value("month_origin_bytes", days) / value("month_origin_bytes", unshared) - 1) < 0.02)
+  }
+
+  @Test("so has a recurring event")
+  func unsharedEvent() throws {
+    let daily = ["duration=2d", "live.0.every=1d", "cdn.origin.service=500ms", "player.abr=dash.js"]
+    let shared = try run(Self.event + daily)
+    let unshared = try run(Self.event + daily + ["cdn.edge.live.coalescing=none"])
+    #expect(value("month_origin_bytes", shared) < 0.02 * value("month_traffic_bytes", shared))
+    #expect(value("month_origin_bytes", unshared) > 0.1 * value("month_traffic_bytes", unshared))
+  }
+
+  @Test("a channel that collapses behind its origin link is billed for what is delivered and fetched", .long)
+  func slowTierCollapse() throws {
+    let collapsed = try run(Self.channel + ["cdn.edge.live.coalescing=none", "network.origin_link=20Mbit/s"])
+    #expect(value("month_traffic_bytes", collapsed) < 0.3 * value("month_traffic_bytes", try run(Self.channel)))
+    #expect(abs(ratio(of: "month_origin_bytes", to: "origin_bytes", collapsed) - 1) < 0.25)
+  }
+
+  @Test("viewers whom the back end turns away on every day are not billed", .long)
+  func slowTierFailingServices() throws {
+    let evening = ["fidelity=exact", "start=20:00", "duration=70min", "warmup=10min", "viewers.diurnal=flat"]
+    let limit = #"services={"gateway": {"rate_limit": "0.01/s", "rate_burst": 1}}"#
+    let healthy = try run(evening + ["services={}"])
+    let failing = try run(evening + [limit])
+    #expect(flags("bill_played_", failing) == ["failing_services"] && flags("bill_played_", healthy).isEmpty)
+    #expect(value("month_traffic_bytes", failing) < 0.5 * value("month_traffic_bytes", healthy))
   }
 }

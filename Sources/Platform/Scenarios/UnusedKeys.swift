@@ -77,10 +77,17 @@ package struct UnusedKeys {
   private mutating func addModes() {
     let servesViewers = scenario.originProvider != nil
     // A live event may be played for the bill, with the delays of steering and of its viewers' returns.
-    let played = scenario.hasLiveEvent ? ["cdn.steering.", "viewers.patience.return_delay"] : []
+    var played = scenario.hasLiveEvent ? ["cdn.steering.", "viewers.patience.return_delay"] : []
+    // So are the live fetches that a cache does not share.
+    if scenario.hasLiveViewers {
+      played += ["cdn.edge.live"] + scenario.cdn.tiers.map { "\($0.key).coalescing" }
+    }
     for (key, reason) in scenario.omittedKeys where !played.contains(where: key.hasPrefix) {
       add([key], reason)
     }
+    add(
+      ["playlist_ttl", "not_found_ttl"], in: "cdn.edge.live", "a cache run does not model it",
+      if: scenario.runsCachesOnly && scenario.hasLiveViewers)
     add(
       ["extra_round_trip", "contract"], in: "cdn.origin", "cdn.hot_titles sends nobody to the origin",
       if: !servesViewers)

@@ -97,7 +97,7 @@ package struct RunTime {
     let requests = scenario.runsFast ? segments / rate + sessions : 0
     let snapshots = Double(scale.keptSites) * (scenario.duration / scenario.output.interval) * Cost.siteSnapshot
     let cache = scenario.cdn.edge.cache
-    let isPlain = cache.servers == 1 && cache.memoryBytes == 0 && cache.timeToLive == .zero
+    let isPlain = !scenario.replaysRequestByRequest
     let factor = (cache.policy == "lru" ? 1 : 1.15) * (isPlain ? 1 : 4.0)
     let lookups = requests * Cost.runRequest + historyRequests * Cost.historyRequest
     let cacheSeconds = lookups * factor + history.drawnSessions * Cost.drawnVisit + snapshots

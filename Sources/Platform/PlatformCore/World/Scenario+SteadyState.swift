@@ -9,32 +9,21 @@ package struct SharedWarmUp: Sendable {
   /// Whether the designs differ in their caches.
   fileprivate let comparesCaches: Bool
 
-  package init(_ designs: [(scenario: Scenario, pattern: SegmentPattern)]) {
-    let comparesCaches = designs.contains { !$0.scenario.hasSameCaches(as: designs[0].scenario) }
-    self.comparesCaches = comparesCaches
-    history = designs.reduce(.zero) { longest, design in
-      let (scenario, pattern) = design
-      let own =
-        scenario.cdn.chosenHistory?.needed ?? (comparesCaches ? scenario.missingWarmUp(pattern: pattern) : .zero)
-      return max(longest, own)
-    }
+  package init(_ designs: [Scenario]) {
+    comparesCaches = designs.contains { !$0.hasSameCaches(as: designs[0]) }
+    history = designs.compactMap(\.cdn.chosenHistory).max() ?? .zero
   }
 }
 
 extension Scenario {
-  /// The most sessions of a chosen history that exact mode replays, which it does without sampling.
-  static let mostUnsampledHistorySessions = 150_000.0
-  /// A session counts so many times if a cache cannot take its requests as one log.
-  private static let costOfSingleRequests = 20.0
-  /// From this length on, the warm-up of a cache run takes the place of an omitted history.
-  private static let leastCacheWarmup = SimDuration.day / 2
   /// A history has one of these lengths, so that a small change of a scenario seldom draws another.
   private static let historyDays = [0, 0.125, 0.25, 0.5, 0.75, 1, 2, 3, 4, 5, 7, 10, 14, 21, 28, 42, 56]
   /// The hit ratio of so many sessions is within a point of its mean.
   private static let leastBilledSessions = 10_000.0
   private static let leastEarlier = SimDuration.seconds(3 * 3_600)
+  /// A cache run with so long a warm-up draws all viewers of its measured period itself.
+  private static let warmupWithoutEarlierViewers = SimDuration.day / 2
 
-  private var statesWarmup: Bool { runsCachesOnly && warmup >= Self.leastCacheWarmup }
   /// A record has no time before it, and its sessions give the caches their content.
   private var mayGetHistory: Bool { kind == .platform && cdn.statedHistory == nil && viewers.recording == nil }
 
@@ -42,37 +31,30 @@ extension Scenario {
   package func inSteadyState(pattern: SegmentPattern, sharing study: SharedWarmUp? = nil) -> Scenario {
     guard kind == .platform else { return self }
     var run = self
-    if viewers.earlierNanoseconds == nil, !statesWarmup { run.viewers.earlier = timeOfEarlierViewers }
-    let choosesHistory = mayGetHistory && !statesWarmup && cdn.chosenHistory == nil
+    let drawsAllViewers = runsCachesOnly && warmup >= Self.warmupWithoutEarlierViewers
+    if viewers.earlierNanoseconds == nil, !drawsAllViewers { run.viewers.earlier = timeOfEarlierViewers }
+    let choosesHistory = mayGetHistory && cdn.chosenHistory == nil
     if choosesHistory || study?.comparesCaches == true { run = run.withoutLastingPrefills(pattern: pattern) }
-    let shared = mayGetHistory ? study?.history ?? .zero : .zero
-    guard choosesHistory || shared > cdn.chosenHistory?.needed ?? .zero else { return run }
-    let own = choosesHistory ? run.ownHistory(pattern: pattern) : .zero
-    run.cdn.chosenHistory = ChosenHistory(needed: max(own, shared))
-    run.limitReplayedHistory()
+    guard mayGetHistory else { return run }
+    run.cdn.chosenHistory = max(cdn.chosenHistory ?? run.ownHistory(pattern: pattern), study?.history ?? .zero)
     return run
   }
 
-  /// Shortens a chosen history to what the mode of the run can afford.
-  package mutating func limitReplayedHistory() {
-    guard var chosen = cdn.chosenHistory else { return }
-    let hourly =
-      (replaysRequestByRequest ? Self.costOfSingleRequests : 1) * sessionsPerDay
-      * PlatformScale(scenario: self).keptShare / scale.viewers / 24
-    let hours = samplesCaches ? .infinity : (Self.mostUnsampledHistorySessions / hourly).rounded(.down)
-    chosen.replayed = hours * 3_600 < chosen.needed.seconds ? .seconds(hours * 3_600) : chosen.needed
-    cdn.chosenHistory = chosen
-  }
-
-  private var replaysRequestByRequest: Bool {
+  /// Whether some cache takes the requests of a history one by one, which is several times slower.
+  package var replaysRequestByRequest: Bool {
     cdn.edge.listed.contains { $0.servers ?? 1 > 1 }
       || cdn.tiers.contains { $0.cache.servers > 1 || $0.cache.memoryBytes > 0 || $0.cache.timeToLive > .zero }
   }
 
-  /// Whether the caches may still be cold after the warm-up, because simrun was not free to warm them.
+  /// Whether the caches may still be cold after the warm-up: the history is stated, or is the longest that simrun chooses.
   package var mayStartCold: Bool {
-    cdn.chosenHistory.map { $0.isShortened && cdn.tiers.contains { $0.cache.prefill == .empty } } ?? true
+    guard let history = cdn.chosenHistory else { return true }
+    return history + wholeDaysOfWarmup >= Self.history(days: .infinity)
+      && cdn.tiers.contains { $0.cache.prefill == .empty }
   }
+
+  /// They warm the caches as a history does.
+  private var wholeDaysOfWarmup: SimDuration { warmup - warmup.remainder(of: .day) }
 
   /// The same scenario without what `inSteadyState` has chosen for its caches.
   package var withoutChosenWarmUp: Scenario {
@@ -95,26 +77,19 @@ extension Scenario {
     return WarmUpEstimate(self, title: .singleTitle(like: catalog, pattern: pattern))
   }
 
-  /// A bill rests on the last third of a history, a week at most, so a small audience needs more than its caches do.
+  /// The history that the caches need before the warm-up.
+  ///
+  /// The bill of a short run rests on the last third of it, a week at most, so a small audience needs more.
   private func ownHistory(pattern: SegmentPattern) -> SimDuration {
-    guard let days = warmUpEstimate(pattern: pattern)?.days, days > 0 else { return .zero }
-    let billedDays = min(7, Self.leastBilledSessions / sessionsPerDay)
-    return Self.history(days: billedDays > 1 ? max(days, 3 * billedDays) : days)
+    guard let estimate = warmUpEstimate(pattern: pattern), estimate.days > 0 else { return .zero }
+    if wholeDaysOfWarmup > .zero, wholeDaysOfWarmup / .day >= estimate.leastWarmupDays { return .zero }
+    let days = estimate.days
+    let billedDays = billedDaysOfRun == nil ? min(7, Self.leastBilledSessions / sessionsPerDay) : 0
+    return max(.zero, Self.history(days: billedDays > 1 ? max(days, 3 * billedDays) : days) - wholeDaysOfWarmup)
   }
 
   private static func history(days: Double) -> SimDuration {
     .seconds((historyDays.first { $0 >= days } ?? historyDays[historyDays.count - 1]) * 86_400)
-  }
-
-  /// The history that a stated warm-up needs before it, so that no prefill is left.
-  fileprivate func missingWarmUp(pattern: SegmentPattern) -> SimDuration {
-    guard mayGetHistory, cdn.tiers.contains(where: { $0.cache.statedPrefill == .popular }) else { return .zero }
-    guard let estimate = withoutLastingPrefills(pattern: pattern).warmUpEstimate(pattern: pattern),
-      estimate.prefilledDays > warmup / .day
-    else {
-      return .zero
-    }
-    return .day * Int64(max(0, (Self.history(days: estimate.days) - warmup) / .day).rounded(.up))
   }
 
   /// The same scenario, in which the caches start empty that would live on their prefill.

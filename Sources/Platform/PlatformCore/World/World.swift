@@ -107,7 +107,6 @@ public final class World {
     }
     var exact = scenario
     exact.fidelity = .exact
-    exact.limitReplayedHistory()
     sample.playEveryone(because: .exactMode)
     guard let obstacle = record.obstacle, options.restarts, options.reserveMemory(exact, sample) else { return record }
     options.fullLinks = []

@@ -43,15 +43,15 @@ public import TextFormats
   package var origin = OriginSettings()
   /// Time before the run whose viewers have left their titles in the caches, on top of what these are filled with.
   package var history: SimDuration {
-    get { statedHistory ?? chosenHistory?.replayed ?? .zero }
+    get { statedHistory ?? chosenHistory ?? .zero }
     set { (statedHistory, chosenHistory) = (newValue, nil) }
   }
   package private(set) var statedHistory: SimDuration?
-  /// What replaces an omitted history; `nil` until it is chosen, and where a warm-up or a record takes its place.
-  package var chosenHistory: ChosenHistory?
-  /// The key `history`; it prints a chosen one if stating that gives the same run.
+  /// What replaces an omitted history; `nil` until it is chosen, and where a record takes its place.
+  package var chosenHistory: SimDuration?
+  /// The key `history`; it prints a chosen one too.
   private var historyKey: Int64? {
-    get { (statedHistory ?? chosenHistory.flatMap { $0.isShortened ? nil : $0.needed })?.nanoseconds }
+    get { (statedHistory ?? chosenHistory)?.nanoseconds }
     set { statedHistory = newValue.map { .nanoseconds($0) } }
   }
   /// In fast mode, caches see one in so many segments; `nil` for the highest rate that the smallest disk allows.
@@ -94,7 +94,7 @@ public import TextFormats
       .value(
         "history", \.historyKey, .optional(.quantity(.duration, 0...Scenario.longestRun.nanoseconds), initial: 0),
         "Viewing time before the run that warms the caches. If omitted, it is what the caches need, up to 56 days; "
-          + "in a cache run, a 'warmup' of 12 hours or more takes its place. With 0s only 'prefill' applies."
+          + "the whole days of the 'warmup' count towards that. With 0s only 'prefill' applies."
       )
       .marked(.assumption)
       .integer(
@@ -123,18 +123,6 @@ public import TextFormats
         ]
       }
   }
-}
-
-/// The history that simrun has chosen for a scenario that states none.
-package struct ChosenHistory: Sendable, Equatable {
-  /// The time after which the caches are warm.
-  package let needed: SimDuration
-  /// The part of it that the run replays; the days of the bill get all of it.
-  package var replayed: SimDuration
-
-  package init(needed: SimDuration) { (self.needed, replayed) = (needed, needed) }
-
-  package var isShortened: Bool { replayed < needed }
 }
 
 extension CDNSettings {

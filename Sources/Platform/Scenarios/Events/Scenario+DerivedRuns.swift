@@ -23,7 +23,6 @@ extension Scenario {
     run.mode = .caches
     run.warmup = warmup
     run.duration = warmup + length
-    run.cdn.chosenHistory = cdn.chosenHistory.map { ChosenHistory(needed: $0.needed) }
     // It begins with the viewers of a running service.
     if run.duration != duration || choice != .unmoved(withFailures: true), viewers.recording == nil {
       run.viewers.earlier = max(viewers.earlier, .seconds(3 * 3_600))

@@ -5,6 +5,11 @@ package struct EventRun: Sendable {
   package var scenario: Scenario
   /// The time of the longer run at which it starts.
   package let start: SimTime
+
+  package init(scenario: Scenario, start: SimTime) {
+    self.scenario = scenario
+    self.start = start
+  }
 }
 
 extension Scenario {
@@ -62,7 +67,7 @@ extension Scenario {
   ///
   /// - Parameter keepsCaches: whether it has the scenario's caches and upstream links. Otherwise more designs share it:
   ///   it has default caches, which are prefilled, and ample upstream links, because such caches load them differently.
-  /// - Returns: `nil` if its viewers cannot be played in fast mode.
+  /// - Returns: `nil` if its viewers cannot be played.
   package func runForBill(of period: Range<SimTime>, with occurrences: [Occurrence], keepsCaches: Bool) -> EventRun? {
     guard occurrences.allSatisfy({ period.lowerBound - $0.span.lowerBound <= Self.longestLead }) else { return nil }
     var played = eventRun(of: period, with: occurrences)
@@ -73,20 +78,35 @@ extension Scenario {
       run.setPrefill(.popular)
     }
     if !keepsCaches {
-      let ample: Int64 = 1_000_000_000_000_000
-      if originProvider == nil { run.network.originBitsPerSecond = ample }
-      run.network.backhaulBitsPerSecond = nil
-      for site in run.cdn.edge.listed.indices { run.cdn.edge.listed[site].backhaulBitsPerSecond = nil }
-      run.cdn.regional?.tier.linkBitsPerSecond = ample
-      run.cdn.shield?.linkBitsPerSecond = ample
-      run = run.withDefaultCaches
+      run = run.withAmpleUpstreamLinks.withDefaultCaches
       run.cdn.edge.live.coalescing = LiveEdgeSettings().coalescing
     }
     run = run.withoutPrices
     run.today = nil
     if viewers.recording == nil, liveCycleDays == 1 { run.weekday = run.firstEqualWeekday }
     played.scenario = run
-    return run.runsFast && run.objectionToPlugins == nil ? played : nil
+    return run.objectionToPlugins == nil ? played : nil
+  }
+
+  private static let ampleBitsPerSecond: Int64 = 1_000_000_000_000_000
+
+  private var withAmpleUpstreamLinks: Scenario {
+    var run = self
+    if originProvider == nil { run.network.originBitsPerSecond = Self.ampleBitsPerSecond }
+    run.network.backhaulBitsPerSecond = nil
+    for site in cdn.edge.listed.indices { run.cdn.edge.listed[site].backhaulBitsPerSecond = nil }
+    run.cdn.regional?.tier.linkBitsPerSecond = Self.ampleBitsPerSecond
+    run.cdn.shield?.linkBitsPerSecond = Self.ampleBitsPerSecond
+    return run
+  }
+
+  /// The same platform, on which neither the links of the sites nor those above them fill.
+  package var withAmpleLinks: Scenario {
+    var run = withAmpleUpstreamLinks
+    run.network.edgeBitsPerSecond = Self.ampleBitsPerSecond
+    run.network.sharedLinks = []
+    for site in cdn.edge.listed.indices { run.cdn.edge.listed[site].linkBitsPerSecond = nil }
+    return run
   }
 
   package mutating func setPrefill(_ prefill: CacheSettings.Prefill) {

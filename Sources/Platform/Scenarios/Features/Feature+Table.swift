@@ -163,7 +163,7 @@ extension Feature {
       "Failures and the operator's actions", keys: ["failures", "actions"], sampled: .approximate,
       cacheRun: playedForBill),
     // The fetches then grow faster than the audience.
-    Feature("Live channels without request coalescing", fast: .refused, cacheRun: notModelled) { scenario in
+    Feature("Live channels without request coalescing", fast: .refused, cacheRun: playedForBill) { scenario in
       guard scenario.hasLiveViewers, scenario.cdn.edge.ownsSites else { return nil }
       if !scenario.cdn.edge.cache.coalesces { return "cdn.edge.coalescing=false with live channels" }
       return scenario.cdn.edge.live.coalescing == .none ? "cdn.edge.live.coalescing=none" : nil

@@ -14,10 +14,12 @@ package enum ShortcutLimit: String, CaseIterable, Sendable {
   case failingServices = "failing_services"
   case premiereInOutage = "premiere_in_outage"
   case adBreaks = "ad_breaks"
+  case unsharedFetches = "unshared_fetches"
 
   /// Those that are played for the monthly bill.
   package static let ofBills: [ShortcutLimit] = [
     .slowMisses, .fullLinks, .fullUpstreamLinks, .overflow, .spillOver, .prefetching, .busyEvents, .outages,
+    .collapse, .failingServices, .unsharedFetches,
   ]
 
   package var words: String {
@@ -34,6 +36,7 @@ package enum ShortcutLimit: String, CaseIterable, Sendable {
     case .failingServices: "failing services"
     case .premiereInOutage: "a premiere during an origin outage"
     case .adBreaks: "ad breaks on a narrow backhaul"
+    case .unsharedFetches: "live fetches without request coalescing"
     }
   }
 }

@@ -116,10 +116,6 @@ package struct AudienceCurve: Sendable {
   /// In increasing order of time; the first has no viewers.
   package let knots: [Knot]
 
-  /// The time in which those arrive who are there from the start, if there is no warm-up to spread them over.
-  private static let shortestRampS = 4.0
-  private static let longestRampS = 120.0
-
   fileprivate init(knots: [Knot]) { self.knots = knots }
 
   /// `nil` if the channel has no curve.
@@ -130,12 +126,12 @@ package struct AudienceCurve: Sendable {
     let ends = channel.isEvent ? onAir.ends.seconds : max(begins, scenario.duration.seconds) + 3_600
     let stated = channel.knots(in: scenario, from: begins, to: ends)
     var from = channel.audience.days == nil ? max(begins, stated[0].timeS) : begins
-    let warmupS = from == 0 ? scenario.warmup.seconds : 0
+    let ramp = Scenario.audienceRamp(warmup: from == 0 ? scenario.warmup : .zero)
     // A crowd that joined a stream without a backlog would keep a shorter buffer than its target for the whole event.
     if channel.start != nil || channel.isEvent, Self.viewers(of: stated, at: from) > 0 {
       from = max(from, min(begins + channel.latency.seconds, (begins + ends) / 2))
     }
-    let ramped = min(ends, from + min(Self.longestRampS, max(Self.shortestRampS, warmupS / 2)))
+    let ramped = min(ends, from + ramp.seconds)
     let inner = Self.viewers(of: stated, at: from) > 0 ? ramped : from
     var knots: [Knot] = [(from, 0)]
     if inner > from, inner < ends { knots.append((inner, Self.viewers(of: stated, at: inner))) }

@@ -253,10 +253,11 @@ package struct LiveAudienceSettings: SettingsGroup, Equatable {
   package var stay: Int64?
   /// When the first of them comes; `nil` for the start of the stream, or of the run.
   package var at: Int64?
-  /// From the first arrivals to the highest rate.
-  package var rise = SimDuration.seconds(120)
-  /// From the highest rate to the last arrival.
-  package var fall = SimDuration.seconds(180)
+  /// From the first arrivals to the highest rate, and from there to the last arrival, in nanoseconds.
+  var rise: Int64?
+  var fall: Int64?
+  static let defaultRise = SimDuration.seconds(120)
+  static let defaultFall = SimDuration.seconds(180)
   /// Share of them who leave before the end, at any time.
   package var dropOut = 0.1
   /// A break in which some leave; `nil` without one.
@@ -309,12 +310,16 @@ package struct LiveAudienceSettings: SettingsGroup, Equatable {
         "at", \.at, .optional(.quantity(.clockTime, 0...86_399_999_999_999), initial: 0),
         "Time of day of the first arrival; if omitted, the start of the stream or of the run."
       )
-      .duration(
-        "rise", \.rise.nanoseconds, 1_000_000_000...86_400_000_000_000,
-        "Time from the first arrival to the peak arrival rate."
+      .value(
+        "rise", \.rise,
+        .optional(.quantity(.duration, 1_000_000_000...86_400_000_000_000), initial: defaultRise.nanoseconds),
+        "Time from the first arrival to the peak arrival rate; 2 min if omitted. A channel that is already on air "
+          + "starts with its audience, unless at, rise or fall is given."
       )
-      .duration(
-        "fall", \.fall.nanoseconds, 1_000_000_000...86_400_000_000_000, "Time from the peak arrival rate to zero."
+      .value(
+        "fall", \.fall,
+        .optional(.quantity(.duration, 1_000_000_000...86_400_000_000_000), initial: defaultFall.nanoseconds),
+        "Time from the peak arrival rate to zero; 3 min if omitted."
       )
       .fraction(
         "drop_out", \.dropOut,

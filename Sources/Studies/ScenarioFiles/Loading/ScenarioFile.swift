@@ -287,7 +287,6 @@ extension ScenarioFile {
     for file in openedFiles { hash.update(" \(file.checksum)".utf8) }
     hash.update(sizeHashes.joined().utf8)
     if let keyframes = pattern.keyframes { hash.update("\(keyframes)".utf8) }
-    if let chosen = scenario.cdn.chosenHistory, chosen.isShortened { hash.update(" \(chosen.needed.nanoseconds)".utf8) }
     if let period = purpose.requestedPeriod {
       hash.update(" \(period.duration.nanoseconds) \(period.warmup.nanoseconds) \(period.weekday.rawValue)".utf8)
     }

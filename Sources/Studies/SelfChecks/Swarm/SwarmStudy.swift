@@ -269,14 +269,16 @@ package struct SwarmStudy: Sendable {
       #""segment":"2s","chunk":"500ms","latency":"4s""#, #""segment":"2s","latency":"8s""#,
       #""segment":"6s","latency":"20s""#,
     ])
-    let audience =
-      #"{"viewers":\#(pick(["30", "400"])),"at":"\#(pick(["20:00", "20:00:37"]))","rise":"30s","fall":"1min"}"#
+    let viewers = pick(["30", "400"])
+    // Without a wave, the channel starts with its audience.
+    let wave = pick(["20:00", "20:00:37"].map { #","at":"\#($0)","rise":"30s","fall":"1min""# } + [""])
+    let audience = #"{"viewers":\#(viewers)\#(wave)}"#
     let extra = pick([
       "", "", #","clock_error":"2s","too_early":"refused""#,
       #","advertising":{"breaks":[{"at":"20:00:40","length":"20s"}]}"#,
     ])
     set("live", #"[{"name":"channel",\#(timing),"audience":\#(audience)\#(extra)}]"#)
-    set("cdn.edge.live.coalescing", pick(["streamed", "locked"]))
+    set("cdn.edge.live.coalescing", pick(["streamed", "locked", "streamed", "locked", "none"]))
   }
 
   /// Equal sites, or unlike ones in regions of their own, with links that they share and a provider for the overflow.

@@ -37,7 +37,7 @@ extension CompareStudy {
 
   /// Gives all configurations the longest history that any needs.
   static func sharingWarmUp(_ configurations: [Configuration]) -> [Configuration] {
-    let warmUp = SharedWarmUp(configurations.map { ($0.file.scenario, $0.file.pattern) })
+    let warmUp = SharedWarmUp(configurations.map(\.file.scenario))
     return configurations.map { $0.with($0.file.sharing(warmUp)) }
   }
 

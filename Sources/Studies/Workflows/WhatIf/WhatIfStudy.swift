@@ -185,7 +185,7 @@ package struct WhatIfStudy {
       if name != scenarioNames[0] { root["today"] = nil }
       var text = ScenarioText(bytes: Array((root.text(indented: true) + "\n").utf8))
       // A plain run would not choose the warm-up that both sides have shared.
-      if let history = file.scenario.cdn.chosenHistory?.needed, history > .zero {
+      if let history = file.scenario.cdn.chosenHistory, history > .zero {
         text.set("cdn.history", to: .text(Quantity.text(baseUnits: history.nanoseconds, .duration)))
       }
       for (key, cache) in file.scenario.cdn.tiers where cache.forgoesPrefill { text.set("\(key).prefill", to: "empty") }

@@ -144,7 +144,11 @@ final class ServiceCallers {
       let plan = demand[process].planner.plan(
         arrival: demand[process].arrivals.count, at: now, recorded: demand[process].arrivals.session)
       scheduleArrival(process: process)
-      arrive(plan, at: now, &outbox)
+      if now < demand[process].planner.live?.endOfEarlierViewers ?? .zero {
+        watch(caller(plan, at: now), admission: nil, from: now - plan.visit.sinceLastWrite(every: writeInterval))
+      } else {
+        arrive(plan, at: now, &outbox)
+      }
     case .nextEpisode(let number, let onlyStarts):
       arrive(episodes.remove(number), onlyStarts: onlyStarts, at: now, &outbox)
     case .positionReply(let reply): answered(reply, at: now)

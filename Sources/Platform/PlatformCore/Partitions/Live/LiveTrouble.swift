@@ -30,8 +30,7 @@ package struct LiveTrouble {
 
   /// Whether requests for a channel are refused, slow or not shared even while nothing fails.
   private static func isNeverCalm(_ channel: LiveChannelSettings, topRate: Double, in scenario: Scenario) -> Bool {
-    let fetchS = scenario.edgeFirstByteS + channel.segment.seconds * topRate / scenario.originFetchRate.bitsPerSecond
-    return fetchS > Scenario.slowLiveFetchShare * channel.segment.seconds
+    scenario.fetchSeconds(of: channel, rate: topRate) > Scenario.slowLiveFetchShare * channel.segment.seconds
       || channel.tooEarly == .refused && channel.clockError > .zero
       || scenario.cdn.tiers.contains { !$0.cache.coalesces }
   }
@@ -47,6 +46,11 @@ extension Scenario {
   ///
   /// This and the square root below were fitted to exact mode with 500 to 100,000 viewers and a mix of four players.
   private static let leadingCrowd = 64_000.0
+
+  /// The time that an edge needs to fetch a segment of some bit rate.
+  func fetchSeconds(of channel: LiveChannelSettings, rate: Double) -> Double {
+    edgeFirstByteS + channel.segment.seconds * rate / originFetchRate.bitsPerSecond
+  }
 
   /// How long after a segment exists the first viewer of a crowd requests it.
   ///

@@ -37,6 +37,8 @@ struct SessionSetup {
   /// Where start-ups are copied from; `nil` in exact mode, and without a back end.
   let board: SampledStartups?
   private let copies: StreamKey
+  /// By live channel, the time until which its joining viewers were watching before the run; empty without a back end.
+  private let endsOfEarlierViewers: [SimTime]
   /// Start-ups that have ended here, for `SampledStartups`.
   private var concluded: [SampledStartups.Course] = []
 
@@ -52,6 +54,7 @@ struct SessionSetup {
     copies = run.key(entity: "edge-\(site)/services", purpose: "copies")
     desk = StartUpDesk(scenario: scenario, scale: scale, site: site, run: run)
     self.publications = publications
+    endsOfEarlierViewers = scenario.hasBackEnd ? scenario.live.map(scenario.endOfEarlierViewers) : []
     services = directory.services
     cluster = directory.services == nil ? directory.cluster : nil
     isInStep = board == nil || site < scale.keptSites
@@ -86,7 +89,9 @@ struct SessionSetup {
   mutating func arrives(
     _ viewer: ViewerHandle, positionKey: UInt64, _ audience: inout SiteAudience, _ outbox: inout Outbox, at now: SimTime
   ) {
-    if board != nil, !callsServices {
+    if wasWatching(viewer, audience) {
+      mayWatch(viewer, &audience, at: now)
+    } else if board != nil, !callsServices {
       startLikeOthers(viewer, &audience, at: now)
     } else if desk != nil {
       callServices(viewer, &audience, &outbox, at: now)
@@ -96,6 +101,13 @@ struct SessionSetup {
     } else {
       mayWatch(viewer, &audience, at: now)
     }
+  }
+
+  /// Whether a live viewer has been let in before the run; all of them at once would overload the back end.
+  private func wasWatching(_ viewer: ViewerHandle, _ audience: borrowing SiteAudience) -> Bool {
+    guard !endsOfEarlierViewers.isEmpty, !viewer.streams.isFurtherAttempt else { return false }
+    let channel = Int(viewer.choice.title) - audience.profile.catalog.firstLiveTitle
+    return endsOfEarlierViewers.indices.contains(channel) && viewer.arrivedAt < endsOfEarlierViewers[channel]
   }
 
   /// The start-up goes like that of somebody who came to another site at about the same time.
@@ -269,7 +281,8 @@ struct SessionSetup {
   /// Plans the next write of a viewer's position, where anybody keeps it.
   func keepPosition(of viewer: ViewerHandle, _ audience: inout SiteAudience, from time: SimTime) {
     guard services != nil || positions != nil else { return }
-    audience.plan(.positionIsDue(viewer.ref), for: viewer, at: time + writeInterval)
+    let elapsed = wasWatching(viewer, audience) ? viewer.streams.sinceLastWrite(every: writeInterval) : .zero
+    audience.plan(.positionIsDue(viewer.ref), for: viewer, at: time + writeInterval - elapsed)
   }
 
   /// Writes back where a viewer is, and again an interval later.

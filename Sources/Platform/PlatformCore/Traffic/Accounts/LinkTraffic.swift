@@ -33,7 +33,7 @@ package struct LinkTraffic: Sendable {
   package var fetched = 0.0
   package var stored = 0.0
   package var filled = 0.0
-  /// The live part of what it carries, and of the misses; a cache fetches each live segment once.
+  /// The live part of what it carries, and of the misses; with request coalescing, a cache fetches each live segment once.
   package var live = 0.0
   package var liveFetched = 0.0
   /// The requests of viewers that a place answers, and those that a cache makes for its misses and fills.

@@ -13,6 +13,17 @@ extension Topology {
     for link in backhauls { row[link].sent = row[links[link].number].fetched + row[links[link].number].filled }
   }
 
+  /// Changes the live bytes that a cache fetches, and with them its requests and what the tier above sends.
+  func setLiveFetched(_ bytes: Double, of link: Int, in row: inout [LinkTraffic]) {
+    let change = bytes - row[link].liveFetched
+    let parent = links[link].parent ?? origin
+    if row[link].liveFetched > 0 { row[link].upstreamRequests.live *= bytes / row[link].liveFetched }
+    row[link].liveFetched = bytes
+    row[link].fetched += change
+    row[parent].sent += change
+    row[parent].live += change
+  }
+
   /// The sites that send every playlist request to the origin.
   func sitesPassingPlaylistsToOrigin(in scenario: Scenario) -> [Int] {
     sites.filter { scenario.cdn.edge.passesPlaylists && links[$0].parent == origin }

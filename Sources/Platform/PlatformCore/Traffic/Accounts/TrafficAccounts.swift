@@ -71,6 +71,14 @@ package struct TrafficAccounts: Sendable {
     return rows.map { row in askers.reduce(0) { $0 + row[$1].upstreamRequests.total + row[$1].passedPlaylists } }
   }
 
+  /// The sum of all periods at all caches of a kind.
+  func total(ofCaches kind: PlatformLink.Kind) -> LinkTraffic {
+    let caches = topology.caches.filter { topology.links[$0].kind == kind }
+    return rows.reduce(into: LinkTraffic()) { sum, row in
+      for link in caches { sum.add(row[link], times: 1) }
+    }
+  }
+
   /// The highest of the rates; 0 without periods.
   package func peak(_ flow: Flow, of links: [Int]) -> Double { rates(flow, of: links).max() ?? 0 }
 

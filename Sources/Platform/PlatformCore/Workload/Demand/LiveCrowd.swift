@@ -20,6 +20,8 @@ final class LiveCrowd: Sendable {
   /// The viewers that one visit stands for.
   let weight: Int
   let isEvent: Bool
+  /// Who joins before this time was watching before the run.
+  let endOfEarlierViewers: SimTime
 
   /// Time within which those leave who leave at half-time.
   private static let leaving = SimDuration.seconds(120)
@@ -28,7 +30,7 @@ final class LiveCrowd: Sendable {
 
   private init(
     stream: LiveStream, ends: SimTime, firstPlayer: Int, audience: LiveAudienceSettings, whistle: SimTime?,
-    curve: CurveAudience?, latency: SimDuration, weight: Int, isEvent: Bool
+    curve: CurveAudience?, latency: SimDuration, weight: Int, isEvent: Bool, endOfEarlierViewers: SimTime
   ) {
     self.stream = stream
     self.ends = ends
@@ -39,6 +41,7 @@ final class LiveCrowd: Sendable {
     self.latency = latency
     self.weight = weight
     self.isEvent = isEvent
+    self.endOfEarlierViewers = endOfEarlierViewers
   }
 
   /// The arrival processes of one site for all channels.
@@ -78,7 +81,8 @@ final class LiveCrowd: Sendable {
         )
         planner.live = LiveCrowd(
           stream: stream, ends: ends, firstPlayer: firstPlayer, audience: wishes, whistle: whistle, curve: curve,
-          latency: channel.latency, weight: weight, isEvent: channel.isEvent)
+          latency: channel.latency, weight: weight, isEvent: channel.isEvent,
+          endOfEarlierViewers: scenario.endOfEarlierViewers(of: channel))
         var arrivals = ArrivalProcess(
           rate: rate, stream: RandomStream(identity.key(entity: entity, purpose: "arrivals")))
         // A curve states the audience at each of its points, and a wave only its total.
@@ -93,9 +97,10 @@ final class LiveCrowd: Sendable {
         continue
       }
       let (viewers, whistle) = (Double(wishes.viewers), wishes.halfTime.map { scenario.moment($0.at, of: channel) })
+      let shape = scenario.wave(of: channel)
       add(
         "live/\(channel.name)",
-        wave(of: viewers, from: scenario.gathering(of: channel, stream), rise: wishes.rise, fall: wishes.fall),
+        wave(of: viewers, from: scenario.gathering(of: channel, stream), rise: shape.rise, fall: shape.fall),
         whistle: whistle)
       guard let halfTime = wishes.halfTime, let whistle, halfTime.comeBack > 0 else { continue }
       add(

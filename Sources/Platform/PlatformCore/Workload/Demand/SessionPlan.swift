@@ -108,6 +108,12 @@ struct ViewerStreams: BitwiseCopyable, Sendable {
   /// A stream of this session.
   func key(_ purpose: Purpose) -> StreamKey { key.child(UInt64(episode) << 8 | purpose.rawValue) }
 
+  /// The time since the last write of a position, for a live viewer who was watching before the run.
+  func sinceLastWrite(every interval: SimDuration) -> SimDuration {
+    var stream = RandomStream(key(.services).child(1))
+    return .seconds(interval.seconds * stream.uniform())
+  }
+
   /// A stream that all sessions of the visit share.
   func firstKey(_ purpose: Purpose) -> StreamKey { key.child(purpose.rawValue) }
 }

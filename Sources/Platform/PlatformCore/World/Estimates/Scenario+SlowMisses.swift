@@ -16,4 +16,11 @@ extension Scenario {
     let diskS = cdn.tiers.reduce(0) { $0 + $1.cache.diskLatency.seconds }
     return edgeFirstByteS + transferS + diskS > Self.slowMissShare * segmentS
   }
+
+  /// Whether the top rendition of some channel arrives more slowly than it plays, which visits do not notice.
+  func hasSlowLiveFetches(pattern: SegmentPattern) -> Bool {
+    guard hasLiveViewers else { return false }
+    let topRate = pattern.meanRates(in: catalog).max() ?? 0
+    return live.contains { $0.audience.viewers > 0 && fetchSeconds(of: $0, rate: topRate) > $0.segment.seconds }
+  }
 }

@@ -15,20 +15,23 @@ struct WarmUpEstimate {
     var rate: Double
   }
 
-  /// For all caches, and for those that would start with a prefill.
+  /// For the slowest cache.
   private(set) var days = 0.0
-  private(set) var prefilledDays = 0.0
+  /// A warm-up of so many days needs no history before it; a cache that starts empty has no prefill to replace.
+  private(set) var leastWarmupDays = 0.0
   private let isCatalogFixed: Bool
 
   private static let writtenDisks = 4.0
+  private static let writtenDisksFromEmpty = 2.0
   /// A tier that writes less than this share of the viewers' bytes is not waited for any longer, as it has little to lose.
   private static let leastWrittenShare = 0.05
   /// The share of its misses that a cache with an admission filter is taken to store.
   private static let filteredShare = 1.0 / 3
   /// A filter that remembers names has settled when only this share of the requests is for objects that it has not seen.
   private static let unseenShare = 0.02
-  /// Nightly placement has settled after so many nights.
+  /// Nightly placement has settled after so many nights, and nearly so after the fewer ones.
   private static let placementDays = 7.0
+  private static let leastPlacementDays = 3.0
   /// A class has up to this factor between its first rank and its last.
   private static let rankRatio = 1.3
 
@@ -50,7 +53,10 @@ struct WarmUpEstimate {
       let limit = Self.longestDays(of: typical, ofSite, dailyBytes: dailyBytes * ownShare / count)
       add(edge.cache(ofSite: slowest), asked: ofSite.scaled(by: shares[slowest]), atMost: limit)
       addFilter(of: edge.cache, asked: ofSite)
-      if edge.placesFiles, edge.forecasterKind == .nightly { days = max(days, min(limit, Self.placementDays)) }
+      if edge.placesFiles, edge.forecasterKind == .nightly {
+        days = max(days, min(limit, Self.placementDays))
+        leastWarmupDays = max(leastWarmupDays, min(limit, Self.leastPlacementDays))
+      }
       missed = Self.misses(of: ofSite, diskBytes: typical).scaled(by: count)
     }
     func pass(through cache: CacheSettings, count: Double) {
@@ -80,7 +86,8 @@ struct WarmUpEstimate {
     // Prefilled objects all expire at once, and spread out only when they have been fetched again.
     needed = min(limit, max(needed, 2 * (cache.timeToLive / .day)))
     days = max(days, needed)
-    if cache.statedPrefill == .popular { prefilledDays = max(prefilledDays, needed) }
+    let share = cache.statedPrefill == .popular ? 1 : Self.writtenDisksFromEmpty / Self.writtenDisks
+    leastWarmupDays = max(leastWarmupDays, share * needed)
   }
 
   /// A young filter refuses more than an old one, which can help a cache as much as a prefill does.

@@ -18,6 +18,8 @@ package enum Work {
     static let livePiece = 0.5e-6
     static let visit = 0.7e-6
     static let replayedRequest = 0.1e-6
+    /// In an unsampled history, at a cache that cannot take its requests as one log.
+    static let singleRequest = 1e-6
     /// With its fetches in flight.
     static let sampledRequest = 0.4e-6
     static let storedSample = 1e-6
@@ -31,15 +33,14 @@ package enum Work {
     -> Double
   {
     guard scenario.kind == .platform else { return 0 }
-    var scenario = scenario
-    scenario.limitReplayedHistory()
     let sessions = ViewerSample.expectedSessions(scenario)
     let history = HistoryWork(scenario: scenario)
     let perSession = sessions > 0 ? scenario.regularSessionS / catalog.meanSegmentSeconds : 0
     let rate = Double(SegmentSample.rate(scenario: scenario, catalog: catalog))
     let stored = SegmentSample.residentSegments(scenario: scenario, catalog: catalog) / rate
     var work = (history.drawnSessions + sessions) * Cost.visit
-    work += history.replayedSessions * perSession / rate * Cost.replayedRequest
+    let isSlowReplay = !scenario.samplesCaches && scenario.replaysRequestByRequest
+    work += history.replayedSessions * perSession / rate * (isSlowReplay ? Cost.singleRequest : Cost.replayedRequest)
     if scenario.samplesCaches { work += stored * Double(scenario.simulatedEdgeSites) * Cost.storedSample }
     let segments = sessions * perSession
     guard !scenario.runsCachesOnly else { return work + segments / rate * Cost.replayedRequest }

@@ -19,10 +19,10 @@ struct EventRunner {
   private var replication: UInt64 { runs.world.identity.replication }
 
   /// `nil` if the run was stopped.
-  func audience(of first: Occurrence, keepsGoing: () -> Bool) -> EventAudience? {
+  func audience(of first: Occurrence, with repeated: RepeatedFetches, keepsGoing: () -> Bool) -> EventAudience? {
     let run = scenario.audienceRun(of: first)
     return runs.accounts(of: run, replication: replication, keepsGoing: keepsGoing).map {
-      EventAudience(first: first, accounts: $0.withShareOfLiveFetches(run.scenario))
+      EventAudience(first: first, accounts: repeated.added(to: $0.withShareOfLiveFetches(run.scenario)))
     }
   }
 
@@ -35,9 +35,9 @@ struct EventRunner {
     }
     // While the origin is down, the content of the caches decides who can go on.
     let keepsCaches = part.limit == .outages && scenario.originDowntimes.contains(where: period.overlaps)
-    guard var played = scenario.runForBill(of: period, with: part.occurrences, keepsCaches: keepsCaches) else {
-      return nil
-    }
+    guard var played = scenario.runForBill(of: period, with: part.occurrences, keepsCaches: keepsCaches),
+      played.scenario.runsFast
+    else { return nil }
     let rate = runs.sampleRate(of: played.scenario)
     let continued = continuation?.accounts(through: period, with: part.occurrences, rate: rate, keepsGoing: keepsGoing)
     if continued != nil || !keepsGoing() { return continued }

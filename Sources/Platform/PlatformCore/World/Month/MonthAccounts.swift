@@ -113,7 +113,12 @@ package struct MonthAccounts: Sendable {
     for (slot, times) in room.enumerated() {
       for (index, share) in ordinary.periods(in: slot) { ordinaryWeights[index] += max(0, times) * share }
     }
-    limits = days.correction == nil ? ([], Set(days.limits)) : (Set(days.limits), [])
+    limits = days.correction == nil ? ([], Set(days.limits)) : (Set(days.limits), days.partlyPlayed)
+    if parts.repeated.areMeasured {
+      limits.played.insert(.unsharedFetches)
+    } else if parts.plan.playsEvents, !scenario.cachesWithoutLiveCoalescing.isEmpty {
+      limits.unplayed.insert(.unsharedFetches)
+    }
     for (number, periods) in all.enumerated() {
       func isObserved(_ period: Range<SimTime>) -> Bool {
         period.lowerBound >= parts.measuredFrom && period.upperBound <= periods.playedUntil
@@ -138,7 +143,8 @@ package struct MonthAccounts: Sendable {
   /// The month of a run that did not get to simulate it, from that run alone.
   package init(roughly record: RunRecord) {
     let plan = MonthPlan(record.scenario, purpose: RunPurpose(isCutShort: true))
-    self.init(MonthParts(record, plan: plan, eventFree: nil, days: nil, events: nil), days: PlayedDays()) { _ in nil }
+    let parts = MonthParts(record, plan: plan, eventFree: nil, days: nil, events: nil, repeated: RepeatedFetches())
+    self.init(parts, days: PlayedDays()) { _ in nil }
   }
 
   /// Whether the bill lacks traffic because links are too small.

@@ -9,6 +9,7 @@ final class MonthParts {
   let own: TrafficAccounts
   let ordinary: OrdinaryDays
   var audiences: [EventAudience] = []
+  let repeated: RepeatedFetches
   /// The accounts of the plan's `eventRun`.
   private let events: TrafficAccounts?
   /// Those of the run and of the `eventRun` without their events, as far as they were simulated.
@@ -20,7 +21,8 @@ final class MonthParts {
 
   /// - Parameter days: the traffic of the history or of the separate run that the plan names.
   init(
-    _ record: RunRecord, plan: MonthPlan, eventFree: TrafficAccounts?, days: PlatformTraffic?, events: PlatformTraffic?
+    _ record: RunRecord, plan: MonthPlan, eventFree: TrafficAccounts?, days: PlatformTraffic?, events: PlatformTraffic?,
+    repeated: RepeatedFetches
   ) {
     let moments = record.counters.moments
     let grid = ObservationGrid(moments, of: record.scenario)
@@ -28,10 +30,12 @@ final class MonthParts {
     self.record = record
     self.plan = plan
     self.own = own
+    self.repeated = repeated
     self.events = events?.accounts
     self.eventFree = (eventFree?.resampled(to: own.periods), events?.eventFree?.accounts)
     measuredFrom = grid.measured.start.map { moments[$0] } ?? .zero
-    ordinary = OrdinaryDays(record, own: own, eventFree: self.eventFree.own, from: plan.days, other: days)
+    ordinary = OrdinaryDays(
+      record, own: own, eventFree: self.eventFree.own, from: plan.days, other: days, repeated: repeated)
   }
 
   /// The measured period; a cache run of a record also has the demand of its warm-up, which may hold the peak.
@@ -40,16 +44,18 @@ final class MonthParts {
     let all =
       scenario.viewers.recording == nil
       ? own.filter { $0.lowerBound >= measuredFrom } : own.warmed(before: measuredFrom)
-    return all.withShareOfLiveFetches(scenario)
+    return repeated.added(to: all.withShareOfLiveFetches(scenario))
   }
 
-  /// The periods of a run that its events change.
-  private func prepared(_ all: TrafficAccounts, isDemand: Bool) -> TrafficAccounts {
+  /// The periods that events change, of the run itself or of the `eventRun`.
+  private func prepared(_ all: TrafficAccounts, isOwn: Bool) -> TrafficAccounts {
+    let isPlayed = record.cacheRun == nil
+    let isDemand = isOwn != isPlayed
     let isEarly = isDemand && plan.eventTimes.contains { $0.lowerBound < measuredFrom }
     let warm = isEarly ? all.warmed(before: measuredFrom) : all
     var part = warm.filter { plan.eventTimes.contains(where: $0.overlaps) }.withShareOfLiveFetches(scenario)
     part.scale(fills: scenario.scale.viewers)
-    return part
+    return isOwn && isPlayed ? part : repeated.added(to: part)
   }
 
   /// The first occurrences as the month counts them: the ordinary traffic that they replace, plus their effect.
@@ -58,10 +64,9 @@ final class MonthParts {
   func onOrdinaryDays(_ first: EventPeriods) -> TrafficAccounts {
     var billed = first.billed
     guard ordinary.basis != .dailyCurve else { return billed }
-    let isPlayed = record.cacheRun == nil
-    var without = eventFree.own.map { prepared($0, isDemand: !isPlayed) } ?? own[[]]
+    var without = eventFree.own.map { prepared($0, isOwn: true) } ?? own[[]]
     if let later = eventFree.later {
-      without.append(prepared(later, isDemand: isPlayed).filter { $0.lowerBound >= record.reached })
+      without.append(prepared(later, isOwn: false).filter { $0.lowerBound >= record.reached })
     }
     let playedCrowds = Set(first.played)
     for (period, row) in zip(without.periods, without.rows) {
@@ -83,8 +88,8 @@ final class MonthParts {
   /// The first occurrences of all events, in the run and beyond it.
   var firstEvents: EventPeriods {
     let isPlayed = record.cacheRun == nil
-    let visits = events.map { prepared($0, isDemand: isPlayed) }
-    var billed = prepared(own, isDemand: !isPlayed)
+    let visits = events.map { prepared($0, isOwn: false) }
+    var billed = prepared(own, isOwn: true)
     if let visits { billed.append(visits.filter { $0.lowerBound >= record.reached }) }
     var found = EventPeriods(billed, occurrences: plan.firstOccurrences)
     if isPlayed {

@@ -83,8 +83,7 @@ struct MonthPlan {
     }
     // The history has no live viewers, and forecasters other than the nightly one make no fills in it.
     let refills = scenario.cdn.edge.placesFiles && scenario.cdn.edge.forecasterKind == .periodic
-    let isWarm = scenario.cdn.chosenHistory?.isShortened != true || purpose.isCutShort
-    if scenario.billedDaysOfHistory > 0, isWarm, !refills, !scenario.hasContinuousChannel { return .history }
+    if scenario.billedDaysOfHistory > 0, !refills, !scenario.hasContinuousChannel { return .history }
     guard !purpose.isCutShort else { return .dailyCurve }
     let run = ordinary.cacheRun(
       measuring: .day * Int64(max(1, ordinary.liveCycleDays)), after: ordinary.warmup, events: .none)

@@ -45,13 +45,16 @@ struct MonthRunner {
       if case .eventFree = plan.days, record.cacheRun == nil {
         eventFree = playWithoutEvents(record, keepsGoing: goesOn)
       }
-      let parts = MonthParts(record, plan: plan, eventFree: eventFree, days: ordinary, events: events[index])
       let runs = BillRun(for: record, in: world, jobs: jobs)
+      let repeated =
+        record.purpose.isCutShort ? RepeatedFetches() : RepeatedFetches(record.scenario, runs: runs, keepsGoing: goesOn)
+      let parts = MonthParts(
+        record, plan: plan, eventFree: eventFree, days: ordinary, events: events[index], repeated: repeated)
       let runner = EventRunner(
         runs: runs, scenario: record.scenario, continuation: continuation,
         shared: (record.purpose.sharedEvents, playedTraffic))
       for first in plan.firstOccurrences where first.event.every != nil {
-        parts.audiences += [runner.audience(of: first, keepsGoing: goesOn)].compactMap(\.self)
+        parts.audiences += [runner.audience(of: first, with: repeated, keepsGoing: goesOn)].compactMap(\.self)
       }
       let played = PlayedDays(parts, runs: runs, keepsGoing: goesOn)
       records[index].month = MonthAccounts(parts, days: played) { runner.play($0, keepsGoing: goesOn) }

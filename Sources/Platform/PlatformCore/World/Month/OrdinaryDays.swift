@@ -32,7 +32,7 @@ package struct OrdinaryDays: Sendable {
   ///   - other: the traffic of its history or of a separate run, if the plan needs that.
   init(
     _ record: RunRecord, own: TrafficAccounts, eventFree: TrafficAccounts?, from source: MonthPlan.Days,
-    other: PlatformTraffic?
+    other: PlatformTraffic?, repeated: RepeatedFetches
   ) {
     var scenario = record.scenario
     scenario.weekday = other?.scenario.weekday ?? scenario.weekday
@@ -66,6 +66,7 @@ package struct OrdinaryDays: Sendable {
       extend(measured.withShareOfLiveFetches(scenario), of: scenario, by: curves)
     } else {
       days = days.withShareOfLiveFetches(scenario)
+      if record.cacheRun != nil || basis != .run { days = repeated.added(to: days) }
       // Disks do not shrink with the simulated viewers, who therefore pay only their share of the fills.
       days.scale(fills: basis == .history ? 1 : scenario.scale.viewers)
       let isWholeWeeks = simulatedDays.isMultiple(of: 7) || simulatedDays > 7 || !scenario.hasUnlikeWeekdays

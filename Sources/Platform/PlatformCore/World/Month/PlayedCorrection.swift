@@ -20,20 +20,22 @@ struct PlayedCorrection {
   private let leastDemand: Double
   /// The change of the miss ratio of each kind of cache.
   private var missChanges: [PlatformLink.Kind: Double] = [:]
+  /// The factor on its fetches of live segments.
+  private var liveFetchFactors: [PlatformLink.Kind: Double] = [:]
 
   /// An hour of periods evens out the different timing of the downloads.
   private static let periodsPerLevel = 12
 
   /// - Parameters:
   ///   - players: the same periods as `visits`.
-  ///   - appliesAtAnyLoad: whether it also holds at lower loads than those that were played.
+  ///   - leastLoad: the share of the lowest played demand from which on it holds.
   ///   - changesMisses: whether the runs had the caches of the scenario.
-  init(players: TrafficAccounts, visits: TrafficAccounts, appliesAtAnyLoad: Bool, changesMisses: Bool) {
+  init(players: TrafficAccounts, visits: TrafficAccounts, leastLoad: Double, changesMisses: Bool) {
     let topology = visits.topology
     let totals = visits.rows.map { topology.total(of: $0).demand }
     playedSites = topology.sites.count
     let lowest = zip(totals, visits.periods).map { topology.level(ofDemand: $0, at: nil, in: $1) }.min() ?? 0
-    leastDemand = appliesAtAnyLoad ? 0 : lowest
+    leastDemand = leastLoad * lowest
     levels = topology.places.map { place in
       let bytes = topology.sites.contains(place) ? visits.rows.map { $0[place].demand } : totals
       let demands = zip(bytes, visits.periods).map { topology.level(ofDemand: $0, at: place, in: $1) }
@@ -51,12 +53,10 @@ struct PlayedCorrection {
       }
     }
     for kind in [PlatformLink.Kind.edge, .regional, .shield] where changesMisses {
-      let caches = topology.caches.filter { topology.links[$0].kind == kind }
-      let ratios = [players, visits].map { accounts in
-        accounts.rows.reduce(into: LinkTraffic()) { sum, row in caches.forEach { sum.add(row[$0], times: 1) } }
-          .missRatio
-      }
-      missChanges[kind] = ratios[0] - ratios[1]
+      let played = players.total(ofCaches: kind)
+      let visited = visits.total(ofCaches: kind)
+      missChanges[kind] = played.missRatio - visited.missRatio
+      if visited.liveFetched > 0 { liveFetchFactors[kind] = played.liveFetched / visited.liveFetched }
     }
   }
 
@@ -86,7 +86,14 @@ struct PlayedCorrection {
     for link in topology.caches {
       ratios[link] = missChanges[topology.links[link].kind].map { max(0, row[link].missRatio + $0) }
     }
-    return topology.traffic(like: row, deliveredAs: places, missRatios: ratios)
+    var result = topology.traffic(like: row, deliveredAs: places, missRatios: ratios)
+    // In a collapse, a cache fetches more than its viewers get.
+    for link in topology.caches {
+      guard let factor = liveFetchFactors[topology.links[link].kind] else { continue }
+      topology.setLiveFetched(factor * row[link].liveFetched, of: link, in: &result)
+    }
+    topology.sumSharedLinks(in: &result)
+    return result
   }
 }
 

@@ -10,6 +10,10 @@ struct PlayedDays {
   private(set) var limits: [ShortcutLimit] = []
   /// `nil` without limits, and if they could not be played.
   private(set) var correction: PlayedCorrection?
+  /// A collapse that was played only at the peak, although it may also happen at lower loads.
+  private(set) var partlyPlayed: Set<ShortcutLimit> = []
+  /// Whether only exact mode can play the limits.
+  private var isExact = false
 
   /// One way to play: some hours, at all simulated sites or at a few whole ones.
   private struct Effort {
@@ -21,12 +25,16 @@ struct PlayedDays {
   private static let leastBusyShare = 0.005
   /// With more viewers for each server, the requests in flight are too even to reach the bound of `load_factor`.
   private static let mostSpillingViewers = 1_000.0
-  /// The lengths that are tried, in hours.
-  private static let hours: (day: Int64, evening: Int64, least: Int64) = (24, 6, 2)
+  /// The lengths that are tried, in minutes; the last one only in exact mode.
+  private static let minutes: (day: Int64, evening: Int64, least: Int64, exact: Int64) = (1_440, 360, 120, 10)
+  /// The few periods of exact mode also stand for those with this share of their demand, which differ by noise.
+  private static let leastLoadInExactMode = 0.9
+  /// The demand is level if no three hours have less than this share of the busiest ones.
+  private static let levelDemand = (periods: 36, share: 0.8)
   /// A whole day is played if more of its busy traffic lies outside the evening.
   private static let mostBusyShareOutside = 0.25
   private static let sitesOfSlices = [4, 1]
-  /// Players and steering settle before the measured hours.
+  /// Players and steering settle before the measured hours, for at most half as long as these last.
   private static let lead = SimDuration.seconds(1_800)
   /// Overflow differs much between the evenings of a small platform, so it gets up to a week of them, until it has so many sessions.
   private static let steadyOverflow = (sessions: 15_000.0, evenings: 7)
@@ -49,30 +57,52 @@ struct PlayedDays {
     }
     let allDay = Self.limitsAtAnyLoad(of: scenario, in: cycle, pattern: runs.world.pattern)
     limits = allDay + ofLoad
+    // The run's own players may show what no load explains.
+    let collapse = parts.record.ordinaryCollapse.flatMap { limits.isEmpty || $0 == .failingServices ? $0 : nil }
+    if let collapse { limits.append(collapse) }
     guard !limits.isEmpty else { return }
+    isExact =
+      collapse != nil || scenario.hasSlowLiveFetches(pattern: runs.world.pattern)
+      || keepsCaches && scenario.cachesWithoutLiveCoalescing.contains(.edge)
+      || limits.contains(.fullUpstreamLinks) && !scenario.cdn.tiers.allSatisfy(\.cache.coalesces)
 
     let busy = zip(reached, demand).map { $0.contains(where: ofLoad.contains) ? $1 : 0 }
     func beginsHour(_ period: Int) -> Bool {
       let clock = scenario.start + cycle.periods[period].lowerBound.sinceStart
       return clock.remainder(of: .seconds(3_600)) < TrafficAccounts.interval
     }
-    func busiest(_ hours: Int64) -> (period: Range<SimTime>, busy: Double) {
-      let length = SimDuration.seconds(3_600) * hours
+    func busiest(_ minutes: Int64) -> (period: Range<SimTime>, busy: Double) {
+      let length = SimDuration.seconds(60) * minutes
       let series = RateSeries(periods: cycle.periods, rates: zip(demand, busy).map(+))
       let window = series.busiestWindow(of: length, canStart: beginsHour)
       let start = cycle.periods[window?.lowerBound ?? 0].lowerBound
       return (start..<start + length, busy[window ?? 0..<0].reduce(0, +))
     }
-    let (day, evening) = (busiest(Self.hours.day), busiest(Self.hours.evening))
-    let needsDay = !allDay.isEmpty || evening.busy < (1 - Self.mostBusyShareOutside) * day.busy
-    let periods = (needsDay ? [day.period] : []) + [evening.period, busiest(Self.hours.least).period]
+    let (day, evening) = (busiest(Self.minutes.day), busiest(Self.minutes.evening))
+    let needsDay = !allDay.isEmpty || collapse != nil || evening.busy < (1 - Self.mostBusyShareOutside) * day.busy
+    var periods = (needsDay ? [day.period] : []) + [evening.period, busiest(Self.minutes.least).period]
+    if isExact { periods.append(busiest(Self.minutes.exact).period) }
     let efforts = periods.flatMap { self.efforts(in: $0, of: scenario, catalog: runs.world.catalog) }
-    guard let effort = efforts.first(where: { $0.work <= Work.share }) ?? efforts.min(by: { $0.work < $1.work }),
+    // Nothing tells at which load a collapse begins, so all loads are played if the budget allows.
+    let playsAllLoads = collapse != nil && !Self.isLevel(demand)
+    let preferredWork = playsAllLoads ? runs.budget : Work.share
+    guard let effort = efforts.first(where: { $0.work <= preferredWork }) ?? efforts.min(by: { $0.work < $1.work }),
       effort.work <= runs.budget,
       let samples = play(effort, runs: runs, keepsGoing: keepsGoing)
     else { return }
+    let holdsAtAnyLoad = !allDay.isEmpty || isExact && Self.isLevel(demand)
+    let leastLoad = holdsAtAnyLoad ? 0 : isExact ? Self.leastLoadInExactMode : 1
     correction = PlayedCorrection(
-      players: samples.players, visits: samples.visits, appliesAtAnyLoad: !allDay.isEmpty, changesMisses: keepsCaches)
+      players: samples.players, visits: parts.repeated.added(to: samples.visits), leastLoad: leastLoad,
+      changesMisses: keepsCaches)
+    if let collapse, playsAllLoads, effort.run.scenario.duration < .day { partlyPlayed = [collapse] }
+  }
+
+  private static func isLevel(_ demand: [Double]) -> Bool {
+    let sums = stride(from: 0, to: demand.count, by: levelDemand.periods).map {
+      demand[$0...].prefix(levelDemand.periods).reduce(0, +)
+    }
+    return sums.min() ?? 0 >= levelDemand.share * (sums.max() ?? 0)
   }
 
   private static func limitsAtAnyLoad(of scenario: Scenario, in cycle: TrafficAccounts, pattern: SegmentPattern)
@@ -87,7 +117,8 @@ struct PlayedDays {
     }
     let prefetches = scenario.cdn.edge.prefetch > 0 && scenario.cdn.edge.ownsSites && scenario.sessionsPerDay > 0
     let found: [(ShortcutLimit, Bool)] = [
-      (.slowMisses, scenario.hasSlowMisses(pattern: pattern)), (.spillOver, spills), (.prefetching, prefetches),
+      (.slowMisses, scenario.hasSlowMisses(pattern: pattern) || scenario.hasSlowLiveFetches(pattern: pattern)),
+      (.spillOver, spills), (.prefetching, prefetches),
     ]
     return found.filter(\.1).map(\.0)
   }
@@ -102,11 +133,19 @@ struct PlayedDays {
 
   /// The ways to play a period, the most thorough first.
   private func efforts(in period: Range<SimTime>, of scenario: Scenario, catalog: Catalog) -> [Effort] {
-    let withLead = period.lowerBound - Self.lead..<period.upperBound
+    let length = period.upperBound - period.lowerBound
+    let withLead = period.lowerBound - min(Self.lead, length / 2)..<period.upperBound
     guard var whole = scenario.runForBill(of: withLead, with: [], keepsCaches: keepsCaches) else { return [] }
     whole.scenario.catalog.isRedrawn = false
-    whole.scenario.warmup = whole.scenario.duration - (period.upperBound - period.lowerBound)
-    let (cdn, hasLoad) = (scenario.cdn, concernsLinksToViewers || limits.contains(.fullUpstreamLinks))
+    whole.scenario.warmup = whole.scenario.duration - length
+    if isExact { whole.scenario.mode = .exact }
+    if limits.contains(.failingServices) {
+      whole.scenario.services = scenario.services
+      whole.scenario.cluster = scenario.cluster
+      whole.scenario.cluster?.events = []
+    }
+    let cdn = scenario.cdn
+    let hasLoad = concernsLinksToViewers || limits.contains(.fullUpstreamLinks) || isExact
     let areAlike = cdn.edge.listed.isEmpty && scenario.regions.isEmpty && scenario.network.sharedLinks.isEmpty
     let shareCache = keepsCaches && cdn.tiers.count > 1
     let slices = Self.sitesOfSlices.filter { $0 < scenario.simulatedEdgeSites && !shareCache && (areAlike || !hasLoad) }
