@@ -10,6 +10,7 @@ struct SecretPartsTests {
       "bbb_30fps", "bbb_30fps_1920x1080_8000k", "Big_Buck_Bunny_1080p", "The-Matrix-Reloaded-2003", "S01E02_The_Pilot",
       "show_s01e02_720p", "QualityLevels", "seg-100-f1-v1-a1", "chunk-stream0-00001", "Caf%C3%A9%20Society%202016",
       #"\xC3\xA9tudiants_de_paris"#, "donaudampfschifffahrt", "McQueen", "iOS",
+      "BigBuckBunny_320x180", "Dr_Strangelove_1964",
     ])
   func names(name: String) {
     #expect(SecretParts.masked("/vod/\(name)/index.m3u8") == "/vod/\(name)/index.m3u8")

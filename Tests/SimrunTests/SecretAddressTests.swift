@@ -104,7 +104,7 @@ struct SecretAddressTests {
       mkdir out
       \(Self.fit) -o out/m/s.json > out/fit 2>&1 || test $? = 65
       simrun logs edge.log > out/logs 2>&1
-      simrun cache edge.log --size 50MB --policy lru,video-aware -j 1 -o out/c > out/cache 2>&1 || test $? = 65
+      simrun cache edge.log --size 50MB --policy lru,video-aware -j 1 --plot out/c.svg > out/cache 2>&1 || test $? = 65
       """)
     #expect(try shell("grep -c 'seg-\\|show\\|id~' out/logs") != "0\n")
     #expect(try shell("grep -rFf tokens out | cut -c 1-300").isEmpty, "\(place), shared by \(sharing)")

@@ -87,11 +87,17 @@ enum RandomText {
   private static func isOfOneCase(_ word: Slice<Bytes>) -> Bool { word.allSatisfy(isLower) || word.allSatisfy(isUpper) }
 
   /// The capitals that begin no word, in a run that has both cases; `QualityLevels` has none.
+  ///
+  /// In a run that does not begin with a capital, all are irregular.
   private static func irregularCapitals(in word: Slice<Bytes>) -> Int {
-    guard word.contains(where: isLower) else { return 0 }
+    guard let first = word.first, word.contains(where: isLower) else { return 0 }
+    guard isUpper(first) else { return word.count(where: isUpper) }
     return word.indices.count { index in
-      let needed = index == word.startIndex ? 1 : 2
-      return isUpper(word[index]) && word[(index + 1)...].prefix(needed).count(where: isLower) < needed
+      guard isUpper(word[index]) else { return false }
+      let following = word[(index + 1)...].prefix(while: isLower)
+      // Only a first word may be as short as `To` or `Dr`.
+      guard following.count > 1 else { return following.isEmpty || index > word.startIndex }
+      return !isVowel(word[index]) && !following.contains(where: isVowel)
     }
   }
 
@@ -107,6 +113,7 @@ enum RandomText {
   private static func isDigit(_ byte: UInt8) -> Bool { byte &- UInt8(ascii: "0") < 10 }
   private static func isLower(_ byte: UInt8) -> Bool { byte &- UInt8(ascii: "a") < 26 }
   private static func isUpper(_ byte: UInt8) -> Bool { byte &- UInt8(ascii: "A") < 26 }
+  private static func isVowel(_ byte: UInt8) -> Bool { "aeiouy".utf8.contains(byte | 0x20) }
   private static func isAlphanumeric(_ byte: UInt8) -> Bool { isDigit(byte) || isLower(byte | 0x20) }
   private static func isHexadecimal(_ byte: UInt8) -> Bool { isDigit(byte) || (byte | 0x20) &- UInt8(ascii: "a") < 6 }
 }
