@@ -98,12 +98,14 @@ struct WarmStartTests {
     #expect(try scratch.tables("out")["timeseries.csv"] == first)
   }
 
-  @Test("a stated warm-up is obeyed, and lengthened only where caches are compared")
+  @Test("a stated warm-up counts towards the history, which supplies the rest")
   func statedWarmUp() throws {
+    try simrun("run s.json --set fidelity=caches --set duration=16d --set warmup=14d")
+    #expect(try storedHistory() == "0s")
     try simrun("run s.json \(Self.fourDays)")
-    #expect(try storedHistory() == nil)
+    #expect(try storedHistory() == "5d")
     try simrun("compare s.json \(Self.fourDays) --replications 1 --vary cdn.prices.midgress_per_gb=0.01,0.02")
-    #expect(try storedHistory() == nil)
+    #expect(try storedHistory() == "5d")
     let policies = "--replications 1 --vary cdn.edge.policy=lru,\(Self.nginx)"
     let lasting = try values(
       "month_byte_hit_ratio", of: "compare s.json --days 70 --set cdn.edge.prefill=empty \(policies)")

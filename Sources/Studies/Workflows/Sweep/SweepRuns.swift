@@ -94,7 +94,10 @@ struct SweepRuns {
         throw Self.mismatch(
           "the inputs of \(entry.configuration) changed between lines \(earlier.line) and \(run.line)")
       }
-      guard case .object(let groups)? = run.manifest["scenario"] else { continue }
+      // Settings that simrun chooses, such as the history, may follow from a varied key of another group.
+      guard RunInput.list(in: run.manifest).isEmpty, case .object(let groups)? = run.manifest["scenario"] else {
+        continue
+      }
       let varied = Set(design.lines[first.line - 1]).symmetricDifference(design.lines[run.line - 1])
       for group in groups where group.value != first.manifest["scenario"]?[group.key] {
         if varied.contains(where: { $0.hasPrefix(group.key) }) { continue }
