@@ -18,10 +18,11 @@
 # make release-check   test-release, the packages, the other ways to build and the Slurm recipe, which CI leaves out
 #
 # PARALLEL=0  build without the deprecated flag; the default on toolchains that were not tested with it
+# VERIFY=1    let the compiler check its own output, as CI does
 # WERROR=1    treat warnings as errors
 # TYPE_CHECK_MS=N   warn of expressions that take over N milliseconds to type-check
 # JOBS=N      compiler jobs at once; by default two more than processors, as far as the available memory allows
-# A change of PARALLEL, WERROR or TYPE_CHECK_MS compiles everything again, so set them in the environment.
+# A change of PARALLEL, VERIFY, WERROR or TYPE_CHECK_MS compiles everything again, so set them in the environment.
 
 SWIFT ?= swift
 # The toolchains on which the parallel build below was tested, newest first.
@@ -48,20 +49,28 @@ endif
 #   -driver-filelist-threshold      Commands name no temporary files, which would make every new build plan compile again.
 PARALLEL_FLAGS = --use-integrated-swift-driver -Xswiftc -disable-cmo -Xswiftc -driver-filelist-threshold=100000
 TOOLCHAIN := $(shell $(SWIFT) --version 2> /dev/null | sed -n 's/.*(swift-\(.*\)-RELEASE).*/\1/p')
-PARALLEL ?= $(if $(filter $(TOOLCHAIN),$(TESTED_TOOLCHAINS)),1,0)
+IS_TESTED = $(filter $(TOOLCHAIN),$(TESTED_TOOLCHAINS))
+PARALLEL ?= $(if $(IS_TESTED),1,0)
+
+# These hidden flags each save the compiler a few per cent of its time, so only tested toolchains get them.
+#   -sil-disable-pass      The optimiser removes redundant loads again later, and this early pass is slow on large structs.
+#   -disable-llvm-verify   The verifier looks for faults of the compiler, which CI finds for everybody.
+VERIFY ?= 0
+FASTER_FLAGS = -Xswiftc -Xllvm -Xswiftc -sil-disable-pass=mandatory-redundant-load-elimination \
+  $(if $(filter 0,$(VERIFY)),-Xswiftc -Xfrontend -Xswiftc -disable-llvm-verify)
 
 # A newer compiler may warn where ours does not, so warnings are errors only on request.
 WERROR ?= 0
 WARNING_FLAGS = $(if $(filter 1,$(WERROR)),-Xswiftc -warnings-as-errors) \
   $(if $(TYPE_CHECK_MS),-Xswiftc -Xfrontend -Xswiftc -warn-long-expression-type-checking=$(TYPE_CHECK_MS))
-$(foreach name,PARALLEL WERROR,$(if $(filter 0 1,$($(name))),,$(error $(name) is 0 or 1, not '$($(name))')))
+$(foreach name,PARALLEL VERIFY WERROR,$(if $(filter 0 1,$($(name))),,$(error $(name) is 0 or 1, not '$($(name))')))
 
 # Debug information takes a quarter of the compiler's time. For a debugger or a profiler: make build DEBUG_INFO=dwarf
 DEBUG_INFO ?= none
 JOBS ?= $(shell scripts/build/build-jobs)
 # One build serves the executable, the tests and the packages: -enable-testing changes neither results nor speed.
 BUILD_FLAGS = $(strip -c release -debug-info-format $(DEBUG_INFO) -Xswiftc -enable-testing \
-  $(if $(filter 1,$(PARALLEL)),$(PARALLEL_FLAGS)) $(WARNING_FLAGS))
+  $(if $(filter 1,$(PARALLEL)),$(PARALLEL_FLAGS)) $(if $(IS_TESTED),$(FASTER_FLAGS)) $(WARNING_FLAGS))
 # The compiler needs about a tenth less time with mimalloc. Without that library the build is the same, only slower.
 ALLOCATOR = $(filter /%,$(shell { cc -print-file-name=libmimalloc.so || clang -print-file-name=libmimalloc.so; } 2> /dev/null))
 BUILD = $(if $(ALLOCATOR),LD_PRELOAD=$(abspath $(ALLOCATOR)) MIMALLOC_LARGE_OS_PAGES=1) \

@@ -97,6 +97,19 @@ struct BuildScriptTests {
     #expect(command.hasPrefix("swift build ") && command.contains("--use-integrated-swift-driver") == isUsed)
   }
 
+  @Test(
+    "only a tested toolchain gets the hidden flags, and VERIFY=1 keeps the verifier",
+    arguments: [
+      ("swift-6.3.1-RELEASE", "VERIFY=0", true, true), ("swift-6.3.1-RELEASE", "VERIFY=1", true, false),
+      ("swift-6.3.10-RELEASE", "VERIFY=0", false, false),
+    ])
+  func hiddenFlags(tag: String, variable: String, skipsPass: Bool, skipsVerifier: Bool) throws {
+    try installSwift(tag)
+    let command = try call("make -s build \(variable)").output
+    #expect(command.contains("-sil-disable-pass") == skipsPass)
+    #expect(command.contains("-disable-llvm-verify") == skipsVerifier)
+  }
+
   @Test("the executable and the tests share their flags", arguments: ["", "WERROR=1", "CI=true"])
   func sharedFlags(variable: String) throws {
     let commands = try call("\(variable) make -s build test-build JOBS=3").output.split(separator: "\n")
