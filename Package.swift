@@ -116,13 +116,12 @@ let package = Package(
         "BackendModel", "IngestModel", "ViewingData", "CPrefetch",
       ]),
 
-    // The metrics and tables of a run, and their analytical estimates.
-    module(
-      "Platform/Findings",
-      [
-        "PlatformCore", "Scenarios", "SimEngine", "TextFormats", "CDNModel", "ClusterModel", "PlayerModel",
-        "BackendModel", "IngestModel",
-      ]),
+    // Whole runs, the extra runs for the bill, headroom, and the estimates of their cost.
+    module("Platform/PlatformRunners", ["PlatformCore"], isCold: true),
+
+    // The metrics, tables and bill of a run. ResultRows has the code that runs for every row.
+    module("Platform/ResultRows", ["PlatformCore"]),
+    module("Platform/Findings", ["ResultRows", "PlatformRunners"], isCold: true),
 
     // What library users import.
     module(
@@ -131,19 +130,24 @@ let package = Package(
 
     // Studies load, run, decide and report. Each of these modules may also import what the ones before it depend on.
     module("Studies/Reporting", ["SimEngine", "TextFormats", "CSQLite"]),
+    module("Studies/PageLayout", ["Reporting"], isCold: true),
     module(
       "Studies/ScenarioFiles",
       [
-        "Findings", "Platform", "Scenarios", "CDNModel", "NetModel", "PlayerModel", "Reporting", "SimEngine",
+        "Findings", "Platform", "Scenarios", "CDNModel", "NetModel", "PlayerModel", "PageLayout", "SimEngine",
         "TextFormats", "ViewingData", "ViewingExports",
       ], isCold: true),
-    module("Studies/Runs", ["ScenarioFiles"]),
+    module("Studies/RunResults", ["ScenarioFiles"]),
+    module("Studies/Runs", ["RunResults"], isCold: true),
     module("Studies/Advice", ["Runs"], isCold: true),
     module("Studies/Workflows", name: "Studies", ["Advice"], isCold: true),
 
     // Turns access logs and exports into a scenario. FitMeasures has its loops over requests and sessions.
     module("Studies/FitMeasures", ["Studies", "AccessLogs"]),
     module("Studies/Fitting", ["FitMeasures"], isCold: true),
+
+    // The scripts and layout files of `simrun cluster`.
+    module("Studies/ClusterStudies", ["ClusterModel"], isCold: true),
 
     // `simrun verify` and `simrun swarm`.
     module(
@@ -152,7 +156,7 @@ let package = Package(
       isCold: true),
 
     // The command line: its parser and output, and the `quant` commands with their training loops.
-    module("Commands/CommandSupport", ["Reporting", "TextFormats"], isCold: true),
+    module("Commands/CommandSupport", ["PageLayout", "TextFormats"], isCold: true),
     module("Commands/QuantTraining", ["ScenarioFiles", "QuantEval"]),
     module("Commands/QuantCommands", ["CommandSupport", "QuantTraining", "Studies"], isCold: true),
 
@@ -161,7 +165,7 @@ let package = Package(
       dependencies: [
         "QuantCommands", "SelfChecks", "Fitting", "Studies", "Reporting", "Findings", "Platform", "Scenarios",
         "NetModel", "CDNModel",
-        "ClusterModel", "PlayerModel", "MediaFormats", "QuantEval", "AccessLogs", "TextFormats", "SimEngine",
+        "ClusterStudies", "PlayerModel", "MediaFormats", "QuantEval", "AccessLogs", "TextFormats", "SimEngine",
         "CBLASStartup",
       ],
       resources: [.embedInCode("policy_host.py")],
@@ -188,14 +192,14 @@ let package = Package(
     tests("AccessLogsTests", ["AccessLogs", "ReferenceData", "TextFormats"]),
     tests("NetModelTests", ["NetModel", "ReferenceData", "SimEngine", "TextFormats"]),
     tests("CDNModelTests", ["CDNModel", "ReferenceData", "SimEngine", "TextFormats"]),
-    tests("ClusterModelTests", ["ClusterModel", "ReferenceData", "SimEngine", "TextFormats"]),
+    tests("ClusterModelTests", ["ClusterStudies", "ReferenceData", "SimEngine", "TextFormats"]),
     tests("BackendModelTests", ["BackendModel", "ReferenceData", "SimEngine", "TextFormats"]),
     tests("PlayerModelTests", ["PlayerModel", "ReferenceData", "SimEngine", "TextFormats", "MediaFormats"]),
     tests("IngestModelTests", ["IngestModel", "SimEngine", "TextFormats", "MediaFormats"]),
     tests(
       "PlatformTests", ["Findings", "Platform", "PlatformCore", "Scenarios", "NetModel", "SimEngine", "TextFormats"]),
     tests("QuantEvalTests", ["QuantEval", "ReferenceData", "SimEngine", "TextFormats"]),
-    tests("ReportingTests", ["Reporting", "TextFormats", "CSQLite"]),
+    tests("ReportingTests", ["PageLayout", "TextFormats", "CSQLite"]),
     tests(
       "StudiesTests",
       [

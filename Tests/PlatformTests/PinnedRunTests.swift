@@ -4,6 +4,8 @@ import Testing
 
 @testable import Findings
 @testable import PlatformCore
+@testable import PlatformRunners
+@testable import ResultRows
 
 /// One small run for each execution path of fast mode and of cache runs, with its event digest and a hash of its metrics.
 ///
@@ -69,7 +71,7 @@ struct PinnedRunTests {
   func live() throws {
     let results = try run(#"live=[{"name": "news", "audience": {"viewers": 100}}]"#)
     #expect(results.observed.total.live.fetches > 0)
-    #expect(Self.fingerprint(results) == "898fc39e292bbef2 3c73ef0bb766d0de")
+    #expect(Self.fingerprint(results) == "a633fb2dabf047f6 a3a1b2364a43fbe")
   }
 
   @Test("a cache run with placement and failed caches")

@@ -4,6 +4,8 @@ import TextFormats
 
 @testable import Findings
 @testable import PlatformCore
+@testable import PlatformRunners
+@testable import ResultRows
 
 /// A small platform for tests: two sites, a short catalog, ten minutes from an empty start.
 ///

@@ -2,6 +2,7 @@ import SimEngine
 import ViewingData
 
 @testable import PlatformCore
+@testable import PlatformRunners
 @testable import Scenarios
 
 /// Scenarios with a table of sessions: two sites, and 200 titles of ten minutes.

@@ -5,6 +5,8 @@ import TextFormats
 
 @testable import Findings
 @testable import PlatformCore
+@testable import PlatformRunners
+@testable import ResultRows
 @testable import Scenarios
 
 @Suite("The whole platform, with every component on")

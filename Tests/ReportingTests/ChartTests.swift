@@ -2,6 +2,7 @@ import TextFormats
 import Testing
 
 @testable import Reporting
+@testable import PageLayout
 
 @Suite("Charts") struct ChartTests {
   private func labels(_ axis: ChartAxis, _ values: [Double], tight: Bool = false) -> [String] {

@@ -2,6 +2,7 @@ import Testing
 import TextFormats
 
 @testable import Reporting
+@testable import PageLayout
 
 @Suite("Amounts and tables for people")
 struct DisplayUnitTests {

@@ -1,5 +1,6 @@
 // A report page with every kind of chart, for the tests and for looking at.
 
+import PageLayout
 import Reporting
 import TextFormats
 

@@ -1,6 +1,7 @@
 import Testing
 
 @testable import Reporting
+@testable import PageLayout
 
 @Suite("Timelines") struct TimelineTests {
   private static let windows = [ChartPoint(60, 1), ChartPoint(120, 5), ChartPoint(180, .nan), ChartPoint(240, 2)]

@@ -2,18 +2,20 @@ import Foundation
 import Testing
 
 @Suite struct DeterminismLintTests {
-  @Test("no module but Reporting holds a trap for reproducible runs")
+  @Test("no module but Reporting and PageLayout holds a trap for reproducible runs")
   func sources() throws {
     let root = URL(fileURLWithPath: #filePath)
       .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent().appendingPathComponent(
         "Sources")
-    let simulating = ["SimEngine", "Scenarios", "PlatformCore", "ViewingData", "ViewingExports"]
+    let simulating = [
+      "SimEngine", "Scenarios", "PlatformCore", "PlatformRunners", "ClusterStudies", "ViewingData", "ViewingExports",
+    ]
     var modules: Set<String> = []
     for path in try FileManager.default.subpathsOfDirectory(atPath: root.path).sorted() where path.hasSuffix(".swift") {
       let folders = path.split(separator: "/").map(String.init)
       let module = folders[["Input", "Platform", "Studies"].contains(folders[0]) ? 1 : 0]
       modules.insert(module)
-      guard module != "Reporting" else { continue }
+      guard module != "Reporting", module != "PageLayout" else { continue }
       let source = try String(contentsOf: root.appendingPathComponent(path), encoding: .utf8)
       let simulates = simulating.contains(module) || module.hasSuffix("Model")
       for finding in DeterminismLint.findings(in: source, file: path, simulates: simulates) {

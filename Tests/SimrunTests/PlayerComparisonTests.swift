@@ -35,7 +35,10 @@ struct PlayerComparisonTests {
       "simrun compare \(Self.small) --set \(mix) --set viewers.access='[{\"share\": 1, \"rate\": \"400kbit/s\"}]' "
         + "--vary player.resume_buffer=3s,12s --rank-by stalls_per_hour")
     let steps = try #require(try scratch.files("o")["deploy.csv"])
-    #expect(steps.contains("media3: bufferForPlaybackAfterRebufferMs=12000"), "\(steps)")
+    #expect(
+      steps.contains(
+        "media3: minBufferMs=50000, maxBufferMs=50000, bufferForPlaybackMs=1000, bufferForPlaybackAfterRebufferMs=12000"
+      ), "\(steps)")
     #expect(steps.contains("hls.js@1.6: it has no setting for player.resume_buffer"), "\(steps)")
   }
 

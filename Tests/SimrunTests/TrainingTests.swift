@@ -10,6 +10,7 @@ import TextFormats
 @testable import ScenarioFiles
 @testable import QuantTraining
 @testable import simrun
+@testable import ResultRows
 
 /// Takes the sum of the last 24 hours for the next hour.
 private struct DayModel: PopularityModel {

@@ -6,6 +6,8 @@ import TextFormats
 
 @testable import Advice
 @testable import Findings
+@testable import ResultRows
+@testable import RunResults
 @testable import Runs
 
 @Suite("One assessment for compare and what-if")

@@ -9,6 +9,7 @@ import Testing
 import TextFormats
 
 @testable import Advice
+@testable import RunResults
 @testable import Runs
 @testable import ScenarioFiles
 

@@ -1,3 +1,4 @@
+import PageLayout
 import Platform
 import Reporting
 import Scenarios
@@ -9,6 +10,8 @@ import TextFormats
 
 @testable import Runs
 @testable import Studies
+@testable import ResultRows
+@testable import RunResults
 
 @Suite("Ranked choices")
 struct ChoiceTests {

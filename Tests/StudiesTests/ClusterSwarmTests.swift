@@ -9,6 +9,7 @@ import TextFormats
 
 @testable import ScenarioFiles
 @testable import SelfChecks
+@testable import ResultRows
 
 @Suite("Cluster swarm")
 struct ClusterSwarmTests {

@@ -11,6 +11,7 @@ import TextFormats
 @testable import Findings
 @testable import ScenarioFiles
 @testable import SelfChecks
+@testable import ResultRows
 
 /// Every scenario key changes a result, as Tests/Fixtures/key-effects/table.txt says.
 @Suite("Every key has an effect")

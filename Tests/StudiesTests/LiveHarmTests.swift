@@ -8,6 +8,7 @@ import Testing
 import TextFormats
 
 @testable import Advice
+@testable import RunResults
 @testable import Runs
 @testable import ScenarioFiles
 @testable import Studies

@@ -1,5 +1,6 @@
 import Testing
 
+@testable import RunResults
 @testable import Runs
 
 @Suite("Memory that runs share")

@@ -4,6 +4,7 @@ import Testing
 @testable import Findings
 
 @testable import Studies
+@testable import ResultRows
 
 @Suite("Where metrics are shown")
 struct MetricShowingTests {

@@ -4,6 +4,7 @@ import Scenarios
 import Testing
 import TextFormats
 
+@testable import RunResults
 @testable import Runs
 @testable import ScenarioFiles
 

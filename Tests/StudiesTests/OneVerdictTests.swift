@@ -1,4 +1,5 @@
 import Findings
+import PageLayout
 @testable import Advice
 @testable import Reporting
 import SimEngine
@@ -8,6 +9,7 @@ import TextFormats
 @testable import Runs
 @testable import ScenarioFiles
 @testable import Studies
+@testable import RunResults
 
 @Suite("One set of figures, one verdict")
 struct OneVerdictTests {

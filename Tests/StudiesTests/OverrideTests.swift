@@ -10,6 +10,8 @@ import TextFormats
 @testable import Runs
 @testable import ScenarioFiles
 @testable import Studies
+@testable import ResultRows
+@testable import RunResults
 
 @Suite("Overrides and omitted keys")
 struct OverrideTests {

@@ -6,6 +6,7 @@ import TestTiers
 import Testing
 import TextFormats
 
+@testable import RunResults
 @testable import Runs
 @testable import ScenarioFiles
 

@@ -3,6 +3,8 @@ import Testing
 
 @testable import Advice
 @testable import Findings
+@testable import ResultRows
+@testable import RunResults
 @testable import Runs
 
 @Suite("The rule that ranks all designs")

@@ -1,4 +1,5 @@
 import Findings
+import PageLayout
 import Reporting
 import Scenarios
 import SimEngine
@@ -6,6 +7,7 @@ import Testing
 import TextFormats
 
 @testable import Advice
+@testable import RunResults
 @testable import Runs
 @testable import Studies
 

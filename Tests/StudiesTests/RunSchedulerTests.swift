@@ -1,6 +1,7 @@
 import Testing
 
 @testable import Reporting
+@testable import RunResults
 @testable import Runs
 @testable import ScenarioFiles
 @testable import Studies

@@ -3,6 +3,7 @@ import SimEngine
 import TestTiers
 import Testing
 
+@testable import RunResults
 @testable import Runs
 @testable import ScenarioFiles
 

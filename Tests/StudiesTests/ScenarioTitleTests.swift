@@ -8,6 +8,8 @@ import TextFormats
 
 @testable import Findings
 @testable import PlatformCore
+@testable import PlatformRunners
+@testable import ResultRows
 
 /// `catalog.manifest` names a title of which only the segment sizes are known.
 @Suite("A catalog from segment sizes")

@@ -5,6 +5,7 @@ import SimEngine
 import Testing
 import TextFormats
 
+@testable import RunResults
 @testable import Runs
 @testable import ScenarioFiles
 @testable import Studies

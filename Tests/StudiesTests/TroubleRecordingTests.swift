@@ -6,6 +6,8 @@ import Testing
 
 @testable import Findings
 @testable import PlatformCore
+@testable import PlatformRunners
+@testable import ResultRows
 
 /// Exact mode against real players behind a real cache whose origin is slow or fails (Tests/Reference/real/trouble).
 @Suite("Recordings of an origin in trouble")

@@ -3,6 +3,7 @@ import Testing
 import TextFormats
 
 @testable import Advice
+@testable import RunResults
 @testable import Runs
 @testable import SelfChecks
 

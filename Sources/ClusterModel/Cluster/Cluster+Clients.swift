@@ -4,7 +4,7 @@ extension Cluster {
   /// A client's command; it takes no time.
   ///
   /// O(keys).
-  mutating func execute(_ command: Command, at node: Int, on connection: inout ClientConnection) -> Reply {
+  package mutating func execute(_ command: Command, at node: Int, on connection: inout ClientConnection) -> Reply {
     guard nodes[node].process == .running else { return .silence }
     let reply = decide(command, at: node, on: &connection)
     // ASKING holds for one command; a transaction is one.

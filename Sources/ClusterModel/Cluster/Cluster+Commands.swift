@@ -1,7 +1,7 @@
 // Commands to a node: clients' reads and writes, and what operators do to slots.
 
 /// What SETSLOT does to a slot.
-enum SlotAssignment: Sendable, Equatable {
+package enum SlotAssignment: Sendable, Equatable {
   /// Keys will come from this node.
   case importing(from: Int)
   /// Keys will go to this node.
@@ -17,7 +17,7 @@ extension Cluster {
 
   /// `CLUSTER SETSLOT`.
   /// - Throws: `CommandError` with the reply of a node that refuses.
-  mutating func setSlot(_ slot: Int, _ assignment: SlotAssignment, at node: Int) throws(CommandError) {
+  package mutating func setSlot(_ slot: Int, _ assignment: SlotAssignment, at node: Int) throws(CommandError) {
     try checkRunning(node)
     try check(slot)
     guard isMaster(node, for: node) else { throw CommandError("Please use SETSLOT only with masters.") }
@@ -69,7 +69,7 @@ extension Cluster {
 
   /// `CLUSTER DELSLOTS` with one slot.
   /// - Throws: `CommandError` if nobody serves it.
-  mutating func deleteSlot(_ slot: Int, at node: Int) throws(CommandError) {
+  package mutating func deleteSlot(_ slot: Int, at node: Int) throws(CommandError) {
     try checkRunning(node)
     try check(slot)
     guard owner(of: slot, for: node) != nil else { throw CommandError("Slot \(slot) is already unassigned") }
@@ -78,7 +78,7 @@ extension Cluster {
   }
 
   /// `CONFIG SET cluster-require-full-coverage`; the state is not looked at again before something happens.
-  mutating func setRequiresFullCoverage(_ isRequired: Bool, at node: Int) {
+  package mutating func setRequiresFullCoverage(_ isRequired: Bool, at node: Int) {
     nodes[node].requiresFullCoverage = isRequired
   }
 
@@ -86,7 +86,7 @@ extension Cluster {
   ///
   /// Those that the source does not have are passed over. It takes no time.
   /// - Throws: `CommandError` if a node is not there.
-  mutating func migrate(_ keys: [String], from source: Int, to destination: Int) throws(CommandError) {
+  package mutating func migrate(_ keys: [String], from source: Int, to destination: Int) throws(CommandError) {
     try checkRunning(source)
     try checkRunning(destination)
     for key in keys {
@@ -103,7 +103,7 @@ extension Cluster {
   }
 
   /// Keys of a slot on a node, in order.
-  func keys(in slot: Int, at node: Int, limit: Int = .max) -> [String] {
+  package func keys(in slot: Int, at node: Int, limit: Int = .max) -> [String] {
     nodes[node].keyspace.keys(in: slot, limit: limit)
   }
 

@@ -5,7 +5,7 @@ import TextFormats
 
 extension Cluster {
   /// The process dies: its connections are closed at once, what it had sent still arrives.
-  mutating func kill(_ node: Int) {
+  package mutating func kill(_ node: Int) {
     guard nodes[node].process != .dead else { return }
     nodes[node].process = .dead
     nodes[node].replication.saved = lastSavedWrite(of: node)

@@ -2,10 +2,10 @@
 
 extension Cluster {
   /// Who serves a slot in the view of a node; `nil` if nobody does.
-  func slotOwner(_ slot: Int, seenBy node: Int) -> Int? { owner(of: slot, for: node) }
+  package func slotOwner(_ slot: Int, seenBy node: Int) -> Int? { owner(of: slot, for: node) }
 
   /// Whether a node considers the cluster as up.
-  func isStateOK(_ node: Int) -> Bool { nodes[node].isStateOK }
+  package func isStateOK(_ node: Int) -> Bool { nodes[node].isStateOK }
 
   /// Whether a node's process stands still, though it is not dead.
   func isFrozen(_ node: Int) -> Bool { nodes[node].process == .frozen }

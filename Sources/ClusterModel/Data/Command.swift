@@ -61,7 +61,7 @@ package enum Command: Sendable, Equatable {
 
   /// Reads a command that is split into words.
   /// - Throws: `CommandError` for an unknown word or a wrong number of arguments.
-  init(words: [String]) throws(CommandError) {
+  package init(words: [String]) throws(CommandError) {
     guard let name = words.first?.uppercased() else { throw CommandError("there is no command") }
     let arguments = Array(words.dropFirst())
     func require(_ isRight: Bool) throws(CommandError) {

@@ -1,7 +1,7 @@
 // Replies as a script shows them, and what a connection remembers from command to command.
 
 /// A reply.
-enum Reply: Sendable, Equatable, CustomStringConvertible {
+package enum Reply: Sendable, Equatable, CustomStringConvertible {
   /// A status, for example OK.
   case status(String)
   /// A value, or nothing.
@@ -18,7 +18,7 @@ enum Reply: Sendable, Equatable, CustomStringConvertible {
   case silence
 
   /// As scripts show it: a value as it is, several as a JSON array, an error after a minus sign.
-  var description: String {
+  package var description: String {
     switch self {
     case .status(let text): text
     case .value(let value): value ?? "null"
@@ -63,7 +63,7 @@ package struct CommandError: Error, Equatable, Sendable, CustomStringConvertible
 }
 
 /// One client's connection to a node: what lasts from command to command.
-struct ClientConnection: Sendable {
+package struct ClientConnection: Sendable {
   /// READONLY is in force.
   var isReadOnly = false
   /// ASKING holds for the next command, or to the end of the transaction.
@@ -72,4 +72,6 @@ struct ClientConnection: Sendable {
   var queued: [Command]?
   /// A command of the transaction was refused: it will not run.
   var isTransactionRefused = false
+
+  package init() {}
 }

@@ -1,16 +1,16 @@
 // Sharing out all slots among the masters of a new cluster, as `redis-cli --cluster create` does.
 
 /// The slots of a new cluster's masters.
-enum SlotAllocation {
+package enum SlotAllocation {
   /// The fewest masters of a cluster: with fewer, no majority survives the death of one.
-  static let fewestMasters = 3
+  package static let fewestMasters = 3
 
   /// A range of neighbouring slots for every master, in order.
   ///
   /// A cursor advances by 16384 / masters in single precision; a range ends at the cursor rounded to nearest, halves
   /// away from zero, and the last one at the last slot. The precision matters: it decides who gets the odd slot.
   /// - Throws: `PlanRefusal` below 3 and above 16384 masters.
-  static func ranges(masters: Int) throws(PlanRefusal) -> [ClosedRange<Int>] {
+  package static func ranges(masters: Int) throws(PlanRefusal) -> [ClosedRange<Int>] {
     guard masters >= fewestMasters else {
       throw PlanRefusal("a cluster needs at least \(fewestMasters) masters, not \(masters)")
     }

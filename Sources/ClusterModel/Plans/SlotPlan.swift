@@ -10,7 +10,7 @@ package struct SlotOwner: Sendable, Equatable {
   package var slots: SlotSet
 
   /// A master with its slots.
-  init(name: String, slots: SlotSet = SlotSet()) {
+  package init(name: String, slots: SlotSet = SlotSet()) {
     self.name = name
     self.slots = slots
   }

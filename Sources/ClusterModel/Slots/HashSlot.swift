@@ -4,7 +4,7 @@
 @frozen
 @usableFromInline package struct HashSlot: BitwiseCopyable, Hashable, Comparable, Sendable, CustomStringConvertible {
   /// How many slots there are.
-  static let count = 16384
+  package static let count = 16384
 
   /// Its number, from 0 to 16383.
   @usableFromInline package let index: Int
@@ -23,13 +23,13 @@
   }
 
   /// The slot of a key given as text, by its UTF-8 bytes.
-  init(key: String) { self.init(key: key.utf8) }
+  package init(key: String) { self.init(key: key.utf8) }
 
   /// The part of a key that is hashed: what stands between the first `{` and the first `}` after it, unless that is
   /// nothing; else the whole key.
   ///
   /// Keys with one tag share a slot, so commands may name several of them at once.
-  static func hashedPart<Key: Collection<UInt8>>(of key: Key) -> Key.SubSequence {
+  package static func hashedPart<Key: Collection<UInt8>>(of key: Key) -> Key.SubSequence {
     guard let opening = key.firstIndex(of: UInt8(ascii: "{")) else { return key[...] }
     let rest = key[key.index(after: opening)...]
     guard let closing = rest.firstIndex(of: UInt8(ascii: "}")), closing > rest.startIndex else { return key[...] }

@@ -6,13 +6,13 @@ package struct SlotSet: Hashable, Sendable {
   private(set) var words: [UInt64]
 
   /// The empty set.
-  init() { words = [UInt64](repeating: 0, count: HashSlot.count / 64) }
+  package init() { words = [UInt64](repeating: 0, count: HashSlot.count / 64) }
 
   /// A set from its words.
   init(words: [UInt64]) { self.words = words }
 
   /// The slots of some ranges.
-  init(_ ranges: [ClosedRange<Int>]) {
+  package init(_ ranges: [ClosedRange<Int>]) {
     self.init()
     for range in ranges { for slot in range { insert(slot) } }
   }
@@ -21,7 +21,7 @@ package struct SlotSet: Hashable, Sendable {
   func contains(_ slot: Int) -> Bool { words[slot >> 6] >> UInt64(slot & 63) & 1 == 1 }
 
   /// Adds a slot; O(1).
-  mutating func insert(_ slot: Int) { words[slot >> 6] |= 1 << UInt64(slot & 63) }
+  package mutating func insert(_ slot: Int) { words[slot >> 6] |= 1 << UInt64(slot & 63) }
 
   /// Takes a slot out; O(1).
   mutating func remove(_ slot: Int) { words[slot >> 6] &= ~(1 << UInt64(slot & 63)) }
@@ -35,7 +35,7 @@ package struct SlotSet: Hashable, Sendable {
   }
 
   /// How many slots are in it; O(words).
-  var count: Int { words.reduce(0) { $0 + $1.nonzeroBitCount } }
+  package var count: Int { words.reduce(0) { $0 + $1.nonzeroBitCount } }
 
   /// Whether nothing is in it; O(words).
   var isEmpty: Bool { words.allSatisfy { $0 == 0 } }

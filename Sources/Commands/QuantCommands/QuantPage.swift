@@ -1,4 +1,5 @@
 import CommandSupport
+import PageLayout
 import QuantEval
 import Reporting
 import Studies

@@ -1,5 +1,6 @@
 import CommandSupport
 import Findings
+import PageLayout
 import QuantEval
 import Reporting
 import Runs

@@ -1,3 +1,4 @@
+import PageLayout
 import QuantEval
 import Reporting
 import TextFormats

@@ -1,3 +1,4 @@
+import PageLayout
 import Reporting
 import TextFormats
 import ViewingData

@@ -24,7 +24,7 @@ final class FittedExport {
   ) {
     (self.record, self.ladder, self.sessions, self.options, self.disks) = (record, ladder, sessions, options, disks)
     let (names, plays) = (record.titleNames, sessions.titles.map { $0.sessions })
-    titles = plays.indices.filter { plays[$0] > 0 }.sortedOutOfLine {
+    titles = plays.indices.filter { plays[$0] > 0 }.sorted {
       plays[$0] == plays[$1] ? names[$0] < names[$1] : plays[$0] > plays[$1]
     }
     live = FittedLive(

@@ -1,1 +1,1 @@
-// Reporting: writes what studies find, as tables, result folders, a database, charts and pages.
+// Reporting: writes what studies find, as tables, result folders, a database and line charts.

@@ -1,4 +1,5 @@
 import Findings
+import PageLayout
 import PlayerModel
 import Reporting
 import Runs

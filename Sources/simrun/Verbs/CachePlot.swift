@@ -1,4 +1,5 @@
 import CDNModel
+import PageLayout
 import Reporting
 
 /// The drawing that `simrun cache --plot` leaves: miss-ratio curves, or bars where there is one size only.

@@ -1,4 +1,5 @@
 import ClusterModel
+import ClusterStudies
 import CommandSupport
 import Reporting
 import TextFormats

@@ -48,27 +48,16 @@ extension PlatformResults {
       let isSite = kind == .edge && name != "all"
       let unit = 1e9 * (name == "all" ? scale.keptShare : topology.links[links[0]].keptShare)
       let limited = kind == .edge || kind == .provider && topology.links[links[0]].capacity.isFinite
-      let capacities = zip(busiest.periods, busiest.rows).map { period, row in
-        limited ? links.reduce(0) { $0 + row[$1].possible } * 8 / period.seconds : .nan
-      }
+      let capacities = limited ? busiest.capacities(of: links) : Array(repeating: .nan, count: busiest.periods.count)
       let columns = [busiest, weekly].map { demand(at: links, of: kind, isSite: isSite, in: $0) } + [capacities]
       let uses = name == "all" ? nil : utilisations(of: links[0], in: busiest)
       let ofServers = name == "all" ? nil : serverUtilisations(of: links[0], in: busiest, peaks: peaks)
-      let isFull = ((uses ?? []) + (ofServers ?? [])).contains { $0 >= ResourceUse.full }
-      let isCoarse = isSite && sites.count > Self.mostDetailedSites && !isFull
-      let step = isCoarse ? 6 : 1
-      for first in stride(from: 0, to: capacities.count, by: step) {
-        let span = first..<min(first + step, capacities.count)
-        let times = [busiest.periods[first].lowerBound, busiest.periods[span.upperBound - 1].upperBound]
-        func mean(_ values: [Double]) -> Double {
-          step == 1 ? values[first] : values[span].reduce(0, +) / Double(span.count)
-        }
-        let rates = columns.map { mean($0) / unit } + [uses, ofServers].map { $0.map(mean) ?? .nan }
-        let key: [ComponentTable.Field] = [
-          .number(times[0].seconds), .number(times[1].seconds), .text(kind?.rawValue ?? "platform"), .text(name),
-        ]
-        table.rows.append(key + rates.map { .number($0.isFinite ? ($0 * 1e6).rounded() / 1e6 : nil) })
-      }
+      let isDetailed =
+        !isSite || sites.count <= Self.mostDetailedSites
+        || ((uses ?? []) + (ofServers ?? [])).contains { $0 >= ResourceUse.full }
+      table.addPeriods(
+        busiest.periods, inGroupsOf: isDetailed ? 1 : 6, key: [.text(kind?.rawValue ?? "platform"), .text(name)],
+        columns: columns.map { (values: $0, unit: unit) } + [(uses, 1), (ofServers, 1)])
     }
     return [table]
   }
@@ -88,11 +77,7 @@ extension PlatformResults {
   private func utilisations(of link: Int, in month: TrafficAccounts) -> [Double] {
     let isUpstream = topology.middle.contains(link) || link == topology.origin
     let wanted = isUpstream ? month.rates(.sent, of: [link]) : month.rates(.wanted, of: carriers(of: [link]))
-    let isLimited = topology.links[link].capacity.isFinite
-    return wanted.indices.map { index in
-      let possible = month.rows[index][link].possible
-      return isLimited && possible > 0 ? wanted[index] / 8 * month.periods[index].seconds / possible : .nan
-    }
+    return month.utilisations(of: link, at: wanted)
   }
 
   /// The traffic of a cache's busiest server over its throughput; `nil` where none is stated.

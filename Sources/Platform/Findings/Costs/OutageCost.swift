@@ -1,5 +1,6 @@
 import CDNModel
-package import PlatformCore
+import PlatformCore
+package import PlatformRunners
 import Scenarios
 import SimEngine
 

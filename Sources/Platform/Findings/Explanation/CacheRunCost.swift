@@ -1,4 +1,5 @@
 import PlatformCore
+import PlatformRunners
 import Scenarios
 import SimEngine
 

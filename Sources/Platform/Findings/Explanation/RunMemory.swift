@@ -1,5 +1,6 @@
 import CDNModel
 package import PlatformCore
+import PlatformRunners
 package import Scenarios
 import SimEngine
 

@@ -1,6 +1,7 @@
 import IngestModel
 import CDNModel
 package import PlatformCore
+import PlatformRunners
 package import Scenarios
 import SimEngine
 

@@ -5,15 +5,6 @@ package import PlatformCore
 /// In fast mode only a sample of the sessions calls the back end, which has servers in proportion. Latencies, shares and utilisations
 /// therefore need no scaling, and neither do failovers, slots and gossip. Such metrics declare no rule.
 package struct BackEndScale: Sendable {
-  package enum Rule: Hashable, Sendable {
-    /// In proportion to the viewers.
-    case byViewers
-    /// In proportion to the stored members, of which every site has the same number.
-    case byMembers
-    /// Not scaled, although it depends on the load: one redirection refreshes a client's whole slot map.
-    case sample
-  }
-
   let viewers: Double
   private let members: Double
 
@@ -49,7 +40,7 @@ package struct BackEndScale: Sendable {
 }
 
 extension Metric {
-  package var backEndRule: BackEndScale.Rule? {
+  package var backEndRule: BackEndRule? {
     for case .backEnd(let rule) in shown { return rule }
     return nil
   }

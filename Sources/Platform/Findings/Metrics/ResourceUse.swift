@@ -1,21 +1,3 @@
-import PlatformCore
-
-/// Totals of something that stands behind one link.
-protocol LinkTotals {
-  /// Bytes that the link has carried.
-  var carriedBytes: Int64 { get }
-  /// Bytes that it could have carried, with its capacity as it was from moment to moment.
-  var possibleBytes: Double { get }
-}
-
-extension LinkTotals {
-  /// What the link carried of what it could have; 0 while it could carry nothing.
-  var linkUse: Double { possibleBytes > 0 ? Double(carriedBytes) / possibleBytes : 0 }
-}
-
-extension SiteCounters: LinkTotals {}
-extension EgressObservation: LinkTotals {}
-
 /// How near a link or a station came to its limit, from its use in every window of the observed time.
 package struct ResourceUse: Sendable {
   /// The greatest use in any window, as a share of what the resource could do; NaN before the first window.

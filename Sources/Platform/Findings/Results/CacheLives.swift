@@ -1,5 +1,6 @@
 import CDNModel
 import PlatformCore
+import PlatformRunners
 import Scenarios
 import SimEngine
 

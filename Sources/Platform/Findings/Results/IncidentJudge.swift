@@ -146,9 +146,8 @@ struct IncidentJudge {
   }
 
   private func people(in range: Range<Int>) -> PeopleCounters {
-    results.played.indices.reduce(PeopleCounters()) {
-      $0 + (totals(at: $1, after: range.upperBound - 1) - totals(at: $1, after: range.lowerBound - 1))
-    }
+    func snapshot(before window: Int) -> Int? { window > 0 ? results.grid.windows[window - 1].end : nil }
+    return results.played.people(from: snapshot(before: range.lowerBound), to: snapshot(before: range.upperBound))
   }
 
   /// Those who have given up for some causes, and have neither returned nor been lost by the end of a window.
@@ -211,7 +210,9 @@ struct IncidentJudge {
     let links = harm.entries.filter { $0.cause == .capacity }.compactMap(\.link)
     var behind = links.map { _ in 0.0 }
     for place in topology.places {
-      let own = links.indices.filter { isUpstream(links[$0]) == (wait == .upstream) && serves(links[$0], place) }
+      let own = links.indices.filter {
+        isUpstream(links[$0]) == (wait == .upstream) && topology.link(links[$0], servesAnyOf: [place])
+      }
       for cell in cells where !own.isEmpty && cell.places.contains(place) {
         // Those who leave now have waited for a while.
         let recent = max(0, cell.window - 1)...cell.window
@@ -253,11 +254,6 @@ struct IncidentJudge {
       ? topology.originDelivery.isEmpty : topology.middle.contains(link) || topology.backhauls.contains(link)
   }
 
-  /// Whether the traffic of a place passes a link.
-  private func serves(_ link: Int, _ place: Int) -> Bool {
-    topology.links[link].members.contains(place) || sequence(first: place) { topology.links[$0].parent }.contains(link)
-  }
-
   private func linksLosingCapacity(in incident: PlatformResults.Incident) -> [Int] {
     guard incident.kind?.stopsResponses == false else { return [] }
     return topology.links.indices.filter { link in
@@ -273,7 +269,7 @@ struct IncidentJudge {
     if isPassive, incident.kind?.target.servesViewers == false { return [] }
     let places = (isPassive ? [] : incident.affected) + incident.receiving + topology.providers
     return topology.links.indices.filter { link in
-      !(isPassive && isUpstream(link)) && places.contains { serves(link, $0) }
+      !(isPassive && isUpstream(link)) && topology.link(link, servesAnyOf: places)
     }
   }
 

@@ -30,21 +30,25 @@ extension PlatformResults {
 
   /// The time series: the platform in every window, each site in those of the measured period, and each cache by day.
   var cacheRunSeries: [MetricRow] {
+    let ownSites = ownSites
     var rows: [MetricRow] = []
     for window in seriesWindows where window.seconds > 0 {
       let (edge, origin, at) = (
         siteSpan(window.total, seconds: window.seconds), OriginSpan(window.origin, seconds: window.seconds), window.to
       )
-      rows += Metrics.edge.rows(of: edge, in: .series, at: at) + Metrics.upstream.rows(of: edge, in: .series, at: at)
-      rows +=
-        Metrics.origin.rows(of: origin, in: .series, at: at) + Metrics.originLink.rows(of: origin, in: .series, at: at)
-      rows += Metrics.edgeLinks.rows(of: edge, in: .series, at: at) + sharedLinkRows(window) + providerRows(window)
+      Metrics.edge.addRows(of: edge, in: .series, at: at, to: &rows)
+      Metrics.upstream.addRows(of: edge, in: .series, at: at, to: &rows)
+      Metrics.origin.addRows(of: origin, in: .series, at: at, to: &rows)
+      Metrics.originLink.addRows(of: origin, in: .series, at: at, to: &rows)
+      Metrics.edgeLinks.addRows(of: edge, in: .series, at: at, to: &rows)
+      rows += sharedLinkRows(window)
+      rows += providerRows(window)
       guard window.from >= observed.from else { continue }
       rows += backhaulRows(window)
-      for (site, counters) in zip(siteNames[ownSites], window.sites) {
-        let span = SiteSpan(counters, seconds: window.seconds)
-        rows += Metrics.edgeLinks.rows(of: span, entity: site, in: .eachSeries, at: at)
-        rows += Metrics.upstream.rows(of: span, entity: site, in: .eachSeries, at: at)
+      for site in ownSites {
+        let span = SiteSpan(window.sites[site], seconds: window.seconds)
+        Metrics.edgeLinks.addRows(of: span, entity: siteNames[site], in: .eachSeries, at: at, to: &rows)
+        Metrics.upstream.addRows(of: span, entity: siteNames[site], in: .eachSeries, at: at, to: &rows)
       }
     }
     rows += components.flatMap(\.timeseries) + (regional?.linkSeries(includesWarmup: false) ?? [])

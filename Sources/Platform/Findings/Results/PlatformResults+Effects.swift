@@ -27,10 +27,7 @@ extension PlatformResults {
 
   /// The viewers that a played one at some sites stands for; the mean over the viewers gives the variance of a weighted sum.
   func weight(ofSites members: [Int]) -> Double {
-    let own = playedSites.filter { members.contains($0.index) }.map {
-      (rate: Double($0.sampling.rate), viewers: topology.shares[$0.index] + 1e-9)
-    }
-    return own.isEmpty ? 1 : own.reduce(0) { $0 + $1.rate * $1.viewers } / own.reduce(0) { $0 + $1.viewers }
+    playedSites.meanSampleRate(of: members, shares: topology.shares)
   }
 
   /// Some sites in some windows, and the vendors with them or in their place.
@@ -39,11 +36,10 @@ extension PlatformResults {
   {
     let weight = weight(ofSites: members)
     return windows.map { window in
-      let each = withSites ? members.map { window.sites[$0] } : []
+      let each = window.counters(ofSites: withSites ? members : [])
       return FailureMeasure.Window(
-        totals: (each + (withProviders ? window.providers : [])).reduce(SiteCounters(), +), origin: window.origin,
-        seconds: window.seconds,
-        linkUse: each.reduce(withProviders ? providerUse(in: window) : 0) { max($0, $1.linkUse) }, weight: weight,
+        totals: (withProviders ? each + window.providers : each).total, origin: window.origin, seconds: window.seconds,
+        linkUse: max(withProviders ? providerUse(in: window) : 0, each.highestLinkUse ?? 0), weight: weight,
         positions: scenario.cluster == nil ? PositionCounts() : positions(in: window))
     }
   }

@@ -55,7 +55,7 @@ extension PlatformResults {
       for (group, members) in groups where !members.isEmpty && !ownSites.isEmpty {
         let names = members.count == sites.count ? "all" : members.map { siteNames[$0] }.joined(separator: ";")
         for (phase, windows) in phases where !windows.isEmpty {
-          let fields = Self.fields(windows) { window in members.map { window.sites[$0] } }
+          let fields = Self.fields(windows) { $0.counters(ofSites: members) }
           rows.append(
             incident.fields + [.text(group), .integer(Int64(members.count)), .text(names), .text(phase)] + fields)
         }
@@ -103,12 +103,12 @@ extension PlatformResults {
     _ windows: [ObservedWindow], hasLinks: Bool = true, _ members: (ObservedWindow) -> [SiteCounters]
   ) -> [ComponentTable.Field] {
     let each = windows.flatMap(members)
-    let (totals, seconds) = (each.reduce(SiteCounters(), +), windows.reduce(0) { $0 + $1.seconds })
+    let (totals, seconds) = (each.total, windows.reduce(0) { $0 + $1.seconds })
     // A run of the caches has traffic, but does not count its viewers.
     let viewers = totals.sessionNs == 0 && totals.carriedBytes > 0 ? nil : totals.sessionNs / 1e9 / seconds
     return [
       .number(viewers), .number(Double(totals.carriedBytes) * 8e-9 / seconds),
-      .number(hasLinks ? each.map(\.linkUse).max() : nil),
+      .number(hasLinks ? each.highestLinkUse : nil),
       .number(Double(totals.cache.hitBytes) / Double(totals.cache.requestedBytes)),
     ] + ViewerColumn.all.map { .number($0.value(totals)) }
   }

@@ -44,7 +44,7 @@ extension PlatformResults {
       span.concurrencyPeak = played[site].snapshots[((grid.measured.start ?? -1) + 1)...].reduce(0) {
         max($0, $1.activePeak)
       }
-      rows += siteRows(span, of: site, in: .eachSummary)
+      addRows(of: span, at: site, in: .eachSummary, to: &rows)
     }
     rows += billRows
     if let store = origin?.objectStore { rows += Metrics.objectStore.rows(of: store, in: .summary) }
@@ -54,20 +54,8 @@ extension PlatformResults {
   /// The time series: one value a window and metric, warm-up included, by time.
   public var timeseries: [MetricRow] {
     var rows = (isCachesOnly ? cacheRunSeries : playedSeries) + liveAudienceRows(of: seriesWindows, in: .series)
-    if let digits = scenario.output.digits(forRows: rows.count) {
-      for index in rows.indices { rows[index].value = Self.rounded(rows[index].value, digits: digits) }
-    }
-    let byTime = Dictionary(grouping: rows) { $0.timeS ?? 0 }
-    return byTime.keys.sorted().flatMap { byTime[$0] ?? [] }
-  }
-
-  /// A value with so many significant digits; those before the decimal point are all kept.
-  private static func rounded(_ value: Double, digits: Int) -> Double {
-    var (scale, limit) = (1.0, 1.0)
-    for _ in 1..<digits { limit *= 10 }
-    // Larger powers of ten are not exact.
-    while abs(value) * scale < limit, scale < 1e22 { scale *= 10 }
-    return digits < 16 && value != 0 && scale < 1e22 ? (value * scale).rounded() / scale : value
+    if let digits = scenario.output.digits(forRows: rows.count) { rows.round(toDigits: digits) }
+    return rows.inTimeOrder
   }
 
   private var playedSeries: [MetricRow] {
@@ -88,8 +76,9 @@ extension PlatformResults {
       rows += Metrics.originLink.rows(of: origin, in: .series, at: at)
       if hasServices { rows += Metrics.serviceUse.rows(of: whole, in: .series, at: at) }
       rows += startupRows(window.everyone, in: .eachSeries, at: at)
-      for (site, counters) in zip(ownSites, window.sites) {
-        rows += siteRows(SiteSpan(counters, seconds: window.seconds), of: site, in: .eachSeries, at: at)
+      for site in ownSites {
+        let span = SiteSpan(window.sites[site], seconds: window.seconds)
+        addRows(of: span, at: site, in: .eachSeries, time: at, to: &rows)
       }
     }
     return rows + components.flatMap(\.timeseries) + (regional?.linkSeries(includesWarmup: true) ?? [])
@@ -153,14 +142,14 @@ extension PlatformResults {
   }
 
   /// One site, in a table of all.
-  private func siteRows(
-    _ span: SiteSpan, of site: Int, in table: MetricTables, at time: SimTime? = nil
-  ) -> [MetricRow] {
+  private func addRows(
+    of span: SiteSpan, at site: Int, in table: MetricTables, time: SimTime? = nil, to rows: inout [MetricRow]
+  ) {
     let name = siteNames[site]
-    return Metrics.viewers.rows(of: span, entity: name, in: table, at: time)
-      + Metrics.playback.rows(of: span.totals.playback, entity: name, in: table, at: time)
-      + Metrics.edge.rows(of: span, entity: name, in: table, at: time)
-      + Metrics.edgeLinks.rows(of: span, entity: name, in: table, at: time)
+    Metrics.viewers.addRows(of: span, entity: name, in: table, at: time, to: &rows)
+    Metrics.playback.addRows(of: span.totals.playback, entity: name, in: table, at: time, to: &rows)
+    Metrics.edge.addRows(of: span, entity: name, in: table, at: time, to: &rows)
+    Metrics.edgeLinks.addRows(of: span, entity: name, in: table, at: time, to: &rows)
   }
 
   private func startupRows(

@@ -1,13 +1,6 @@
 // The tables of the player pipeline, the back end and ingest.
 
 extension TableSchema {
-  /// The columns that identify a session.
-  package static let sessionKey: [Field] = [
-    .text("site", "The session's home site."),
-    .text("process", "Why it began: regular, premiere, highlights or live."),
-    .integer("session", "Its number within its arrival process at that site, from 1."),
-  ]
-
   private static let ofFrames: [Field] = [
     .text("device", "The device class."),
     .text("codec", "The video codec."),

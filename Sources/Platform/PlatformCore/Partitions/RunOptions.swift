@@ -18,7 +18,7 @@ package struct RunOptions {
   /// Whether an obstacle leads to a restart; otherwise the run ends at it.
   package var restarts = true
   /// Whether a collapse, mispredictions and failing services are obstacles; the world decides that by the budget of work.
-  var fitsExactMode = false
+  package var fitsExactMode = false
   /// Reserves the memory for a restart in exact mode or with everyone played; `false` if there is too little.
   package var reserveMemory: (Scenario, ViewerSample) -> Bool = { _, _ in true }
   /// Who is played, if that has been decided already.

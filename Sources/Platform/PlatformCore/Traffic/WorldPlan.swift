@@ -1,19 +1,19 @@
 import BackendModel
 import CDNModel
-import NetModel
+package import NetModel
 import PlayerModel
-import Scenarios
+package import Scenarios
 import SimEngine
 
 /// The demand, topology and models that played runs and cache runs derive from a scenario.
 ///
 /// A class, as all that keeps a whole scenario and is made once: there is no code to copy it.
-final class WorldPlan {
-  let scenario: Scenario
-  let scale: PlatformScale
-  let catalog: Catalog
-  let pattern: SegmentPattern
-  let identity: RunIdentity
+package final class WorldPlan {
+  package let scenario: Scenario
+  package let scale: PlatformScale
+  package let catalog: Catalog
+  package let pattern: SegmentPattern
+  package let identity: RunIdentity
   let directory: PartitionDirectory
   let generator: GeneratedDemand
   let demand: any DemandSource
@@ -24,29 +24,29 @@ final class WorldPlan {
   let ingest: IngestPlan?
   /// `nil` unless viewers depend on ingest.
   let publications: Publications?
-  private(set) lazy var ingestRecords = makeIngestRecords()
+  package private(set) lazy var ingestRecords = makeIngestRecords()
   let map: RegionalMap
-  let profile: PlayerProfile
+  package let profile: PlayerProfile
   /// How long the origin takes to the first byte.
   let firstByteTimes: FirstByteTimes
   /// How the sessions that are not played request their segments.
-  let visits: VisitModel
+  package let visits: VisitModel
   /// What the caches have seen before the run, if anything.
-  private(set) lazy var history =
+  package private(set) lazy var history =
     scenario.kind == .platform && scenario.cdn.history > .zero ? CacheHistory(visitPlan) : nil
-  private(set) lazy var visitPlan = VisitPlan(self)
+  package private(set) lazy var visitPlan = VisitPlan(self)
   /// The viewers of each region.
   let audiences: [RegionalAudience]
-  let topology: Topology
-  let edgeTrace: CapacityTrace?
+  package let topology: Topology
+  package let edgeTrace: CapacityTrace?
   let players: PlayerMix?
   /// Where viewers go whose site is lost or too full.
   let steering: Steering
-  let titleRouting: TitleRouting?
+  package let titleRouting: TitleRouting?
   let forecasts = SharedForecasts()
-  private(set) lazy var ranks = PopularityRanks(self)
+  package private(set) lazy var ranks = PopularityRanks(self)
 
-  init(
+  package init(
     scenario: Scenario, scale: PlatformScale, catalog: Catalog, pattern: SegmentPattern, identity: RunIdentity,
     edgeTrace: CapacityTrace? = nil, visits: VisitModel? = nil
   ) {

@@ -1,4 +1,5 @@
 import Findings
+import PageLayout
 import Reporting
 import Runs
 import TextFormats

@@ -1,4 +1,5 @@
 import Findings
+import PageLayout
 package import Reporting
 package import Runs
 import ScenarioFiles

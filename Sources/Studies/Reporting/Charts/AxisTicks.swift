@@ -2,10 +2,10 @@
 // machine.
 
 /// Steps and labels of ticks.
-enum AxisTicks {
+package enum AxisTicks {
   /// The step nearest above a rough one among 1, 2, 5 times a power of ten (Heckbert, "Nice numbers for graph labels",
   /// Graphics Gems, 1990).
-  static func niceStep(for rough: Double) -> Double {
+  package static func niceStep(for rough: Double) -> Double {
     guard rough > 0, rough.isFinite else { return 1 }
     let base = decade(below: rough)
     for multiple in [1.0, 2, 5] where multiple * base >= rough * (1 - 1e-9) { return multiple * base }
@@ -22,7 +22,7 @@ enum AxisTicks {
   }
 
   /// The power of ten at or below a positive number.
-  static func decade(below number: Double) -> Double {
+  package static func decade(below number: Double) -> Double {
     guard number > 0, number.isFinite else { return 1 }
     var power = 1.0
     while power * 10 <= number * (1 + 1e-12) { power *= 10 }

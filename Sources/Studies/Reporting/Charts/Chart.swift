@@ -10,18 +10,23 @@ package protocol Chart: Sendable {
 
 /// The elements inside an `svg` element, and the height that they take.
 package struct ChartDrawing {
-  var body = ""
-  var height = 0.0
+  package var body: String
+  package var height: Double
+
+  package init(body: String = "", height: Double = 0) {
+    self.body = body
+    self.height = height
+  }
 
   /// Adds another drawing below.
-  mutating func append(_ other: ChartDrawing) {
+  package mutating func append(_ other: ChartDrawing) {
     body +=
       height == 0 ? other.body : "<g transform=\"translate(0 \(SVGText.coordinate(height)))\">\n\(other.body)</g>\n"
     height += other.height
   }
 
   /// Adds a text below, in as many lines as it needs.
-  mutating func append(_ text: String, css: String, size: Double, isBold: Bool = false, width: Double) {
+  package mutating func append(_ text: String, css: String, size: Double, isBold: Bool = false, width: Double) {
     for line in SVGText.lines(text, width: width - 2 * ChartFrame.margin, size: size, isBold: isBold) {
       height += size + 6
       body += SVGText.text(css, ChartFrame.margin, height - 3, line)
@@ -29,7 +34,7 @@ package struct ChartDrawing {
   }
 
   /// The title of a chart; nothing if it is empty.
-  static func title(_ title: String, width: Double) -> ChartDrawing {
+  package static func title(_ title: String, width: Double) -> ChartDrawing {
     var drawing = ChartDrawing(height: title.isEmpty ? 0 : 5)
     drawing.append(title, css: "title", size: 16, isBold: true, width: width)
     return drawing

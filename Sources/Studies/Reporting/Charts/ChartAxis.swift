@@ -49,31 +49,31 @@ package struct ChartAxis: Sendable {
   }
 
   /// `Concurrency [viewers]`; times carry their units in the labels.
-  var label: String { unit.isEmpty ? title : "\(title) [\(unit)]" }
+  package var label: String { unit.isEmpty ? title : "\(title) [\(unit)]" }
 }
 
 /// An axis fitted to values: a range and ticks.
-struct AxisScale {
-  struct Tick: Equatable {
-    var value: Double
+package struct AxisScale {
+  package struct Tick: Equatable {
+    package var value: Double
     var label: String
   }
 
   let scale: ChartAxis.Scale
-  let lower: Double
-  let upper: Double
-  let ticks: [Tick]
+  package let lower: Double
+  package let upper: Double
+  package let ticks: [Tick]
   /// The title of the axis, with the unit of its ticks.
-  private(set) var label: String
+  package private(set) var label: String
 
-  var range: ClosedRange<Double> { lower...upper }
+  package var range: ClosedRange<Double> { lower...upper }
 
   /// Fits an axis to values.
   /// - Parameters:
   ///   - values: What must be visible; numbers that are not finite are ignored.
   ///   - isTight: Whether the axis ends exactly with the values (as time does) or with a tick.
   ///   - tickCount: About how many ticks there should be.
-  init(_ axis: ChartAxis, values: some Sequence<Double>, isTight: Bool, tickCount: Int) {
+  package init(_ axis: ChartAxis, values: some Sequence<Double>, isTight: Bool, tickCount: Int) {
     scale = axis.scale
     label = axis.label
     let logarithmic = axis.scale == .logarithmic
@@ -152,7 +152,7 @@ struct AxisScale {
   }
 
   /// Where a value lies, 0 at the lower end and 1 at the upper; `nil` where it has no place.
-  func position(_ value: Double) -> Double? {
+  package func position(_ value: Double) -> Double? {
     guard value.isFinite else { return nil }
     guard scale == .logarithmic else { return (value - lower) / (upper - lower) }
     guard value > 0 else { return nil }
@@ -160,7 +160,7 @@ struct AxisScale {
   }
 
   /// `21:00 to 21:05`, or a single value.
-  func text(_ range: ClosedRange<Double>) -> String {
+  package func text(_ range: ClosedRange<Double>) -> String {
     let (from, to) = (text(range.lowerBound), text(range.upperBound))
     return from == to ? from : "\(from) to \(to)"
   }

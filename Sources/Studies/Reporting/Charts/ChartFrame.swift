@@ -1,26 +1,33 @@
 /// A horizontal axis with its place in pixels, which the strips of a timeline share.
-struct HorizontalAxis {
-  let scale: AxisScale
-  let left: Double
-  let right: Double
+package struct HorizontalAxis {
+  package let scale: AxisScale
+  package let left: Double
+  package let right: Double
   /// That of the whole drawing.
-  let width: Double
+  package let width: Double
+
+  package init(scale: AxisScale, left: Double, right: Double, width: Double) {
+    self.scale = scale
+    self.left = left
+    self.right = right
+    self.width = width
+  }
 
   /// The pixel of a value, kept inside the plot.
-  func across(_ value: Double) -> Double { left + min(max(scale.position(value) ?? 0, 0), 1) * (right - left) }
+  package func across(_ value: Double) -> Double { left + min(max(scale.position(value) ?? 0, 0), 1) * (right - left) }
 
   func shows(_ range: ClosedRange<Double>) -> Bool {
     range.upperBound >= scale.lower && range.lowerBound <= scale.upper
   }
 
   /// The line of the axis with its ticks.
-  func line(at y: Double) -> String {
+  package func line(at y: Double) -> String {
     SVGText.line("axis", left, y, right, y)
       + scale.ticks.map { SVGText.line("axis", across($0.value), y, across($0.value), y + 4) }.joined()
   }
 
   /// The labels of the ticks and the title; a label that would touch the one before it is left out.
-  func labels(hasTicks: Bool = true) -> ChartDrawing {
+  package func labels(hasTicks: Bool = true) -> ChartDrawing {
     var drawing = ChartDrawing(height: 22)
     var free = 0.0
     for tick in hasTicks ? scale.ticks : [] {
@@ -43,27 +50,34 @@ struct HorizontalAxis {
 }
 
 /// A plot area with both axes.
-struct ChartFrame {
-  let x: HorizontalAxis
-  let y: AxisScale
-  let top: Double
-  let bottom: Double
+package struct ChartFrame {
+  package let x: HorizontalAxis
+  package let y: AxisScale
+  package let top: Double
+  package let bottom: Double
 
-  static let tickSize = 12.0
-  static let legendSize = 13.0
+  package init(x: HorizontalAxis, y: AxisScale, top: Double, bottom: Double) {
+    self.x = x
+    self.y = y
+    self.top = top
+    self.bottom = bottom
+  }
+
+  package static let tickSize = 12.0
+  package static let legendSize = 13.0
   /// The room beside texts, and that to the right of a plot.
-  static let (margin, rightMargin) = (12.0, 18.0)
+  package static let (margin, rightMargin) = (12.0, 18.0)
 
-  var left: Double { x.left }
-  var right: Double { x.right }
+  package var left: Double { x.left }
+  package var right: Double { x.right }
 
   /// Where a plot begins whose vertical axis has these ticks.
-  static func left(for y: AxisScale) -> Double {
+  package static func left(for y: AxisScale) -> Double {
     max(44, (y.ticks.map { SVGText.width($0.label, size: tickSize) }.max() ?? 0) + 14)
   }
 
   /// What stands above a plot: the title, a legend, and the title of the vertical axis, which lies flat to be readable.
-  static func header(_ title: String, legend: [LegendEntry], axis: String, width: Double) -> ChartDrawing {
+  package static func header(_ title: String, legend: [LegendEntry], axis: String, width: Double) -> ChartDrawing {
     var drawing = ChartDrawing.title(title, width: width)
     drawing.height += 3
     drawing.append(legend: legend, width: width)
@@ -72,20 +86,20 @@ struct ChartFrame {
   }
 
   /// Where a point lies in pixels; `nil` where it has no place.
-  func point(_ xValue: Double, _ yValue: Double) -> (x: Double, y: Double)? {
+  package func point(_ xValue: Double, _ yValue: Double) -> (x: Double, y: Double)? {
     guard x.scale.position(xValue) != nil, y.position(yValue) != nil else { return nil }
     return (across(xValue), up(yValue))
   }
 
-  func across(_ value: Double) -> Double { x.across(value) }
+  package func across(_ value: Double) -> Double { x.across(value) }
 
   /// Vertical pixel of a value, kept inside the plot.
-  func up(_ value: Double) -> Double {
+  package func up(_ value: Double) -> Double {
     bottom - min(max(y.position(value) ?? 0, 0), 1) * (bottom - top)
   }
 
   /// The horizontal grid with its labels.
-  var grid: String {
+  package var grid: String {
     y.ticks.map { tick in
       let height = up(tick.value)
       return SVGText.line("grid", left, height, right, height)

@@ -4,7 +4,7 @@
 // tell apart, and each has a dash pattern of its own, so that a print in grey is still readable.
 
 /// The style shared by charts and pages.
-enum ChartStyle {
+package enum ChartStyle {
   /// Series that look different; more repeat the colours with other dashes.
   static let seriesCount = 7
 
@@ -18,7 +18,7 @@ enum ChartStyle {
   private static let dark = ["#56B4E9", "#D55E00", "#009E73", "#E69F00", "#CC79A7", "#F0E442", "var(--ink)"]
 
   /// Custom properties for both themes, on `selector`.
-  static func variables(_ selector: String) -> String {
+  package static func variables(_ selector: String) -> String {
     func properties(_ basics: String, _ colours: [String]) -> String {
       basics + colours.enumerated().map { "--c\($0):\($1);" }.joined()
     }
@@ -37,7 +37,7 @@ enum ChartStyle {
   }
 
   /// Rules for the elements of charts.
-  static var rules: String {
+  package static var rules: String {
     var text = """
       .chart{font:13px system-ui,-apple-system,"Segoe UI",Roboto,"DejaVu Sans",sans-serif;background:var(--paper)}
       .chart text{fill:var(--ink);font-variant-numeric:tabular-nums}
@@ -97,8 +97,10 @@ enum ChartStyle {
   }
 
   /// Class of the stroke of a series.
-  static func stroke(_ index: Int) -> String { "s\(index % seriesCount)" }
+  package static func stroke(_ index: Int) -> String { "s\(index % seriesCount)" }
 
   /// Classes of the fill of a series; a colour that comes a second time is paler.
-  static func fill(_ index: Int) -> String { "f\(index % seriesCount)\(index / seriesCount % 2 == 1 ? " again" : "")" }
+  package static func fill(_ index: Int) -> String {
+    "f\(index % seriesCount)\(index / seriesCount % 2 == 1 ? " again" : "")"
+  }
 }

@@ -23,7 +23,7 @@ package struct LaneChart: Sendable {
   package enum Shape: Sendable {
     case diamond, ring, square, dot, triangle
 
-    func drawing(x: Double, y: Double, tone: Tone, tooltip: String = "") -> String {
+    package func drawing(x: Double, y: Double, tone: Tone, tooltip: String = "") -> String {
       switch self {
       case .diamond: SVGText.polygon("mark \(tone.fill)", x, y, [(0, -7), (7, 0), (0, 7), (-7, 0)], tooltip: tooltip)
       case .triangle: SVGText.polygon("mark \(tone.fill)", x, y, [(0, 6), (-6, -5), (6, -5)], tooltip: tooltip)
@@ -90,7 +90,7 @@ package struct LaneChart: Sendable {
     self.init("", [lane])
   }
 
-  var summary: String {
+  package var summary: String {
     lanes.prefix(12).compactMap { lane in
       let names = lane.intervals.filter { $0.label != .none }.prefix(6).map(\.name)
       return names.isEmpty ? nil : "\(lane.name): \(names.joined(separator: ", "))."
@@ -98,10 +98,10 @@ package struct LaneChart: Sendable {
   }
 
   /// Where the lanes begin if their names are whole.
-  var left: Double { (lanes.map { SVGText.width($0.name, size: ChartFrame.tickSize) }.max() ?? 0) + 14 }
+  package var left: Double { (lanes.map { SVGText.width($0.name, size: ChartFrame.tickSize) }.max() ?? 0) + 14 }
 
   /// The lanes that have anything within an axis.
-  func shownLanes(in range: ClosedRange<Double>) -> [Lane] {
+  package func shownLanes(in range: ClosedRange<Double>) -> [Lane] {
     lanes.compactMap { lane in
       var shown = lane
       // An interval that only touches the axis with its end is not shown.
@@ -119,7 +119,7 @@ package struct LaneChart: Sendable {
   }
 
   /// The lanes below each other, without the heading.
-  func lanes(along x: HorizontalAxis) -> ChartDrawing {
+  package func lanes(along x: HorizontalAxis) -> ChartDrawing {
     var drawing = ChartDrawing(height: 4)
     for lane in shownLanes(in: x.scale.range) {
       drawing.append(lane.spreads ? spreadRows(of: lane, x) : row(of: lane, x))

@@ -1,6 +1,6 @@
 /// A name in a legend, and the sample that stands before it.
 package struct LegendEntry: Sendable, Equatable {
-  enum Sample: Equatable {
+  package enum Sample: Equatable {
     /// With the classes of a stroke, or of a fill.
     case line(String)
     case box(String)
@@ -10,7 +10,7 @@ package struct LegendEntry: Sendable, Equatable {
   let name: String
   let sample: Sample
 
-  init(_ name: String, sample: Sample) { (self.name, self.sample) = (name, sample) }
+  package init(_ name: String, sample: Sample) { (self.name, self.sample) = (name, sample) }
   package init(_ name: String, _ tone: Tone) { self.init(name, sample: .box(tone.fill)) }
   package init(_ name: String, line tone: Tone) { self.init(name, sample: .line(tone.stroke)) }
   package init(_ name: String, mark: LaneChart.Shape, _ tone: Tone = .ink) {
@@ -20,7 +20,7 @@ package struct LegendEntry: Sendable, Equatable {
 
 extension ChartDrawing {
   /// Adds a legend below, in as many rows as it needs; it begins beside a heading if there is one.
-  mutating func append(legend entries: [LegendEntry], heading: String = "", width: Double) {
+  package mutating func append(legend entries: [LegendEntry], heading: String = "", width: Double) {
     let (margin, size) = (ChartFrame.margin, ChartFrame.legendSize)
     append(heading, css: "strong", size: size, isBold: true, width: width)
     var x = heading.isEmpty ? width : margin + SVGText.width(heading, size: size, isBold: true) + 18

@@ -45,7 +45,7 @@ package struct LineChart: Chart {
   /// The height of the plot in pixels.
   package var height: Double
   /// Whether a script draws the lines and the vertical axis.
-  var isBlank = false
+  package var isBlank = false
 
   /// The pixels of height for each tick.
   private static let tickDistance = 28.0
@@ -93,11 +93,11 @@ package struct LineChart: Chart {
   // MARK: - Scales
 
   /// The first and last `x` of each series.
-  var extent: [Double] {
+  package var extent: [Double] {
     series.flatMap { [$0.start, $0.points.first?.x, $0.points.last?.x].compactMap(\.self) }
   }
 
-  var verticalScale: AxisScale {
+  package var verticalScale: AxisScale {
     let range = xAxis.range ?? -.greatestFiniteMagnitude...Double.greatestFiniteMagnitude
     var (low, high) = (Double.nan, Double.nan)
     func add(_ value: Double) {
@@ -126,7 +126,7 @@ package struct LineChart: Chart {
   }
 
   /// Empty for a single series, which the title names.
-  var legendEntries: [LegendEntry] {
+  package var legendEntries: [LegendEntry] {
     let entries =
       series.enumerated().map {
         LegendEntry($1.name, sample: isStacked || $1.form == .area ? .box($1.fill(at: $0)) : .line($1.stroke(at: $0)))
@@ -156,7 +156,7 @@ package struct LineChart: Chart {
   // MARK: - The plot
 
   /// The plot with its grid, without titles and without the labels of the horizontal axis.
-  func plot(along x: HorizontalAxis, _ y: AxisScale) -> ChartDrawing {
+  package func plot(along x: HorizontalAxis, _ y: AxisScale) -> ChartDrawing {
     let frame = ChartFrame(x: x, y: y, top: 12, bottom: 12 + height)
     let bands = spans.bands(along: x, top: frame.top, bottom: frame.bottom)
     if isBlank {

@@ -3,10 +3,10 @@
 import TextFormats
 
 /// Pieces of SVG and HTML text.
-enum SVGText {
+package enum SVGText {
   /// Text with the characters escaped that markup reads as its own; control characters, which XML cannot hold, are
   /// replaced.
-  static func escaped(_ text: String) -> String {
+  package static func escaped(_ text: String) -> String {
     if text.utf8.allSatisfy(isPlain) { return text }
     var escaped = ""
     for scalar in text.unicodeScalars {
@@ -33,7 +33,7 @@ enum SVGText {
   }
 
   /// A coordinate to a tenth of a pixel.
-  static func coordinate(_ value: Double) -> String {
+  package static func coordinate(_ value: Double) -> String {
     NumberText.shortest((min(max(value, -100_000), 100_000) * 10).rounded() / 10)
   }
 
@@ -41,13 +41,13 @@ enum SVGText {
   static func fineCoordinate(_ value: Double) -> String { NumberText.shortest((value * 100).rounded() / 100) }
 
   /// A straight line.
-  static func line(_ css: String, _ x1: Double, _ y1: Double, _ x2: Double, _ y2: Double) -> String {
+  package static func line(_ css: String, _ x1: Double, _ y1: Double, _ x2: Double, _ y2: Double) -> String {
     "<line class=\"\(css)\" x1=\"\(coordinate(x1))\" y1=\"\(coordinate(y1))\" x2=\"\(coordinate(x2))\" "
       + "y2=\"\(coordinate(y2))\"/>\n"
   }
 
   /// A rectangle, with a tooltip unless it is empty.
-  static func rectangle(
+  package static func rectangle(
     _ css: String, _ x: Double, _ y: Double, _ width: Double, _ height: Double, tooltip: String = ""
   ) -> String {
     let shape =
@@ -57,12 +57,12 @@ enum SVGText {
   }
 
   /// A piece of text.
-  static func text(_ css: String, _ x: Double, _ y: Double, _ text: String, attributes: String = "") -> String {
+  package static func text(_ css: String, _ x: Double, _ y: Double, _ text: String, attributes: String = "") -> String {
     "<text class=\"\(css)\" x=\"\(coordinate(x))\" y=\"\(coordinate(y))\"\(attributes)>\(escaped(text))</text>\n"
   }
 
   /// How wide text is at most, in pixels; the widths are those of DejaVu Sans, the widest of the usual fonts.
-  static func width(_ text: String, size: Double, isBold: Bool = false) -> Double {
+  package static func width(_ text: String, size: Double, isBold: Bool = false) -> Double {
     var ems = 0.0
     for scalar in text.unicodeScalars {
       ems += scalar.value < 128 ? asciiWidths[Int(scalar.value)] : scalar.value < 0x2000 ? 0.84 : 1.05
@@ -81,7 +81,9 @@ enum SVGText {
   }()
 
   /// A text that is cut to a width, with an ellipsis in place of its end or of its start.
-  static func fitted(_ text: String, width room: Double, size: Double = ChartFrame.tickSize, keepsEnd: Bool = false)
+  package static func fitted(
+    _ text: String, width room: Double, size: Double = ChartFrame.tickSize, keepsEnd: Bool = false
+  )
     -> String
   {
     guard width(text, size: size) > room else { return text }
@@ -108,13 +110,15 @@ enum SVGText {
   }
 
   /// A circle, with a tooltip unless it is empty.
-  static func circle(_ css: String, _ x: Double, _ y: Double, radius: Double, tooltip: String = "") -> String {
+  package static func circle(_ css: String, _ x: Double, _ y: Double, radius: Double, tooltip: String = "") -> String {
     "<circle class=\"\(css)\" cx=\"\(coordinate(x))\" cy=\"\(coordinate(y))\" r=\"\(coordinate(radius))\""
       + (tooltip.isEmpty ? "/>\n" : "><title>\(escaped(tooltip))</title></circle>\n")
   }
 
   /// A closed shape whose corners are given as offsets from a point.
-  static func polygon(_ css: String, _ x: Double, _ y: Double, _ corners: [(Double, Double)], tooltip: String = "")
+  package static func polygon(
+    _ css: String, _ x: Double, _ y: Double, _ corners: [(Double, Double)], tooltip: String = ""
+  )
     -> String
   {
     var path = SVGPath()
@@ -126,12 +130,14 @@ enum SVGText {
 
 /// The outline of a line or an area: steps from point to point in tenths of a pixel, which is half the text of
 /// absolute coordinates.
-struct SVGPath {
-  private(set) var text = ""
+package struct SVGPath {
+  package private(set) var text = ""
   private var last: (x: Int, y: Int)?
 
+  package init() {}
+
   /// A line from the last point, or a new beginning.
-  mutating func draw(to x: Double, _ y: Double) {
+  package mutating func draw(to x: Double, _ y: Double) {
     let here = (x: Self.tenths(x), y: Self.tenths(y))
     if let last {
       // Lines that a preceding step already reached add nothing.

@@ -21,8 +21,8 @@ package enum Tone: String, CaseIterable, Sendable {
     }
   }
 
-  var fill: String { "fill t-\(rawValue)" }
-  var stroke: String { "stroke t-\(rawValue)" }
+  package var fill: String { "fill t-\(rawValue)" }
+  package var stroke: String { "stroke t-\(rawValue)" }
   /// The classes of a label that stands on this colour.
   var label: String { "on t-\(rawValue)" }
 }

@@ -9,9 +9,7 @@ extension MonthLoad {
   ///
   /// Before 0.10.0 there was no load.csv, so the busiest day of timeseries.csv stands in for it.
   package init(_ folder: ResultFolder, run: Int, timeline: ScenarioTimeline) throws {
-    let stored = try folder.records(TableSchema.load.fileName).filter {
-      $0["configuration"] == folder.runs[run].configuration && $0["replication"] == folder.runs[run].replication
-    }
+    let stored = try folder.records(TableSchema.load.fileName, of: run)
     self.init(stored.isEmpty ? Self.simulatedDay(in: folder, run: run, timeline: timeline) : stored)
   }
 

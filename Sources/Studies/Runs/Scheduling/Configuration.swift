@@ -38,11 +38,14 @@ extension ResultFiles.Configuration {
   ) {
     self.init(
       name: name ?? (settings.isEmpty ? ResultFiles.baseName : ExperimentDesign.name(settings)),
-      replications: replications, settings: settings, equipment: Equipment.list(file.scenario),
-      defaults: file.assumedDefaults, itemNames: Self.itemNames(in: file.document.root.value),
-      isChanged: file.overrides.contains { Self.changesService($0.origin) },
-      neverStarts: file.reasonNeverToStart != nil, calendar: file.scenario.calendar,
-      chosenKeys: MetricSummary.shortcutKeys.filter { !file.states($0) })
+      replications: replications, settings: settings)
+    equipment = Equipment.list(file.scenario)
+    defaults = file.assumedDefaults
+    itemNames = Self.itemNames(in: file.document.root.value)
+    isChanged = file.overrides.contains { Self.changesService($0.origin) }
+    neverStarts = file.reasonNeverToStart != nil
+    calendar = file.scenario.calendar
+    chosenKeys = MetricSummary.shortcutKeys.filter { !file.states($0) }
   }
 
   package var json: JSONValue {
@@ -73,9 +76,10 @@ extension ResultFiles.Configuration {
         topics: items($0["topics"]).compactMap { AnswerTopic(rawValue: $0.plainText) })
     }
     self.init(
-      name: name, replications: [], settings: entry.map { pairs($0["settings"]) } ?? Self.legacySettings(name),
-      equipment: pairs(entry?["equipment"]).map { Fact($0.path, $0.value) }, defaults: defaults,
-      itemNames: Self.itemNames(in: manifest?["scenario"]))
+      name: name, replications: [], settings: entry.map { pairs($0["settings"]) } ?? Self.legacySettings(name))
+    equipment = pairs(entry?["equipment"]).map { Fact($0.path, $0.value) }
+    self.defaults = defaults
+    itemNames = Self.itemNames(in: manifest?["scenario"])
     neverStarts = entry?["never_starts"] == .flag(true)
     let arguments = items(manifest?["argv"]).map(\.plainText)
     isChanged = zip(arguments, arguments.dropFirst() + [""]).contains { Self.changesService("\($0) \($1)") }

@@ -76,7 +76,7 @@ extension RunScheduler {
     if let stored = store?.find(0, of: source)?.traffic?.values[name] { return stored }
     let values = try simulate()
     var run = Replication(number: "0", summary: [], deviations: Table(ExtraRuns.subsampleColumns))
-    run.traffic = StoredTraffic.Quantities([name: values])
+    run.traffic = StoredQuantities([name: values])
     store?.save(run, of: source)
     store?.warnOfFailure()
     return values

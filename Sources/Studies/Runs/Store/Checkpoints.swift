@@ -123,7 +123,7 @@ final class Checkpoints: Sendable {
       }
       rest = rest.dropFirst(Int(size))
     }
-    stored[run.configuration, run.number]?.traffic = StoredTraffic.Quantities(json: index["traffic"])
+    stored[run.configuration, run.number]?.traffic = StoredQuantities(json: index["traffic"])
     return rest.isEmpty ? stored[run.configuration, run.number] : nil
   }
 }

@@ -12,25 +12,6 @@ import TextFormats
 /// It is one hidden file beside the tables, which have all other results. The file is disposable: it is ignored if it is
 /// damaged, or if another build has written it.
 struct StoredTraffic {
-  struct Quantities: Sendable {
-    let values: TrafficQuantities
-
-    init(_ values: TrafficQuantities) { self.values = values }
-
-    /// Numbers are text, which also holds those that are not finite.
-    var json: JSONValue {
-      .object(
-        values.keys.sorted().map { .init($0, .text(values[$0, default: []].map(\.description).joined(separator: " "))) }
-      )
-    }
-
-    init?(json: JSONValue?) {
-      guard case .object(let members)? = json else { return nil }
-      let pairs = members.map { ($0.key, $0.value.plainText.split(separator: " ").compactMap { Double($0) }) }
-      values = Dictionary(pairs) { first, _ in first }
-    }
-  }
-
   private static let fileName = ".traffic"
   /// By the input and the number of a run.
   private var runs: [String: JSONValue] = [:]
@@ -78,7 +59,7 @@ struct StoredTraffic {
   func reusing(_ stored: Replication, madeFrom input: String, for source: RunSource) -> Replication? {
     var run = stored
     let entry = runs["\(input) \(run.number)"]
-    run.traffic = Quantities(json: entry?["quantities"])
+    run.traffic = StoredQuantities(json: entry?["quantities"])
     // The folder also has the tables that only other runs made.
     if case .array(let names)? = entry?["tables"] {
       run.tables = names.compactMap { name in stored.tables.first { $0.name == name.plainText } }

@@ -1,5 +1,6 @@
 import Advice
 import Findings
+import PageLayout
 import Platform
 import Reporting
 import Runs

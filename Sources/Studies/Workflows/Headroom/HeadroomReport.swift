@@ -1,5 +1,6 @@
 import Advice
 import Findings
+import PageLayout
 import Platform
 package import Reporting
 import Runs

@@ -2,6 +2,7 @@
 
 package import Advice
 package import Findings
+import PageLayout
 package import Reporting
 import Runs
 import ScenarioFiles

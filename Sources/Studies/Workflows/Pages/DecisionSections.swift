@@ -1,5 +1,6 @@
 import Advice
 import Findings
+import PageLayout
 import Reporting
 import Runs
 import ScenarioFiles

@@ -1,5 +1,6 @@
 // A page and its charts on the disk.
 
+package import PageLayout
 package import Reporting
 
 /// Writes a page as report.html and its charts as files of their own.

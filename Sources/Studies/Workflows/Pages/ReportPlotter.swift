@@ -2,6 +2,7 @@
 // least to the most, and several configurations side by side.
 
 import Findings
+import PageLayout
 import Reporting
 import Runs
 import SimEngine

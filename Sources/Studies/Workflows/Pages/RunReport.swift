@@ -2,6 +2,7 @@
 
 import Advice
 import Findings
+import PageLayout
 package import Reporting
 import Runs
 import SimEngine

@@ -1,5 +1,6 @@
 package import Findings
-package import Reporting
+package import PageLayout
+import Reporting
 import Runs
 import SimEngine
 import TextFormats

@@ -1,5 +1,6 @@
 package import Advice
 import Findings
+import PageLayout
 import Platform
 import Reporting
 package import Runs

@@ -5,6 +5,8 @@ import Testing
 
 @testable import Findings
 @testable import PlatformCore
+@testable import PlatformRunners
+@testable import ResultRows
 
 @Suite("Counts of a sampled back end")
 struct BackEndScaleTests {

@@ -5,6 +5,8 @@ import TextFormats
 
 @testable import Findings
 @testable import PlatformCore
+@testable import PlatformRunners
+@testable import ResultRows
 
 @Suite struct ClusterPartitionTests {
   private static let calm = #"cluster={"masters": 3, "node_timeout": "1s", "resume": {"write_interval": "20s"}}"#

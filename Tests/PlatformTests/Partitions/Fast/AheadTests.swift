@@ -7,6 +7,8 @@ import Testing
 
 @testable import Findings
 @testable import PlatformCore
+@testable import PlatformRunners
+@testable import ResultRows
 
 /// Viewers who run ahead of the clock, beside the same viewers event by event.
 @Suite("Running ahead")

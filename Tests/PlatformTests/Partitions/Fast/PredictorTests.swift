@@ -5,6 +5,8 @@ import Testing
 
 @testable import Findings
 @testable import PlatformCore
+@testable import PlatformRunners
+@testable import ResultRows
 
 @Suite("Predictors and their audit")
 struct PredictorTests {

@@ -3,6 +3,7 @@ import SimEngine
 import Testing
 
 @testable import PlatformCore
+@testable import PlatformRunners
 
 @Suite("Values that runs share")
 struct SharedValueTests {

@@ -6,6 +6,8 @@ import TextFormats
 
 @testable import Findings
 @testable import PlatformCore
+@testable import PlatformRunners
+@testable import ResultRows
 
 @Suite("Live audiences as curves, at any size")
 struct LiveAudienceTests {

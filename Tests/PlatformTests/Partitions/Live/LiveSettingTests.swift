@@ -5,6 +5,8 @@ import TextFormats
 
 @testable import Findings
 @testable import PlatformCore
+@testable import PlatformRunners
+@testable import ResultRows
 
 @Suite("Live settings in combination")
 struct LiveSettingTests {

@@ -8,6 +8,8 @@ import TextFormats
 
 @testable import Findings
 @testable import PlatformCore
+@testable import PlatformRunners
+@testable import ResultRows
 
 /// Live channels on the platform: what exists when, who is how far behind, and what the origin is asked for.
 @Suite("Live on the platform")

@@ -6,6 +6,8 @@ import Testing
 
 @testable import Findings
 @testable import PlatformCore
+@testable import PlatformRunners
+@testable import ResultRows
 
 /// A sample of the sessions is played again frame by frame.
 @Suite("Sessions at frame level")

@@ -6,6 +6,8 @@ import TextFormats
 
 @testable import Findings
 @testable import PlatformCore
+@testable import PlatformRunners
+@testable import ResultRows
 
 /// Takes the highest quality that would arrive in half of a segment's time.
 private final class HalfModel: BitrateModel {

@@ -7,6 +7,8 @@ import Testing
 @testable import Findings
 @testable import PlatformCore
 @testable import PlayerModel
+@testable import PlatformRunners
+@testable import ResultRows
 
 /// The platform's viewers and `simrun play` run one player.
 @Suite("One player")

@@ -3,6 +3,7 @@ import SimEngine
 import Testing
 
 @testable import PlatformCore
+@testable import PlatformRunners
 
 @Suite("Patience of viewers")
 struct PatienceTests {

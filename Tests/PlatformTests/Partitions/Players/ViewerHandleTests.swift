@@ -5,6 +5,7 @@ import SimEngine
 import Testing
 
 @testable import PlatformCore
+@testable import PlatformRunners
 
 private func newViewer(_ number: UInt64) throws -> Viewer {
   let scenario = try TestPlatform.scenario()

@@ -6,6 +6,8 @@ import Testing
 
 @testable import Findings
 @testable import PlatformCore
+@testable import PlatformRunners
+@testable import ResultRows
 
 /// Requests with what the player told (CTA-5004), as cmcd.csv lists them.
 @Suite("Requests and their CMCD keys")

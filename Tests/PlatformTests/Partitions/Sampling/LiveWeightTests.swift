@@ -3,6 +3,8 @@ import Testing
 
 @testable import Findings
 @testable import PlatformCore
+@testable import PlatformRunners
+@testable import ResultRows
 
 @Suite("Many channels, and long runs of them")
 struct LiveWeightTests {

@@ -5,6 +5,8 @@ import Testing
 
 @testable import Findings
 @testable import PlatformCore
+@testable import PlatformRunners
+@testable import ResultRows
 
 @Suite("Content, revalidations and fills during failures")
 struct CacheFaultTests {

@@ -5,6 +5,7 @@ import SimEngine
 import Testing
 
 @testable import PlatformCore
+@testable import PlatformRunners
 
 /// The cache of every tier, driven without a platform around it.
 @Suite("Cache node")

@@ -6,6 +6,8 @@ import TextFormats
 
 @testable import Findings
 @testable import PlatformCore
+@testable import PlatformRunners
+@testable import ResultRows
 
 @Suite("Servers, memory, times to live and the shield")
 struct TiersTests {

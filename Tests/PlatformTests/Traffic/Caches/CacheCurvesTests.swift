@@ -2,6 +2,7 @@ import CDNModel
 import Testing
 
 @testable import PlatformCore
+@testable import PlatformRunners
 
 @Suite("Curves of a sampled cache")
 struct CacheCurvesTests {

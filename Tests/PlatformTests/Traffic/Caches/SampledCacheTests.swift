@@ -7,6 +7,8 @@ import Testing
 
 @testable import Findings
 @testable import PlatformCore
+@testable import PlatformRunners
+@testable import ResultRows
 
 @Suite("Sampled caches")
 struct SampledCacheTests {

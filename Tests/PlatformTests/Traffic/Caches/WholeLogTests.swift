@@ -4,6 +4,7 @@ import SimEngine
 import Testing
 
 @testable import PlatformCore
+@testable import PlatformRunners
 
 @Suite("Whole request logs")
 struct WholeLogTests {

@@ -7,6 +7,8 @@ import TextFormats
 @testable import Findings
 @testable import PlatformCore
 @testable import PlayerModel
+@testable import PlatformRunners
+@testable import ResultRows
 
 @Suite("Access lines that vary")
 struct LineTests {

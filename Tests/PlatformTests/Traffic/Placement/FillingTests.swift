@@ -6,6 +6,8 @@ import TextFormats
 
 @testable import Findings
 @testable import PlatformCore
+@testable import PlatformRunners
+@testable import ResultRows
 
 /// Expects for every title what it was asked for last, as the last window does.
 private struct EchoForecaster: PopularityForecaster {

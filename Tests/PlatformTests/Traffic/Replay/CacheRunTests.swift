@@ -6,6 +6,8 @@ import Testing
 
 @testable import Findings
 @testable import PlatformCore
+@testable import PlatformRunners
+@testable import ResultRows
 
 /// Days of a small platform with four sites, two regional caches and releases.
 enum TestWeek {

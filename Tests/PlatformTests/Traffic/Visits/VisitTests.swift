@@ -6,6 +6,8 @@ import ViewingData
 
 @testable import Findings
 @testable import PlatformCore
+@testable import PlatformRunners
+@testable import ResultRows
 
 @Suite("Visits and the history")
 struct VisitTests {

@@ -3,6 +3,7 @@ import TestTiers
 import Testing
 
 @testable import Findings
+@testable import ResultRows
 
 @Suite("Audio as a track")
 struct AudioTests {

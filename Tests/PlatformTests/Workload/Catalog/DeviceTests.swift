@@ -5,6 +5,8 @@ import TextFormats
 
 @testable import Findings
 @testable import PlatformCore
+@testable import PlatformRunners
+@testable import ResultRows
 
 /// Devices choose codec and resolution; nothing else about the viewers changes.
 @Suite("Device classes and codecs")

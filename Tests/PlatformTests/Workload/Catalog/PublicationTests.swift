@@ -6,6 +6,8 @@ import Testing
 
 @testable import Findings
 @testable import PlatformCore
+@testable import PlatformRunners
+@testable import ResultRows
 
 @Suite("Ingest publishes into the catalog")
 struct PublicationTests {

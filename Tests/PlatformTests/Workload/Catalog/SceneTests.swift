@@ -5,6 +5,7 @@ import SimEngine
 import Testing
 
 @testable import PlatformCore
+@testable import PlatformRunners
 
 @Suite("Short samples extended by scenes")
 struct SceneTests {

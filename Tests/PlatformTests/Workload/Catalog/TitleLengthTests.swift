@@ -2,6 +2,7 @@ import SimEngine
 import Testing
 
 @testable import PlatformCore
+@testable import PlatformRunners
 @testable import Scenarios
 
 @Suite("The lengths of titles")

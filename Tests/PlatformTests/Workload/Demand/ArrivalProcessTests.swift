@@ -2,6 +2,7 @@ import SimEngine
 import Testing
 
 @testable import PlatformCore
+@testable import PlatformRunners
 
 @Suite("Arrivals")
 struct ArrivalProcessTests {

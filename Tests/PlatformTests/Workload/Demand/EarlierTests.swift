@@ -6,6 +6,8 @@ import Testing
 
 @testable import Findings
 @testable import PlatformCore
+@testable import PlatformRunners
+@testable import ResultRows
 
 /// An evening begins as evenings do: with viewers in the middle of their titles, and caches that days of watching have
 /// filled.

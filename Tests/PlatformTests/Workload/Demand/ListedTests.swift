@@ -6,6 +6,8 @@ import ViewingData
 
 @testable import Findings
 @testable import PlatformCore
+@testable import PlatformRunners
+@testable import ResultRows
 @testable import Scenarios
 
 /// Sites, titles and sessions that tables list in place of drawn ones.

@@ -5,6 +5,8 @@ import TextFormats
 
 @testable import Findings
 @testable import PlatformCore
+@testable import PlatformRunners
+@testable import ResultRows
 
 /// Regions whose viewers live by their own clocks and watch in their own way.
 @Suite("Regions")

@@ -5,7 +5,9 @@ import TextFormats
 
 @testable import Findings
 @testable import PlatformCore
+@testable import PlatformRunners
 @testable import PlayerModel
+@testable import ResultRows
 
 @Suite("Failover")
 struct FailoverTests {

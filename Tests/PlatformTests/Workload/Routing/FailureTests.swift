@@ -2,6 +2,7 @@ import Testing
 import TextFormats
 
 @testable import PlatformCore
+@testable import PlatformRunners
 @testable import Scenarios
 
 @Suite("Failures in scenarios")

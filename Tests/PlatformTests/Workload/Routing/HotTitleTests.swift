@@ -5,6 +5,8 @@ import ViewingData
 
 @testable import Findings
 @testable import PlatformCore
+@testable import PlatformRunners
+@testable import ResultRows
 @testable import Scenarios
 
 @Suite("Routing by title")

@@ -6,6 +6,8 @@ import TextFormats
 
 @testable import Findings
 @testable import PlatformCore
+@testable import PlatformRunners
+@testable import ResultRows
 
 @Suite("Lost sites, lost regional caches, a failing origin")
 struct OutageTests {

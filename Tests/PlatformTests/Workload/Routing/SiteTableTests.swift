@@ -5,6 +5,8 @@ import TextFormats
 
 @testable import Findings
 @testable import PlatformCore
+@testable import PlatformRunners
+@testable import ResultRows
 
 /// Edge sites that are described one by one, in a list or a table.
 @Suite("Unlike sites")

@@ -5,6 +5,8 @@ import TextFormats
 
 @testable import Findings
 @testable import PlatformCore
+@testable import PlatformRunners
+@testable import ResultRows
 
 /// Who goes where when sites are lost or too full, against what can be worked out by hand.
 @Suite("Steering by distance, load and cost")

@@ -1,10 +1,12 @@
 import PlatformCore
+import PlatformRunners
 import Scenarios
 import SimEngine
 import Testing
 import TextFormats
 
 @testable import Findings
+@testable import ResultRows
 
 @Suite("Several vendors")
 struct VendorTests {

@@ -6,6 +6,8 @@ import TextFormats
 
 @testable import Findings
 @testable import PlatformCore
+@testable import PlatformRunners
+@testable import ResultRows
 
 @Suite struct ExplanationTests {
   /// The same all day, without a premiere or failures, and long after its start.

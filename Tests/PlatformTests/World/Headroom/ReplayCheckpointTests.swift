@@ -4,6 +4,8 @@ import Testing
 
 @testable import Findings
 @testable import PlatformCore
+@testable import PlatformRunners
+@testable import ResultRows
 
 @Suite("The checkpoint of headroom")
 struct ReplayCheckpointTests {

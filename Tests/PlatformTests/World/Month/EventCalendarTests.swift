@@ -3,6 +3,7 @@ import SimEngine
 import Testing
 
 @testable import PlatformCore
+@testable import PlatformRunners
 
 @Suite("The days of events")
 struct EventCalendarTests {

@@ -1,10 +1,12 @@
 import PlatformCore
+import PlatformRunners
 @testable import Scenarios
 import SimEngine
 import TestTiers
 import Testing
 
 @testable import Findings
+@testable import ResultRows
 
 @Suite("The monthly bill")
 struct MonthlyBillTests {

@@ -4,6 +4,8 @@ import Testing
 
 @testable import Findings
 @testable import PlatformCore
+@testable import PlatformRunners
+@testable import ResultRows
 
 @Suite("Ordinary days do not depend on events")
 struct OrdinaryDaysTests {

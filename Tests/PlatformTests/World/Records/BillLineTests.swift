@@ -4,6 +4,7 @@ import SimEngine
 import Testing
 
 @testable import Findings
+@testable import ResultRows
 
 @Suite("The lines of the bill")
 struct BillLineTests {

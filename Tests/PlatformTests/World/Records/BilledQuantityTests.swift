@@ -2,6 +2,7 @@ import Scenarios
 import Testing
 
 @testable import Findings
+@testable import ResultRows
 
 @Suite("The quantities of the bill")
 struct BilledQuantityTests {

@@ -3,6 +3,7 @@ import TestTiers
 import Testing
 
 @testable import Findings
+@testable import ResultRows
 
 @Suite("Prices of encoding and origin storage")
 struct MediaCostTests {

@@ -2,6 +2,7 @@ import PlatformCore
 import Testing
 
 @testable import Findings
+@testable import ResultRows
 
 @Suite("The cost of an owned CDN")
 struct OwnedCostTests {

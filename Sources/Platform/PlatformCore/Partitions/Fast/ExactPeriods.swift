@@ -1,11 +1,11 @@
-import SimEngine
+package import SimEngine
 
 /// The periods of a fast run in which all sites and tiers run exactly, together.
 ///
 /// When an upstream link is full, fetches delay each other, and with them the viewers of different sites. That shows only
 /// after the sites have committed the window, so the run restarts, and knows then when to run exactly. Failures that
 /// divert fetches are known beforehand.
-struct ExactPeriods {
+package struct ExactPeriods {
   /// The first window in which an earlier attempt found a full link.
   private let firstFull: SimTime
   private let planned: [Range<SimTime>]
@@ -24,7 +24,7 @@ struct ExactPeriods {
   /// - Parameters:
   ///   - fullLinks: the starts of the windows in which links were full.
   ///   - detours: when failures divert fetches, or live channels are in trouble.
-  init(fullLinks: [SimTime], detours: [Range<SimTime>] = []) {
+  package init(fullLinks: [SimTime], detours: [Range<SimTime>] = []) {
     firstFull = fullLinks.min() ?? .distantFuture
     let full = fullLinks.map { start in
       let count = fullLinks.count
@@ -35,7 +35,7 @@ struct ExactPeriods {
   }
 
   /// The time that runs exactly in any case, in a run that ends at `end`.
-  func plannedTime(before end: SimTime) -> SimDuration {
+  package func plannedTime(before end: SimTime) -> SimDuration {
     var (time, sum) = (SimTime.zero, SimDuration.zero)
     while time < end {
       let next = min(end, nextBoundary(after: time))

@@ -48,7 +48,7 @@ extension Scenario {
   private static let leadingCrowd = 64_000.0
 
   /// The time that an edge needs to fetch a segment of some bit rate.
-  func fetchSeconds(of channel: LiveChannelSettings, rate: Double) -> Double {
+  package func fetchSeconds(of channel: LiveChannelSettings, rate: Double) -> Double {
     edgeFirstByteS + channel.segment.seconds * rate / originFetchRate.bitsPerSecond
   }
 

@@ -1,5 +1,5 @@
 import CDNModel
-import Scenarios
+package import Scenarios
 import SimEngine
 
 /// How the caches of a run were sampled, and what that means for its results.
@@ -10,13 +10,13 @@ package struct SamplingRecord: Sendable {
   /// The keys of the tiers, such as `cdn.edge`, whose policy does not scale at this rate.
   package private(set) var unscalableTiers: [String] = []
 
-  init(_ caches: CacheHierarchy, scenario: Scenario) {
+  package init(_ caches: CacheHierarchy, scenario: Scenario) {
     rate = caches.edges.first?.sample.rate ?? 1
     add(caches, scenario: scenario)
   }
 
   /// Takes in further caches of the same run.
-  mutating func add(_ caches: CacheHierarchy, scenario: Scenario) {
+  package mutating func add(_ caches: CacheHierarchy, scenario: Scenario) {
     guard rate > 1 else { return }
     let (cdn, regionals) = (scenario.cdn, caches.regionalNumbers.count)
     let tiers: [(key: String, risk: SamplingRisk?, caches: ArraySlice<CacheContent>)] = [
@@ -38,7 +38,7 @@ package struct SamplingRecord: Sendable {
   /// Each subsample is a coarser systematic sample than their union, so the estimate errs on the large side.
   ///
   /// - Parameter edge: the counts of all edge caches after the warm-up.
-  mutating func estimateError(from edge: CacheTally, requestedBytes: Int64) {
+  package mutating func estimateError(from edge: CacheTally, requestedBytes: Int64) {
     guard rate > 1, requestedBytes > 0 else { return }
     let groups = Double(SegmentSample.groups)
     let ratios = (0..<SegmentSample.groups).map {

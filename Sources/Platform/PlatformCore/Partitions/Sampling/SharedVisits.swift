@@ -5,7 +5,7 @@ import Synchronization
 ///
 /// The visits of a site do not depend on the caches as long as its link cannot fill and nobody is steered. A run that
 /// begins after another has ended replays those sites, and has the results that it would have alone.
-final class SharedVisits: Sendable {
+package final class SharedVisits: Sendable {
   /// What else must be equal for equal logs in equal windows.
   struct Conditions: Equatable {
     let viewers: ViewerSample
@@ -25,8 +25,10 @@ final class SharedVisits: Sendable {
 
   private let state = Mutex(State())
 
+  package init() {}
+
   /// Counts a run that will call `begin`.
-  func expectRun() { state.withLock { $0.waitingRuns += 1 } }
+  package func expectRun() { state.withLock { $0.waitingRuns += 1 } }
 
   /// Whether a recording could still be of use.
   var hasWaitingRuns: Bool { state.withLock { $0.waitingRuns > 0 } }

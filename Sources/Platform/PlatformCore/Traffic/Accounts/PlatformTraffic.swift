@@ -1,26 +1,26 @@
 import CDNModel
 import NetModel
-import Scenarios
+package import Scenarios
 import SimEngine
 
 /// Collects the traffic of one configuration in a replay of visits, group of sites by group.
 ///
 /// It goes up tier by tier: in every window, a cache is asked for exactly what the caches below it fetch and fill.
-final class PlatformTraffic {
-  let scenario: Scenario
-  let topology: Topology
+package final class PlatformTraffic {
+  package let scenario: Scenario
+  package let topology: Topology
   let windows: CacheRunWindows
   private(set) var sites: [Int: RoutedVisits.Site] = [:]
   /// By link; those of providers are there after `finish`.
   private(set) var caches: [Int: CacheFlow] = [:]
   private(set) var atOrigin = UpstreamRequests(windows: 0)
   /// The same run without its events, if that was simulated.
-  var eventFree: PlatformTraffic?
+  package var eventFree: PlatformTraffic?
   private let groups: SiteGroups
   private let requestsPerAudioObject: Double
 
   /// - Parameter scenario: it differs from that of the plan in cache settings at most.
-  init(_ scenario: Scenario, _ plan: VisitPlan, windows: CacheRunWindows) {
+  package init(_ scenario: Scenario, _ plan: VisitPlan, windows: CacheRunWindows) {
     self.scenario = scenario
     self.windows = windows
     topology = Topology(scenario)
@@ -29,7 +29,7 @@ final class PlatformTraffic {
   }
 
   /// - Parameter ledgers: those of the sites, of the providers if these fetch from the shield, and of the caches above.
-  func add(sites numbers: [Int], _ totals: [RoutedVisits.Site], _ ledgers: [CacheLedger]) {
+  package func add(sites numbers: [Int], _ totals: [RoutedVisits.Site], _ ledgers: [CacheLedger]) {
     for (index, site) in numbers.enumerated() { add(place: site, totals[index], ledgers[index]) }
     for provider in topology.shieldedProviders {
       add(place: provider, self.totals(ofProvider: provider), ledgers[numbers.count + provider - topology.sites.count])
@@ -62,7 +62,7 @@ final class PlatformTraffic {
   }
 
   /// Gives the groups that were not replayed the traffic of an equal one, or none, and adds providers and the origin.
-  func finish() {
+  package func finish() {
     for group in groups.all where sites[group[0]] == nil {
       let original = groups.original(of: group, in: [scenario])
       for (site, other) in zip(group, original) { sites[site] = sites[other] ?? .init(windows: windows.ends.count) }
@@ -156,7 +156,7 @@ final class PlatformTraffic {
   }
 
   /// The accounts of what is measured or billed, and of a record's warm-up.
-  var accounts: TrafficAccounts {
+  package var accounts: TrafficAccounts {
     let detailed = windows.ends.indices.filter { windows.ends[$0] > windows.accountsFrom }
     // The history has all viewers, and accounts have the simulated ones.
     let factor = windows.start < .zero ? scenario.scale.viewers : 1

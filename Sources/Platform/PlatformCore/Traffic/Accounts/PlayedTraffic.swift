@@ -17,7 +17,7 @@ package struct PlayedTraffic: Sendable {
   }
 
   /// The accounts, if the run covers a period and has exactly these events in it.
-  func accounts(covering period: Range<SimTime>, with wanted: [Occurrence]) -> TrafficAccounts? {
+  package func accounts(covering period: Range<SimTime>, with wanted: [Occurrence]) -> TrafficAccounts? {
     guard let first = accounts.periods.first, let last = accounts.periods.last,
       first.lowerBound <= period.lowerBound, period.upperBound <= last.upperBound,
       occurrences.match(wanted, in: period)

@@ -6,7 +6,7 @@ extension Topology {
   /// The share of all on-demand bytes above which the sampled miss ratio of a provider replaces its stated one.
   private static let leastShareForSampledRatio = 0.1
 
-  func sumSharedLinks(in row: inout [LinkTraffic]) {
+  package func sumSharedLinks(in row: inout [LinkTraffic]) {
     for link in origin + 1..<backhauls.lowerBound {
       row[link].sent = links[link].members.reduce(0) { $0 + row[$1].sent }
     }
@@ -14,7 +14,7 @@ extension Topology {
   }
 
   /// Changes the live bytes that a cache fetches, and with them its requests and what the tier above sends.
-  func setLiveFetched(_ bytes: Double, of link: Int, in row: inout [LinkTraffic]) {
+  package func setLiveFetched(_ bytes: Double, of link: Int, in row: inout [LinkTraffic]) {
     let change = bytes - row[link].liveFetched
     let parent = links[link].parent ?? origin
     if row[link].liveFetched > 0 { row[link].upstreamRequests.live *= bytes / row[link].liveFetched }
@@ -35,7 +35,7 @@ extension Topology {
   }
 
   /// The bytes that each place serves if the demand of a period takes some routes.
-  func served(_ row: [LinkTraffic], by routes: [VisitRouting.Route]) -> [Double] {
+  package func served(_ row: [LinkTraffic], by routes: [VisitRouting.Route]) -> [Double] {
     served(row[places].map(\.demand), by: routes)
   }
 
@@ -61,7 +61,7 @@ extension Topology {
   /// - Parameters:
   ///   - live: by place, the live part of its bytes; if omitted, each keeps its live share.
   ///   - bypassed: the caches above the edge that have failed.
-  func traffic(
+  package func traffic(
     like row: [LinkTraffic], serving served: [Double], live: [Double]? = nil, missRatios: [Int: Double] = [:],
     bypassed: Set<Int> = []
   ) -> [LinkTraffic] {

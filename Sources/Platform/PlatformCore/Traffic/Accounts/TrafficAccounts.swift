@@ -72,7 +72,7 @@ package struct TrafficAccounts: Sendable {
   }
 
   /// The sum of all periods at all caches of a kind.
-  func total(ofCaches kind: PlatformLink.Kind) -> LinkTraffic {
+  package func total(ofCaches kind: PlatformLink.Kind) -> LinkTraffic {
     let caches = topology.caches.filter { topology.links[$0].kind == kind }
     return rows.reduce(into: LinkTraffic()) { sum, row in
       for link in caches { sum.add(row[link], times: 1) }
@@ -151,7 +151,7 @@ package struct TrafficAccounts: Sendable {
   }
 
   /// The same traffic in other periods; that of a period is spread evenly over it.
-  func resampled(to others: [Range<SimTime>]) -> TrafficAccounts {
+  package func resampled(to others: [Range<SimTime>]) -> TrafficAccounts {
     let resampled = others.map { other in
       let first = periods.partitioningIndex { $0.upperBound > other.lowerBound }
       if first < periods.count, periods[first] == other { return rows[first] }
@@ -166,7 +166,7 @@ package struct TrafficAccounts: Sendable {
   }
 
   /// The same traffic at a later time.
-  func later(by time: SimDuration) -> TrafficAccounts {
+  package func later(by time: SimDuration) -> TrafficAccounts {
     TrafficAccounts(topology: topology, periods: periods.map { $0.later(by: time) }, rows: rows)
   }
 

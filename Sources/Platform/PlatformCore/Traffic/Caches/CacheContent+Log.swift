@@ -1,5 +1,5 @@
 import CDNModel
-import SimEngine
+package import SimEngine
 
 extension CacheContent {
   /// Replays a request log and returns the log of the tier above: the misses and conditional requests.
@@ -10,7 +10,7 @@ extension CacheContent {
   ///   - log: in time order.
   ///   - end: the time up to which the log is complete; `nil` if fetches take no time, as in the history.
   ///   - sizes: one for each entry that is not a session start, if the caller has them; else empty.
-  func consume(_ log: [LoggedRequest], until end: SimTime?, sizes: [Int64] = [])
+  package func consume(_ log: [LoggedRequest], until end: SimTime?, sizes: [Int64] = [])
     -> [LoggedRequest]
   {
     guard isUp || !isBypassable else {

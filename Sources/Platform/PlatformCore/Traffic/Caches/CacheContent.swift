@@ -1,6 +1,6 @@
-import CDNModel
+package import CDNModel
 import Scenarios
-import SimEngine
+package import SimEngine
 
 /// The content of one cache of any tier, and what it has counted.
 ///
@@ -8,8 +8,8 @@ import SimEngine
 /// request log (`consume`) in fast mode. The history and cache runs `replay` whole logs. Viewers in fast mode only `peek`.
 ///
 /// Sendable because one thread at a time writes to it, and none while others read.
-final class CacheContent: @unchecked Sendable {
-  @exclusivity(unchecked) var servers: CacheServers
+package final class CacheContent: @unchecked Sendable {
+  @exclusivity(unchecked) package var servers: CacheServers
   /// Whether the policy uses titles and sessions.
   let readsVideo: Bool
   let catalog: Catalog
@@ -28,18 +28,18 @@ final class CacheContent: @unchecked Sendable {
   /// At the edge they are misses instead.
   let isBypassable: Bool
 
-  var faults: CacheFaults
+  package var faults: CacheFaults
   let controls: CacheControls
   /// The periods in which the origin answers nothing.
-  @exclusivity(unchecked) var originOutages: [Range<SimTime>] = []
-  @exclusivity(unchecked) var originSilence = OriginSilence()
+  @exclusivity(unchecked) package var originOutages: [Range<SimTime>] = []
+  @exclusivity(unchecked) package var originSilence = OriginSilence()
   /// The requests of the present log that a middle tier has answered with a stale copy, and when that expired.
   var servedStale: [StaleRequest: Int64] = [:]
   /// How its placement follows the viewers, if it does.
   @exclusivity(unchecked) var planner: (any PlacementPlanner)?
   /// What a provider hits; its servers store nothing.
   @exclusivity(unchecked) var providerContent: ProviderContent?
-  @exclusivity(unchecked) var fills = FillQueue()
+  @exclusivity(unchecked) package var fills = FillQueue()
   /// The rate that the backhaul of a site leaves a fill, in bit/s.
   var fillLimit = Double.infinity
   /// `nil` except at a site with several servers and live viewers.
@@ -48,7 +48,7 @@ final class CacheContent: @unchecked Sendable {
   @exclusivity(unchecked) var fetchedSegments: FetchedSegments?
   /// Whether lookups go by each segment's own key, because a miss costs a long wait in this window.
   @exclusivity(unchecked) var isBehindTrouble = false
-  @exclusivity(unchecked) var schedule = CacheSchedule()
+  @exclusivity(unchecked) package var schedule = CacheSchedule()
   /// Its state at the start of the history, and at the end of each of its days.
   var history: [CacheMark] = []
 
@@ -100,7 +100,7 @@ final class CacheContent: @unchecked Sendable {
   }
 
   /// Takes over the content and the placement of an equal cache, and counts from now on.
-  func copyContent(of original: CacheContent) {
+  package func copyContent(of original: CacheContent) {
     servers.copyState(of: original.servers)
     (turnover, history, fills, planner) = (original.turnover, original.history, original.fills, original.planner)
     restartCounters()
@@ -164,7 +164,7 @@ final class CacheContent: @unchecked Sendable {
   /// What a request for `key` would find if it fared as `standIn` does; changes nothing.
   ///
   /// Placed files and prefixes are looked up by the key itself.
-  func peek(_ key: SegmentKey, standIn: SegmentKey, findsCause: Bool = false, at now: SimTime) -> CacheAnswer {
+  package func peek(_ key: SegmentKey, standIn: SegmentKey, findsCause: Bool = false, at now: SimTime) -> CacheAnswer {
     if providerContent?.hits(standIn, at: now) == true { return .held }
     if keyVariant(of: standIn, at: now) != nil, isUp { return .firstMiss }
     var answer = servers.peek(key, standIn: standIn, findsCause: findsCause, now: now.nanoseconds)
@@ -184,7 +184,7 @@ final class CacheContent: @unchecked Sendable {
   }
 
   /// Whether an object would be stored after a miss that follows so many others which the cache has not seen yet.
-  func wouldStore(_ key: SegmentKey, earlierMisses: Int) -> Bool {
+  package func wouldStore(_ key: SegmentKey, earlierMisses: Int) -> Bool {
     isUp(serverOf: key) && servers.wouldStore(key, bytes: bytes(of: key), earlierMisses: earlierMisses)
   }
 
@@ -208,11 +208,11 @@ final class CacheContent: @unchecked Sendable {
   }
 
   /// The numbers of all servers.
-  var allServers: [Int] { Array(outages.indices) }
+  package var allServers: [Int] { Array(outages.indices) }
 
   /// Takes servers down; returns those that were up.
   @discardableResult
-  func fail(_ failing: [Int], losesContent: Bool) -> [Int] {
+  package func fail(_ failing: [Int], losesContent: Bool) -> [Int] {
     version &+= 1
     for server in failing {
       outages[server] += 1
@@ -225,7 +225,7 @@ final class CacheContent: @unchecked Sendable {
   }
 
   /// Ends an outage of some servers.
-  func restore(_ returning: [Int]) {
+  package func restore(_ returning: [Int]) {
     version &+= 1
     for server in returning {
       outages[server] -= 1

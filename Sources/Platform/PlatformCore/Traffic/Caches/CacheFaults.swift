@@ -10,14 +10,14 @@ struct ServerOutage: Sendable {
 }
 
 /// What fails of a cache of any tier, and when.
-struct CacheFaults {
+package struct CacheFaults {
   /// Shares of the servers, without names.
   private var shares: [FaultCourse] = []
   /// Named servers; the loss of the site is one of all of them.
   private(set) var outages: [ServerOutage] = []
 
   /// Nothing fails.
-  init() {}
+  package init() {}
 
   init(scenario: Scenario, site: Int) {
     self.init(scenario.health(of: .site, site), servers: scenario.cdn.edge.cache(ofSite: site).servers)

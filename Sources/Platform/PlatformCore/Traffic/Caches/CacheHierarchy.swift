@@ -4,9 +4,9 @@ import SimEngine
 /// The caches of a platform, or of some of its sites, tier by tier.
 ///
 ///     request logs --> edge caches --misses--> regional caches --> shield --> origin
-final class CacheHierarchy: @unchecked Sendable {
+package final class CacheHierarchy: @unchecked Sendable {
   /// Numbers of the sites that `edges` begins with; the caches of providers follow.
-  let sites: [Int]
+  package let sites: [Int]
   let edges: [CacheContent]
   /// Regional caches by their numbers, then the shield.
   let middle: [CacheContent]
@@ -20,13 +20,13 @@ final class CacheHierarchy: @unchecked Sendable {
     (self.sites, self.edges, self.regionalNumbers, self.middle) = (sites, edges, regionalNumbers, middle)
   }
 
-  var all: [CacheContent] { edges + middle }
+  package var all: [CacheContent] { edges + middle }
 
   /// The sampled requests at the middle tiers, then at the origin.
   var upstreamTallies: [CacheTally] { middle.map(\.tally) + [sampledAtOrigin] }
 
   /// The caches of the providers if they fetch from the shield; only then does a replay ask them.
-  var shieldedProviders: [CacheContent] {
+  package var shieldedProviders: [CacheContent] {
     let providers = Array(edges.dropFirst(sites.count))
     return providers.contains { $0.parent != nil } ? providers : []
   }
@@ -47,7 +47,7 @@ final class CacheHierarchy: @unchecked Sendable {
   }
 
   /// Whether all policies and admission rules can be copied.
-  var isCopyable: Bool { all.allSatisfy { $0.servers.isCopyable } }
+  package var isCopyable: Bool { all.allSatisfy { $0.servers.isCopyable } }
 
   /// Whether the same visits give both hierarchies the same request logs in the history.
   func hasSameHistoryLogs(as other: CacheHierarchy) -> Bool {
@@ -56,7 +56,7 @@ final class CacheHierarchy: @unchecked Sendable {
   }
 
   /// Takes over the content of a hierarchy of equal sites, before the run.
-  func copyContent(of other: CacheHierarchy) {
+  package func copyContent(of other: CacheHierarchy) {
     for (cache, original) in zip(edges.prefix(sites.count) + middle, other.edges.prefix(sites.count) + other.middle) {
       cache.copyContent(of: original)
     }

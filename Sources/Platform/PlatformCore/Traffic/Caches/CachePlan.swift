@@ -1,19 +1,21 @@
-import CDNModel
+package import CDNModel
 import NetModel
-import Scenarios
+package import Scenarios
 import SimEngine
 
 /// Builds the caches of a scenario as they are before the history.
 ///
 /// Used by one thread at a time.
-final class CachePlan: @unchecked Sendable {
-  let scenario: Scenario
-  let catalog: Catalog
-  let sample: SegmentSample
+package final class CachePlan: @unchecked Sendable {
+  package let scenario: Scenario
+  package let catalog: Catalog
+  package let sample: SegmentSample
   /// The traffic of the last days of the history.
-  private(set) lazy var historyTraffic = world.history.map { PlatformTraffic(scenario, $0.plan, windows: $0.windows) }
+  package private(set) lazy var historyTraffic = world.history.map {
+    PlatformTraffic(scenario, $0.plan, windows: $0.windows)
+  }
   private var filling: FillingPlan?
-  let pluginFailure = PluginFailure()
+  package let pluginFailure = PluginFailure()
   private let world: WorldPlan
   private var identity: RunIdentity { world.identity }
   /// What is worth keeping, and how files are used; each is computed when it is first needed, which is often never.
@@ -39,7 +41,7 @@ final class CachePlan: @unchecked Sendable {
   /// The caches of some sites with all that lie above them, and optionally those of the providers.
   ///
   /// Providers that fetch from the shield are always included.
-  func hierarchy(sites: [Int], includesProviders: Bool) throws(PolicyFailure) -> CacheHierarchy {
+  package func hierarchy(sites: [Int], includesProviders: Bool) throws(PolicyFailure) -> CacheHierarchy {
     let topology = world.topology
     let edgeBytes = scenario.cdn.edge.typicalDiskBytes
     let regional = scenario.cdn.regional?.tier ?? MidTierSettings()

@@ -16,13 +16,15 @@ enum CacheChange: BitwiseCopyable {
 ///
 /// A partition moves them into its event queue, and passes each to `CacheContent.apply` when it is due. Where there is no event
 /// queue, as in a cache run, `CacheContent.applyChanges` takes them in the same order.
-struct CacheSchedule {
+package struct CacheSchedule {
   typealias Entry = (change: CacheChange, at: SimTime)
 
   /// The next one is the last; simultaneous ones are taken in the order in which they were added.
   private var entries: [Entry] = []
   /// When the last `fill` that was added is due.
   fileprivate var fillTime = SimTime.distantFuture
+
+  package init() {}
 
   var nextTime: SimTime { entries.last?.at ?? .distantFuture }
 

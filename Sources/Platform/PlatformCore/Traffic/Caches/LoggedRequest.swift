@@ -1,11 +1,11 @@
-import CDNModel
-import SimEngine
+package import CDNModel
+package import SimEngine
 
 /// An entry of the request log that a cache consumes.
 ///
 /// 16 bytes.
-struct LoggedRequest: BitwiseCopyable, Sendable {
-  enum Kind: UInt8, BitwiseCopyable {
+package struct LoggedRequest: BitwiseCopyable, Sendable {
+  package enum Kind: UInt8, BitwiseCopyable {
     /// A request for a segment or a probe.
     case demand
     /// The same, whose fetch is simulated exactly: the tier above logs it itself, and it ends with an entry `arrival` or
@@ -33,18 +33,20 @@ struct LoggedRequest: BitwiseCopyable, Sendable {
     stamp = at.nanoseconds << 8 | Int64(transferTime.code)
   }
 
-  @inline(__always) var key: SegmentKey { SegmentKey(rawValue: word & (1 << 58 - 1)) }
-  @inline(__always) var kind: Kind { Kind(rawValue: UInt8(truncatingIfNeeded: word >> 58 & 7)).unsafelyUnwrapped }
+  @inline(__always) package var key: SegmentKey { SegmentKey(rawValue: word & (1 << 58 - 1)) }
+  @inline(__always) package var kind: Kind {
+    Kind(rawValue: UInt8(truncatingIfNeeded: word >> 58 & 7)).unsafelyUnwrapped
+  }
   /// Whether a visit has caused it, so that nobody has predicted its answer.
   @inline(__always) var isVisit: Bool { word >> 61 != 0 }
-  @inline(__always) var at: SimTime { SimTime(nanoseconds: stamp >> 8) }
+  @inline(__always) package var at: SimTime { SimTime(nanoseconds: stamp >> 8) }
 
   /// Zero at upstream tiers.
   var transferTime: SimDuration { TransferTime(code: UInt8(truncatingIfNeeded: stamp)).duration }
 }
 
 extension [LoggedRequest] {
-  mutating func sortByTime() { sort(byTime: \.at) }
+  package mutating func sortByTime() { sort(byTime: \.at) }
 
   /// Adds the starts of sessions to unsorted requests, and sorts all.
   ///

@@ -2,13 +2,13 @@ import Scenarios
 import SimEngine
 
 /// The periods in which the origin's link is dead, which a cache notices only by its timeout.
-struct OriginSilence {
+package struct OriginSilence {
   private var periods: [Range<SimTime>] = []
   /// How long a cache waits for a response.
   private(set) var timeout = SimDuration.zero
 
   /// The origin is never silent.
-  init() {}
+  package init() {}
 
   init(_ scenario: Scenario) {
     periods = scenario.health(of: .origin).outages

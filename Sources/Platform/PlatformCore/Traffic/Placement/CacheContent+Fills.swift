@@ -57,7 +57,7 @@ struct FillTransfer {
 /// They pause while their server or the origin is down, and what is left at the end of the window counts as missed.
 /// They share the site's backhaul with its misses, but a full link further upstream does not slow them down.
 /// Room is kept for a title that is not yet published, and its fill begins at publication, even outside the window.
-struct FillQueue {
+package struct FillQueue {
   fileprivate var files: ArraySlice<FileFill> = []
   /// Files whose server is down, and the next moment at which one may return.
   fileprivate var suspended: [FileFill] = []
@@ -221,7 +221,7 @@ extension CacheContent {
   }
 
   /// Takes the pieces that have been requested, as entries for the log of the tier above.
-  func takeFillLog() -> [LoggedRequest] {
+  package func takeFillLog() -> [LoggedRequest] {
     var log: [LoggedRequest] = []
     for transfer in fills.transfers {
       sample.forEach(from: transfer.key, count: transfer.count, entersFile: false) { key, _ in

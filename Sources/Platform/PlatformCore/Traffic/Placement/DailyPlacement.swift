@@ -116,7 +116,7 @@ struct DailyPlacement: PlacementPlanner {
 
 extension Scenario {
   /// Whether the edge sites are placed anew each day.
-  var placesDaily: Bool {
+  package var placesDaily: Bool {
     cdn.edge.placesFiles
       && (cdn.edge.forecasterKind == .nightly || cdn.edge.forecasterKind == .oracle && duration > .day)
   }

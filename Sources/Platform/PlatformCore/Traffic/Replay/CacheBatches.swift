@@ -1,25 +1,25 @@
-import CDNModel
-import Scenarios
+package import CDNModel
+package import Scenarios
 import SimEngine
 
 /// Builds and warms the caches of several configurations that have the same viewers.
 ///
 /// It takes one group of sites with the caches above it at a time, and as many configurations side by side as fit into a
 /// memory budget, so that these share the drawing of the visits.
-struct CacheBatches {
+package struct CacheBatches {
   /// The caches of one group of sites, for each of some configurations.
-  struct Batch {
-    let configurations: Range<Int>
-    let hierarchies: [CacheHierarchy]
+  package struct Batch {
+    package let configurations: Range<Int>
+    package let hierarchies: [CacheHierarchy]
     /// The share of all work that lies before the batch, and its own share.
     fileprivate let done: Double
     fileprivate let share: Double
 
     /// The share of all work that is done when a share of this batch is.
-    func progress(_ own: Double) -> Double { done + share * own }
+    package func progress(_ own: Double) -> Double { done + share * own }
   }
 
-  let plans: [CachePlan]
+  package let plans: [CachePlan]
   private let history: CacheHistory?
   private let groups: SiteGroups
 
@@ -27,7 +27,7 @@ struct CacheBatches {
   private static let memoryBudget = min(2.5e9, Double(ProcessLimits.current.memoryBytes) / 4)
 
   /// - Parameter scenarios: they differ from that of the world in cache settings only.
-  init(_ scenarios: [Scenario], in world: WorldPlan) throws(PolicyFailure) {
+  package init(_ scenarios: [Scenario], in world: WorldPlan) throws(PolicyFailure) {
     plans = try scenarios.map { scenario throws(PolicyFailure) in try CachePlan(scenario, in: world) }
     history = world.history
     groups = world.visitPlan.groups
@@ -39,7 +39,8 @@ struct CacheBatches {
   ///   - skipsEqualGroups: whether only the first of equal groups is taken.
   ///   - keepsGoing: told the share of the work that is done.
   ///   - body: returns `false` if it was stopped.
-  func forEach(skipsEqualGroups: Bool = false, jobs: Int, keepsGoing: (Double) -> Bool, _ body: (Batch) -> Bool) throws
+  package func forEach(skipsEqualGroups: Bool = false, jobs: Int, keepsGoing: (Double) -> Bool, _ body: (Batch) -> Bool)
+    throws
     -> Bool
   {
     guard let scenario = plans.first?.scenario else { return true }

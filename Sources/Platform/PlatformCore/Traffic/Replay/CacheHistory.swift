@@ -1,12 +1,12 @@
 import CDNModel
 import Scenarios
-import SimEngine
+package import SimEngine
 
 /// The time before the run (`cdn.history`), which warms the caches up and gives the days that an evening is billed by.
 ///
 /// Nobody is played: all sessions are visits. Equal sites that have no cache in common share their visits, so that these
 /// are drawn only once, and equal groups of such sites share the work of warming their caches.
-final class CacheHistory: Sendable {
+package final class CacheHistory: Sendable {
   let plan: VisitPlan
   /// The last days, in which traffic is counted; none if the bill does not need them.
   let windows: CacheRunWindows
@@ -31,7 +31,7 @@ final class CacheHistory: Sendable {
   }
 
   /// The length of the steps in which the history is logged: short enough that the logs of all sites fit into memory.
-  static func step(sampleRate: Int) -> SimDuration {
+  package static func step(sampleRate: Int) -> SimDuration {
     TrafficAccounts.interval * Int64(max(1, min(36, sampleRate * 3 / 5)))
   }
 
@@ -61,7 +61,7 @@ final class CacheHistory: Sendable {
   }
 
   /// Passes the history through hierarchies of the same sites; returns whether all of it passed.
-  func pass(
+  package func pass(
     through hierarchies: [CacheHierarchy], into traffic: [PlatformTraffic?] = [], jobs: Int, keepsGoing: () -> Bool
   )
     -> Bool

@@ -7,7 +7,7 @@ import SimEngine
 /// are counted on the sample. Each day keeps its counted total, which `MissCurve` spreads over the windows.
 ///
 /// Used by one thread at a time.
-final class CacheLedger: @unchecked Sendable {
+package final class CacheLedger: @unchecked Sendable {
   /// The misses and revalidations of the sample, not scaled; the fills; and the time for which the cache was bypassed.
   private struct Window {
     var missed = Transfers()

@@ -1,6 +1,6 @@
 import CDNModel
 import Scenarios
-import SimEngine
+package import SimEngine
 
 /// Passes the requests of visits through the caches of some configurations, in the history and in cache runs.
 ///
@@ -8,24 +8,24 @@ import SimEngine
 ///
 /// A change of a cache, such as a fill, applies from the start of its step. The visits of many steps are drawn together,
 /// and caches without changes consume them together, which keeps the tables of both in the processor's cache.
-final class CacheReplay: @unchecked Sendable {
+package final class CacheReplay: @unchecked Sendable {
   let hierarchies: [CacheHierarchy]
-  private(set) var now: SimTime
+  package private(set) var now: SimTime
   /// The periods in which nothing can be fetched from the origin; requests that no cache can answer then fail.
-  var originDowntimes: [Range<SimTime>] = []
+  package var originDowntimes: [Range<SimTime>] = []
   /// The time whose steps are drawn together, and the periods in which each is drawn alone.
-  var batching: (length: SimDuration, except: [Range<SimTime>])?
+  package var batching: (length: SimDuration, except: [Range<SimTime>])?
   /// For each hierarchy a ledger of each cache, once `observe` has been called.
-  private(set) var ledgers: [[CacheLedger]] = []
+  package private(set) var ledgers: [[CacheLedger]] = []
 
   /// Called in each step when its logs are known, and the caches have not consumed them yet.
-  var beforeCommit: (() -> Void)?
+  package var beforeCommit: (() -> Void)?
 
   private let source: RoutedVisits
   private let longestStep: SimDuration
   private let jobs: Int
 
-  init(
+  package init(
     _ source: RoutedVisits, through hierarchies: [CacheHierarchy], from start: SimTime, longestStep: SimDuration,
     jobs: Int
   ) {
@@ -37,25 +37,27 @@ final class CacheReplay: @unchecked Sendable {
   }
 
   /// Counts the traffic of all caches in some windows, which begin now.
-  func observe(in windows: CacheRunWindows) {
+  package func observe(in windows: CacheRunWindows) {
     ledgers = hierarchies.map { $0.all.map { CacheLedger($0, windows) } }
   }
 
   /// Goes on with the ledgers of the hierarchies that these are copies of.
-  func observe(continuing originals: [[CacheLedger]]) {
+  package func observe(continuing originals: [[CacheLedger]]) {
     ledgers = zip(hierarchies, originals).map { hierarchy, ledgers in
       zip(hierarchy.all, ledgers).map { CacheLedger($0, continuing: $1, at: now) }
     }
   }
 
   /// Takes all counters of the observed caches, and checks their invariants.
-  func snapshot() { for ledger in ledgers.joined() { ledger.snapshot(at: now) } }
+  package func snapshot() { for ledger in ledgers.joined() { ledger.snapshot(at: now) } }
 
   /// Replays up to a time; returns `false` if `keepsGoing`, which is called after each step, stops it.
-  func advance(to end: SimTime, keepsGoing: () -> Bool) -> Bool { advance(through: [end], keepsGoing: keepsGoing) }
+  package func advance(to end: SimTime, keepsGoing: () -> Bool) -> Bool {
+    advance(through: [end], keepsGoing: keepsGoing)
+  }
 
   /// The same through some times in ascending order, at each of which a step ends.
-  func advance(through ends: [SimTime], keepsGoing: () -> Bool) -> Bool {
+  package func advance(through ends: [SimTime], keepsGoing: () -> Bool) -> Bool {
     var ends = ends[...]
     // A single regional cache has work for one thread only, so the others draw the next step meanwhile.
     var upperTiers: [() -> Void] = []
@@ -164,7 +166,7 @@ extension CacheContent {
   }
 
   /// The bytes of the segments that a log requests.
-  func requestedBytes(in log: [LoggedRequest]) -> Double {
+  package func requestedBytes(in log: [LoggedRequest]) -> Double {
     Double(log.reduce(0) { $1.kind == .demand ? $0 + bytes(of: $1.key) : $0 })
   }
 }

@@ -1,12 +1,12 @@
-import Scenarios
-import SimEngine
+package import Scenarios
+package import SimEngine
 
 /// The windows in which a replay of visits is observed; they do not depend on `output.interval`.
 ///
 /// What is measured or billed has windows of five minutes, and the rest of a warm-up has hours. A record's warm-up has
 /// five minutes too, because it may hold the peak, unless that takes too much memory. Only a few numbers are kept
 /// of each. All counters are kept at the *snapshots*: the end of each day, of the warm-up and of the run.
-struct CacheRunWindows: Sendable {
+package struct CacheRunWindows: Sendable {
   let start: SimTime
   /// The start of what is measured or billed.
   let detailedFrom: SimTime
@@ -15,7 +15,7 @@ struct CacheRunWindows: Sendable {
   /// The time from which the requests of all visits are added up; before it, only the sample is counted.
   private(set) var totalsFrom: SimTime
   /// The end of each window.
-  private(set) var ends: [SimTime] = []
+  package private(set) var ends: [SimTime] = []
   /// The numbers of the windows that end with a snapshot.
   private(set) var snapshots: [Int] = []
 
@@ -23,7 +23,7 @@ struct CacheRunWindows: Sendable {
   private static let mostRecordWindows = 500_000.0
 
   /// Those of a cache run.
-  init(_ scenario: Scenario, until end: SimTime) {
+  package init(_ scenario: Scenario, until end: SimTime) {
     let cut = SimTime.zero + scenario.warmup
     let detailedFrom = min(cut, scenario.firstEvent)
     let accountsFrom = scenario.viewers.recording == nil ? detailedFrom : .zero
@@ -34,7 +34,7 @@ struct CacheRunWindows: Sendable {
   }
 
   /// Those of the last days of a history.
-  init(lastDays days: Int) {
+  package init(lastDays days: Int) {
     let start = SimTime.zero - .day * Int64(days)
     self.init(start..<SimTime.zero, cut: start, detailedFrom: start, accountsFrom: start, hoursUntil: start)
   }
@@ -60,7 +60,7 @@ struct CacheRunWindows: Sendable {
   /// Leaves out the totals of the warm-up, which only the time series shows.
   ///
   /// Its last whole day keeps them, because `MissCurve` smooths the first measured windows with those before them.
-  mutating func skipWarmupTotals() {
+  package mutating func skipWarmupTotals() {
     totalsFrom = snapshotTimes.last { $0 + .day <= accountsFrom } ?? totalsFrom
   }
 
@@ -78,7 +78,7 @@ struct CacheRunWindows: Sendable {
   var snapshotTimes: [SimTime] { snapshots.map { ends[$0] } }
 
   /// The windows from each snapshot to the next.
-  var spans: [Range<Int>] { zip([-1] + snapshots, snapshots).map { $0 + 1..<$1 + 1 } }
+  package var spans: [Range<Int>] { zip([-1] + snapshots, snapshots).map { $0 + 1..<$1 + 1 } }
 
   /// The bytes that a link can carry in each window.
   func possibleBytes(of course: CapacitySchedule) -> [Double] {

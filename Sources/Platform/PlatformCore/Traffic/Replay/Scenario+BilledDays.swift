@@ -5,7 +5,7 @@ extension Scenario {
   var hasEventInRun: Bool { firstEvent < .zero + duration }
 
   /// The last whole days after the warm-up, on which the bill of a long run rests; whole weeks if the weekdays differ.
-  var billedDaysOfRun: Range<SimTime>? {
+  package var billedDaysOfRun: Range<SimTime>? {
     let end = SimTime.zero + duration - duration.remainder(of: TrafficAccounts.interval)
     var days = Int64((end.sinceStart - warmup) / .day)
     days -= days % Int64(liveCycleDays == 1 && days > 7 && hasUnlikeWeekdays ? 7 : liveCycleDays)

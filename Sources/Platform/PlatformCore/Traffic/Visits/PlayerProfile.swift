@@ -1,12 +1,12 @@
 import CDNModel
-import NetModel
+package import NetModel
 import PlayerModel
 import Scenarios
 import SimEngine
 import ViewingData
 
 /// What the players of all sites have in common.
-final class PlayerProfile: Sendable {
+package final class PlayerProfile: Sendable {
   let catalog: Catalog
   let devices: [DeviceClass]
   /// The players that there are, at least one; `Viewer.choice` says which a viewer has.
@@ -20,7 +20,7 @@ final class PlayerProfile: Sendable {
   private nonisolated(unsafe) let settings: UnsafeMutablePointer<PlayerModel.PlayerSettings>
   /// Time that each player of a title on demand takes for a choice, by device class.
   private let decisionTimes: [[SimDuration]]
-  let tcp: TCPProfile
+  package let tcp: TCPProfile
   /// The queue in front of an edge link.
   let edgeBuffer: StandingQueue
   /// Round-trip time that each access class adds to the way to the site.

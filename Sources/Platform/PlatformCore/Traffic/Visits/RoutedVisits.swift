@@ -4,9 +4,9 @@ import SimEngine
 import TextFormats
 
 /// The visits of some groups of sites, in the history or in a cache run, as the request logs of the sites that serve them.
-final class RoutedVisits: @unchecked Sendable {
+package final class RoutedVisits: @unchecked Sendable {
   /// What is known of one site without its cache, window by window.
-  struct Site: Sendable {
+  package struct Site: Sendable {
     /// What its own viewers request, and what it serves to anyone.
     var demand: [VisitTotals]
     var served: [VisitTotals]
@@ -35,19 +35,19 @@ final class RoutedVisits: @unchecked Sendable {
   /// Viewers who get no response for this long have left.
   private static let patience = SimDuration.seconds(60)
 
-  private(set) var totals: [Site]
+  package private(set) var totals: [Site]
   /// What each site's own viewers requested in the last step, and the logs that this was divided into.
   ///
   /// The logs of providers follow those of the sites if they fetch from the shield; these are not in time order.
-  private(set) var requested: [VisitLog] = []
-  private(set) var served: [[LoggedRequest]] = []
+  package private(set) var requested: [VisitLog] = []
+  package private(set) var served: [[LoggedRequest]] = []
   /// For each of those logs, whether it is known to be sorted.
   private(set) var isSorted: [Bool] = []
 
   /// Gets the CPU time of the visits.
-  var phases: PhaseTimes?
+  package var phases: PhaseTimes?
   /// Whether `requested` has the titles that `cdn.hot_titles` keeps off the edge, even if no shield sees them.
-  var logsAllTitles = false
+  package var logsAllTitles = false
   private let plan: VisitPlan
   private let sites: [Int]
   private let positions: [Int: Int]
@@ -68,7 +68,7 @@ final class RoutedVisits: @unchecked Sendable {
   /// - Parameters:
   ///   - hierarchies: the caches of the same sites in some configurations.
   ///   - windows: those in which totals are kept.
-  init(_ plan: VisitPlan, for hierarchies: [CacheHierarchy], windows: CacheRunWindows, isHistory: Bool) {
+  package init(_ plan: VisitPlan, for hierarchies: [CacheHierarchy], windows: CacheRunWindows, isHistory: Bool) {
     let sites = hierarchies[0].sites
     let positions = Dictionary(uniqueKeysWithValues: zip(sites, sites.indices))
     let sources = sites.map { isHistory ? plan.groups.twins[$0] : $0 }
@@ -93,13 +93,13 @@ final class RoutedVisits: @unchecked Sendable {
   }
 
   /// How far the visits of a site have come in a run without failures.
-  struct Progress {
+  package struct Progress {
     fileprivate let stream: VisitStream
     fileprivate let fetchedLive: SegmentRanges
   }
 
   /// By site; empty before the first step.
-  var progress: [Int: Progress] {
+  package var progress: [Int: Progress] {
     get {
       let each = zip(streams, fetchedLive).map { Progress(stream: VisitStream(copying: $0), fetchedLive: $1) }
       return Dictionary(uniqueKeysWithValues: zip(drawn, each))
@@ -112,7 +112,7 @@ final class RoutedVisits: @unchecked Sendable {
   }
 
   /// Goes on from where the visits of the same sites are before their first event, without the viewers of events.
-  func continueWithoutEvents(_ original: RoutedVisits) {
+  package func continueWithoutEvents(_ original: RoutedVisits) {
     progress = original.progress
     totals = original.totals
     omitsEvents = true

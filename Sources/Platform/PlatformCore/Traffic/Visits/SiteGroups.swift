@@ -1,15 +1,15 @@
-import Scenarios
+package import Scenarios
 import SimEngine
 import TextFormats
 
 /// The simulated sites in groups that share no cache and exchange no visits, so that each can be replayed alone.
-struct SiteGroups {
+package struct SiteGroups {
   /// Histories among equal sites that ask the origin itself.
   fileprivate static let unrelated = 25
   /// Factors on the expected demand that cover its error and the variation of the simulated one.
   private static let margins = [0.8, 1, 1.25]
 
-  private(set) var all: [[Int]]
+  package private(set) var all: [[Int]]
   /// For each site the one whose visits it has in the history: itself, or an equal one before it.
   private(set) var twins: [Int]
   /// The sites whose groups may exchange visits.
@@ -94,7 +94,7 @@ struct SiteGroups {
   }
 
   /// For each of the first sites the one whose visits it has had: itself, or an equal one before it.
-  static func twins(of scenario: Scenario, sites count: Int) -> [Int] {
+  package static func twins(of scenario: Scenario, sites count: Int) -> [Int] {
     let (edge, map) = (scenario.cdn.edge, RegionalMap(scenario: scenario))
     // All sites have a shield in common, and recorded sessions belong to one site.
     guard scenario.cdn.shield == nil, scenario.viewers.recording == nil else { return Array(0..<count) }
@@ -116,7 +116,7 @@ struct SiteGroups {
 
 extension Scenario {
   /// The simulated sites in groups that have no cache in common.
-  var independentSiteGroups: [[Int]] {
+  package var independentSiteGroups: [[Int]] {
     let (sites, map, size) = (Array(0..<simulatedEdgeSites), RegionalMap(scenario: self), SiteGroups.unrelated)
     if cdn.shield != nil { return [sites] }
     guard map.kept == 0 else { return (0..<map.kept).map { number in sites.filter { map.regional(of: $0) == number } } }

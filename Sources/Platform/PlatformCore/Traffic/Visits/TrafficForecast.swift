@@ -1,6 +1,6 @@
 import CDNModel
 import NetModel
-import Scenarios
+package import Scenarios
 import SimEngine
 import TextFormats
 
@@ -8,7 +8,7 @@ import TextFormats
 ///
 /// It comes from the visits of one pilot site for each region, scaled by the sites' shares. Sites whose sessions a table
 /// lists have a pilot each.
-struct TrafficForecast {
+package struct TrafficForecast {
   static let step = SimDuration.seconds(60)
   /// Arrivals a second at the pilot's peak; they keep its noise at about 2 %.
   private static let pilotRate = 2.0
@@ -33,11 +33,11 @@ struct TrafficForecast {
   }
 
   /// In bit/s on the wire, by site and minute.
-  let rates: [[Double]]
+  package let rates: [[Double]]
   /// The live viewers, by site and minute.
   let liveViewers: [[Double]]
   /// The mean rate of one viewer.
-  let ratePerViewer: Double
+  package let ratePerViewer: Double
 
   private struct Inputs: Equatable {
     let scenario: Scenario
@@ -48,7 +48,7 @@ struct TrafficForecast {
   private static let recent = RecentValues<Inputs, TrafficForecast>(maxCount: 4)
 
   /// The forecast of a scenario, which is made once for all its cache settings and viewer sampling rates.
-  static func shared(scenario: Scenario, pattern: SegmentPattern, seed: UInt64) -> TrafficForecast {
+  package static func shared(scenario: Scenario, pattern: SegmentPattern, seed: UInt64) -> TrafficForecast {
     var scenario = scenario
     scenario.viewers.chosenSampleRate = .number(1)
     return recent.value(for: Inputs(scenario: scenario.withDefaultCaches, pattern: pattern, seed: seed)) {

@@ -3,7 +3,7 @@ import Scenarios
 import SimEngine
 
 /// What some visits have requested in a period.
-struct VisitTotals: Sendable {
+package struct VisitTotals: Sendable {
   var arrivals = 0.0
   /// The live part of `arrivals`, and the time for which live channels were watched.
   var liveArrivals = 0.0
@@ -55,12 +55,12 @@ struct VisitTotals: Sendable {
 }
 
 /// The requests of one site's visits in a step of a replay or a window of a run: the log of the sampled ones, and the totals of all.
-struct VisitLog: VisitSink, Sendable {
-  var entries: [LoggedRequest] = []
+package struct VisitLog: VisitSink, Sendable {
+  package var entries: [LoggedRequest] = []
   /// The same for the provider of each side; empty unless a shield sees its misses, or its failure is tried.
-  var entriesOffEdge: [[LoggedRequest]] = []
+  package var entriesOffEdge: [[LoggedRequest]] = []
   /// For each period of the step: what goes to the edge.
-  var totals: ArraySlice<VisitTotals> { allTotals[..<ends.count] }
+  package var totals: ArraySlice<VisitTotals> { allTotals[..<ends.count] }
   /// The sides whose provider has failed, so that their sessions go to the edge too.
   var failedSides: [TitleSide] = []
   /// Whether the sessions that go to the edge are served nowhere.
@@ -285,7 +285,7 @@ struct VisitLog: VisitSink, Sendable {
   /// Divides the entries among the places of each period's route.
   ///
   /// Each request has its own draw: a cache counts how often a segment is wanted, not by whom.
-  func divided(by routes: [VisitRouting.Route]) -> [Int: [LoggedRequest]] {
+  package func divided(by routes: [VisitRouting.Route]) -> [Int: [LoggedRequest]] {
     if let only = routes[0].first, routes.allSatisfy({ $0.count == 1 && $0[0] == (only.place, 1) }) {
       return [only.place: entries]
     }

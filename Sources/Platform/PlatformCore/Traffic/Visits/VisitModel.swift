@@ -18,7 +18,7 @@ struct SessionStart {
 /// A visit fails to start, seeks, pauses, leaves in a stall and discards its buffer as often as a played session does. Its
 /// timing and its qualities come from a `PlaybackTemplate`. The first segments after a start or a seek follow the template one by one. All others
 /// have one quality, that of a random segment of the template: a cache counts how often a segment is wanted, not by whom.
-final class VisitModel: Sendable {
+package final class VisitModel: Sendable {
   /// How a visit went.
   struct Outcome {
     var leavesAt: SimTime

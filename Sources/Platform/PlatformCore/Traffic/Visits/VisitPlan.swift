@@ -3,13 +3,13 @@ import Scenarios
 import SimEngine
 
 /// What all replays of visits in one world have in common: demand, routing, and the groups of sites.
-final class VisitPlan: @unchecked Sendable {
+package final class VisitPlan: @unchecked Sendable {
   let scenario: Scenario
   let topology: Topology
   let model: VisitModel
   let demand: any DemandSource
   let routing: VisitRouting
-  let groups: SiteGroups
+  package let groups: SiteGroups
   let titleRouting: TitleRouting?
   let ranks: PopularityRanks
   private let generator: GeneratedDemand

@@ -4,13 +4,13 @@ package import SimEngine
 /// Where the traffic of each site's visits is served: the state in which the steering of players settles.
 ///
 ///     demand --> shares of the providers --> providers with headroom --> failover --> neighbours with headroom --> overflow
-struct VisitRouting {
+package struct VisitRouting {
   /// The places that serve the viewers of a site; whatever is missing to a sum of 1 is not served.
-  typealias Route = [(place: Int, share: Double)]
+  package typealias Route = [(place: Int, share: Double)]
 
   private var steering: Steering
 
-  init(_ scenario: Scenario) { steering = Steering(scenario: scenario, sites: scenario.simulatedEdgeSites) }
+  package init(_ scenario: Scenario) { steering = Steering(scenario: scenario, sites: scenario.simulatedEdgeSites) }
 
   /// The same with the shares that the operator has set at a time.
   func at(_ time: SimTime) -> VisitRouting {
@@ -43,7 +43,7 @@ struct VisitRouting {
   }
 
   /// The routes for the demand of one period of the accounts.
-  func routes(of row: [LinkTraffic], seconds: Double, without lost: Set<Int> = []) -> [Route] {
+  package func routes(of row: [LinkTraffic], seconds: Double, without lost: Set<Int> = []) -> [Route] {
     routes(
       row.prefix(steering.siteCount).map { SiteLoad(rate: $0.demand, capacity: $0.possible) }, without: lost,
       providers: providerRoom(unit: seconds / 8) { row[$0].demand })
@@ -70,7 +70,8 @@ struct VisitRouting {
   /// The route of each site.
   ///
   /// - Parameter demand: by site, with rates and capacities in one unit; `nil` for sites that are routed separately.
-  func routes(_ demand: [SiteLoad?], without lost: Set<Int> = [], providers room: ProviderRoom = .unlimited) -> [Route]
+  package func routes(_ demand: [SiteLoad?], without lost: Set<Int> = [], providers room: ProviderRoom = .unlimited)
+    -> [Route]
   {
     var room = room
     var shares = demand.indices.map { site in
@@ -199,7 +200,7 @@ struct VisitRouting {
 
 extension VisitRouting.Route {
   /// The share of a site's viewers that no place serves.
-  var unservedShare: Double { total < 1 - 1e-9 ? 1 - total : 0 }
+  package var unservedShare: Double { total < 1 - 1e-9 ? 1 - total : 0 }
 }
 
 extension Scenario {

@@ -1,5 +1,5 @@
 import CDNModel
-import PlayerModel
+package import PlayerModel
 import SimEngine
 
 // The files of a title are its video representations, codec by codec, and then its audio tracks. An audio object holds the
@@ -18,7 +18,7 @@ extension Catalog {
   ///
   /// Sizes include the audio. The view borrows the catalog's storage.
   @inline(always)
-  func view(title number: Int, codec: Int, qualities: Int, audioTrack: Int = 0) -> TitleView {
+  package func view(title number: Int, codec: Int, qualities: Int, audioTrack: Int = 0) -> TitleView {
     let title = titles[number]
     let table = tables[Int(title.encode)]
     return TitleView(

@@ -2,7 +2,7 @@ package import PlayerModel
 
 extension Catalog {
   /// How many of the lowest renditions of a title a player's `max_rate` allows.
-  func allowedQualities(ofTitle title: Int, codec: Int, _ player: PlayerSettings) -> Int {
+  package func allowedQualities(ofTitle title: Int, codec: Int, _ player: PlayerSettings) -> Int {
     player.allowedQualities(of: view(title: title, codec: codec, qualities: renditionCount(ofTitle: title)).ladder)
   }
 

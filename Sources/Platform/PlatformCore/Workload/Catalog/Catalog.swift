@@ -40,7 +40,7 @@ package final class Catalog: Sendable {
   /// Video files of a title that has that ladder in every codec.
   let representationCount: Int
   /// The same with the audio files, which come last.
-  let fileCount: Int
+  package let fileCount: Int
   /// The segments of all video files on demand; only the initialiser sets it.
   package private(set) nonisolated(unsafe) var segmentCount = 0
 
@@ -49,7 +49,7 @@ package final class Catalog: Sendable {
   func representation(rendition: Int, codec: Int) -> Int { codec * renditionCount + rendition }
 
   /// Video renditions of one codec in a title's own ladder.
-  func renditionCount(ofTitle title: Int) -> Int { encode(ofTitle: title).renditionCount }
+  package func renditionCount(ofTitle title: Int) -> Int { encode(ofTitle: title).renditionCount }
 
   /// The opinion score of a file's video, which is the same in every codec.
   @inline(__always)
@@ -83,7 +83,7 @@ package final class Catalog: Sendable {
   func preloadNextEpisode(of title: Int) { nextEpisodes.preload(title) }
 
   /// The first of the live channels, which come last; `titleCount` where there are none.
-  let firstLiveTitle: Int
+  package let firstLiveTitle: Int
 
   /// Whether a title is released during the run.
   @inline(__always)

@@ -1,5 +1,5 @@
 import BackendModel
-import PlayerModel
+package import PlayerModel
 import Scenarios
 import SimEngine
 import TextFormats
@@ -46,7 +46,7 @@ extension Scenario {
   var liveTitles: [LiveStream] { liveStreams + liveAdvertising.compactMap { $0?.films } }
 
   /// The players of every channel, those of `player` in their order; they come behind those of titles on demand.
-  var livePlayers: [PlayerModel.PlayerSettings] {
+  package var livePlayers: [PlayerModel.PlayerSettings] {
     var fetch = ManifestFetch()
     fetch.oneWay =
       network.backhaulLatency + (cdn.regional?.tier.originLatency ?? .zero) + (cdn.shield?.originLatency ?? .zero)

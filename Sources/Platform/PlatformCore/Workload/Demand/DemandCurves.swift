@@ -1,8 +1,8 @@
-import Scenarios
-import SimEngine
+package import Scenarios
+package import SimEngine
 
 /// The shape of the regular traffic over a week, by `viewers.diurnal` and `viewers.weekly` in each region's time zone.
-struct DemandCurves: Sendable {
+package struct DemandCurves: Sendable {
   /// By region: the traffic of one of equal sites in each five minutes of a week that begins with the run.
   private var levels: [[Double]]
   /// The same for all simulated sites together.
@@ -10,7 +10,7 @@ struct DemandCurves: Sendable {
   private let regions: [Int]
 
   /// Traffic follows the arrivals with a lag: each viewer stays for an exponential time.
-  init(_ scenario: Scenario, _ topology: Topology) {
+  package init(_ scenario: Scenario, _ topology: Topology) {
     let slots = 0..<7 * TrafficAccounts.periodsPerDay
     let slotS = TrafficAccounts.interval.seconds
     let staying = DeterministicMath.exp(-slotS / max(1, scenario.regularSessionS))
@@ -40,7 +40,7 @@ struct DemandCurves: Sendable {
   }
 
   /// The level of a site's traffic in a period; for any other link, that of the platform.
-  func level(of link: Int, in period: Range<SimTime>) -> Double {
+  package func level(of link: Int, in period: Range<SimTime>) -> Double {
     let slot = (period.lowerBound.seconds + period.seconds / 2) / TrafficAccounts.interval.seconds
     return link < regions.count ? levels[regions[link]][cyclic: slot] : total[cyclic: slot]
   }

@@ -68,7 +68,7 @@ package final class RegionalAudience: Sendable {
 
 extension Scenario {
   /// The place of a site's region among `regions`; 0 where there are none.
-  func regionNumber(ofSite site: Int) -> Int {
+  package func regionNumber(ofSite site: Int) -> Int {
     let name = region(ofSite: site)
     return regions.firstIndex { $0.name == name } ?? 0
   }

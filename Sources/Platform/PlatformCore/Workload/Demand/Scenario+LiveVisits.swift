@@ -9,7 +9,7 @@ extension Scenario {
   private static let leastChannelVisits = 200.0
 
   /// The sessions of a channel during the run, and the time for which it is watched, on the whole platform.
-  func expectedViewing(of channel: LiveChannelSettings) -> (sessions: Double, seconds: Double) {
+  package func expectedViewing(of channel: LiveChannelSettings) -> (sessions: Double, seconds: Double) {
     let end = SimTime.zero + duration
     if let curve = AudienceCurve(of: channel, in: self) {
       let seconds = curve.watchedS(in: .zero..<end)

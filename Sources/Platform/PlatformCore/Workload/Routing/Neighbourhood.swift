@@ -1,9 +1,9 @@
-import Scenarios
+package import Scenarios
 import SimEngine
 import TextFormats
 
 /// How far the sites of a platform are from each other.
-struct Neighbourhood: Sendable {
+package struct Neighbourhood: Sendable {
   /// Where each site lies; empty where sites have numbers only.
   private let places: [Place]
   /// The sites around each, the best first, where somebody said so, or places or regions tell.
@@ -16,7 +16,7 @@ struct Neighbourhood: Sendable {
   private static let mostKnown = 64
 
   /// - Parameter sites: how many of them are simulated.
-  init(scenario: Scenario, sites: Int) {
+  package init(scenario: Scenario, sites: Int) {
     count = sites
     roundTrip = scenario.cdn.steering?.extraRoundTrip ?? .zero
     let listed = scenario.cdn.edge.listed.prefix(sites)
@@ -48,7 +48,7 @@ struct Neighbourhood: Sendable {
   }
 
   /// The nearest sites that are as they should be.
-  func nearest(to site: Int, _ limit: Int, where isGood: (Int) -> Bool) -> [Int] {
+  package func nearest(to site: Int, _ limit: Int, where isGood: (Int) -> Bool) -> [Int] {
     if !known.isEmpty { return Array(known[site].lazy.filter(isGood).prefix(limit)) }
     var found: [Int] = []
     var distance = 1

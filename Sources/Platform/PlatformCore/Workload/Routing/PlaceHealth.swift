@@ -58,7 +58,7 @@ extension Scenario {
   }
 
   /// When a site does not respond.
-  func downtimes(ofSite site: Int) -> [Range<SimTime>] { health(of: .site, site).outages }
+  package func downtimes(ofSite site: Int) -> [Range<SimTime>] { health(of: .site, site).outages }
 
   /// When the origin serves nothing.
   package var originDowntimes: [Range<SimTime>] { health(of: .origin).downtimes }

@@ -1,7 +1,7 @@
 import Scenarios
 
 /// The load of each provider, and the room that it has for more; all places of a provider share its capacity.
-struct ProviderRoom: Sendable {
+package struct ProviderRoom: Sendable {
   /// By provider; empty if all are unlimited.
   private var loads: [SiteLoad] = []
   /// The provider of each place that has a capacity.

@@ -63,7 +63,7 @@ struct ProviderShares: Sendable {
 
 extension VisitRouting.Route {
   /// The sum of the shares.
-  var total: Double { reduce(0) { $0 + $1.share } }
+  package var total: Double { reduce(0) { $0 + $1.share } }
 
   func share(of place: Int) -> Double { first { $0.place == place }?.share ?? 0 }
 }

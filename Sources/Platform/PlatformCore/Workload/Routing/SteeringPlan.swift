@@ -6,12 +6,18 @@
 import SimEngine
 
 /// What a site carries, and could carry.
-struct SiteLoad: Equatable, Sendable {
+package struct SiteLoad: Equatable, Sendable {
   /// Mean rate over the last interval, in bit/s; of a lost site that before its loss.
-  var rate: Double
+  package var rate: Double
   /// What its link could have carried.
-  var capacity: Double
-  var isLost = false
+  package var capacity: Double
+  var isLost: Bool
+
+  package init(rate: Double, capacity: Double, isLost: Bool = false) {
+    self.rate = rate
+    self.capacity = capacity
+    self.isLost = isLost
+  }
 
   /// Use of the link.
   var use: Double { capacity > 0 ? rate / capacity : 0 }

@@ -1,12 +1,12 @@
-import Scenarios
+package import Scenarios
 import SimEngine
 
 /// Where `cdn.hot_titles` sends the sessions of each simulated site, whether they are played or visits.
-final class TitleRouting: Sendable {
+package final class TitleRouting: Sendable {
   /// By site.
   let hotSets: [HotSets]
   /// Those of all distinct hot sets.
-  let changes: [HotSetChange]
+  package let changes: [HotSetChange]
   /// By site and side: the place of the provider; `nil` for the edge.
   private let providers: [[Int?]]
 
@@ -31,7 +31,7 @@ final class TitleRouting: Sendable {
     }
   }
 
-  func provider(of side: TitleSide, site: Int) -> Int? { providers[site][side.rawValue] }
+  package func provider(of side: TitleSide, site: Int) -> Int? { providers[site][side.rawValue] }
 
   /// The provider of a session that begins at a time; `nil` if it goes to the edge.
   func provider(ofTitle title: Int, site: Int, at time: SimTime) -> Int? {

@@ -49,7 +49,7 @@ package final class Topology: Sendable {
   /// The viewers of each site, relative to those of one of equal sites.
   package let shares: [Double]
   /// The bytes on the wire for each byte that a viewer gets.
-  let wireFactor: Double
+  package let wireFactor: Double
   /// The providers that stand for the origin, where it serves viewers.
   package let originDelivery: [Int]
   /// The providers whose traffic from the origin has a price of its own, and so is no transit.
@@ -151,7 +151,7 @@ package final class Topology: Sendable {
   package func vendor(of place: Int) -> Int? { vendors.first { links[$0].members.contains(place) } }
 
   /// The caches between some links and the origin, in the order of their numbers.
-  func caches(above lower: [Int]) -> [Int] {
+  package func caches(above lower: [Int]) -> [Int] {
     var found: Set<Int> = []
     for var link in lower {
       while let parent = links[link].parent, parent != origin, found.insert(parent).inserted { link = parent }

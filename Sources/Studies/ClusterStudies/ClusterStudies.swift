@@ -1,0 +1,4 @@
+// ClusterStudies: what `simrun cluster` reads and replays on ClusterModel.
+//
+//   Layouts/  the nodes and slots of a real cluster, from its files
+//   Scripts/  sequences of commands and faults, with the replies of each node
