@@ -114,6 +114,32 @@ struct WhatIfTests {
     #expect(result.status != 0 && result.errors.contains("add --outage"))
   }
 
+  @Test(
+    "the shares of an action add up",
+    arguments: [
+      ("--split oak=80%,elm=80%:at=20:31", "160 %"),
+      ("--set cdn.edge.sites=0 --set cdn.providers.0.share=0.8 --split oak=20%,elm=20%,ash=20%:at=20:31", "60 %"),
+    ])
+  func sharesOfAction(options: String, total: String) throws {
+    let result = try call("what-if tv.json --outage oak:slow=12s,at=20:30,on=tuesday,for=5min \(options) -o out")
+    #expect(result.status != 0 && result.errors.contains("add up to \(total)"), "\(result.errors)")
+  }
+
+  @Test("an action in a failure that players never meet is refused")
+  func actionInFailureOfWorkers() throws {
+    let failure = #"failures=[{"at":"20:30","day":"tuesday","duration":"10min","what":"workers"}]"#
+    let ingest = #"ingest={"uploads":"2/h","workers":{"count":6}}"#
+    let result = try call("what-if tv.json --set \(ingest) --set \(failure) --top-rung 1Mbps:at=20:32 -o out")
+    #expect(result.status != 0 && result.errors.contains("does not reach the players"), "\(result.errors)")
+  }
+
+  @Test("two caps that differ only in their length have different names")
+  func namesOfCaps() throws {
+    let caps = "--top-rung 1Mbps:at=20:31,for=1min --top-rung 1Mbps:at=20:31,for=2min"
+    let text = try run("what-if tv.json --outage oak:slow=5s,at=20:30,on=tuesday,for=3min \(caps) -j 1 -o out")
+    #expect(text.contains("at 20:31 for 1 min") && text.contains("at 20:31 for 2 min"), "\(text)")
+  }
+
   @Test("each option gives the figures of two plain runs", .long, arguments: Platform.allCases, options)
   func releaseTierEachOption(platform: Platform, option: String) throws {
     try ask(option, about: platform)

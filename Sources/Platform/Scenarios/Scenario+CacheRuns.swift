@@ -24,6 +24,7 @@ extension Scenario {
   /// The scenario with its live channels as a cache run has them: those without a length are watched from the start.
   var withChannelsOnAir: Scenario {
     var kept = withoutIdleChannels
+    kept.failures = kept.failures.filter { !kept.hitsNoChannel($0.kind) }
     for (number, channel) in kept.live.enumerated() {
       kept.live[number].start = channel.isEvent ? channel.start ?? start.nanoseconds : nil
       if !channel.isEvent { (kept.live[number].audience.at, kept.live[number].audience.halfTime) = (nil, nil) }

@@ -45,6 +45,8 @@ struct IncidentJudge {
   private static let awayShare = 0.05
   /// A shorter time to the first byte of a fetch is not named as a cause, in seconds.
   private static let slowFirstByteS = 0.2
+  /// The typical time after which a player repeats a failed request, in seconds.
+  private static let retryS = 1.0
 
   init(_ results: PlatformResults) { self.results = results }
 
@@ -156,10 +158,17 @@ struct IncidentJudge {
     return Double(causes.reduce(0) { $0 + all[$1].away })
   }
 
+  /// The mean time that a fault adds to a request, by its delay or by the retries after its errors.
+  private static func waitS(through fault: Fault) -> Double {
+    let served = fault.course.remaining
+    return fault.effect == .errors ? retryS * (1 - served) / served : fault.effect.delay.seconds
+  }
+
   /// Adds those whose requests a failure has hindered, unless it cannot hinder any.
   private func addHindered(by number: Int, _ people: PeopleTally, to harm: inout IncidentHarm) {
     let kind = scenario.failures[number].kind
-    guard let fault = scenario.faults.first(where: { $0.number == number && $0.hindrance != nil }),
+    let faults = scenario.faults.filter { $0.number == number && $0.hindrance != nil }
+    guard let fault = faults.max(by: { Self.waitS(through: $0) < Self.waitS(through: $1) }),
       kind.target.servesViewers || kind.target == .origin || kind.target == .encoder || kind.isBrownout
     else { return }
     let cause: IncidentCause =

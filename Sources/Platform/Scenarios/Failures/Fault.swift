@@ -41,7 +41,7 @@ package struct Fault: Sendable {
   /// The parts of that kind that it hits; all if empty.
   package let which: [NumberOrName]
   package let effect: Effect
-  package let course: FaultCourse
+  package fileprivate(set) var course: FaultCourse
 
   /// When the part does not respond; `nil` if it always does.
   package var outage: Range<SimTime>? {
@@ -127,7 +127,7 @@ extension Scenario {
 
   private func faults(ofFailure number: Int) -> [Fault] {
     let failure = failures[number].kind
-    guard cdn.edge.ownsSites || !type(of: failure).victims.needOwnSites else { return [] }
+    guard cdn.edge.ownsSites || !type(of: failure).victims.needOwnSites, !hitsNoChannel(failure) else { return [] }
     return failure.actualEffects.map { effect, loss in
       Fault(
         number: number, name: type(of: failure).name, target: failure.target, which: failure.which, effect: effect,
@@ -138,6 +138,11 @@ extension Scenario {
   /// Whether a failure hits the part of its kind that has a number.
   package func hits(_ failure: any FailureKind, number: Int) -> Bool {
     failure.which.isEmpty || failure.which.contains { type(of: failure).victims.isMeant(number, by: $0, in: self) }
+  }
+
+  /// Whether it is the failure of an encoder whose channel `withoutIdleChannels` has removed.
+  func hitsNoChannel(_ failure: any FailureKind) -> Bool {
+    failure.target == .encoder && !live.indices.contains { hits(failure, number: $0) }
   }
 
   /// What a failure hits: `origin`, `north`, or `3 edge sites`.
@@ -153,6 +158,10 @@ extension Scenario {
   /// The health of a part, by its number among those of its kind.
   package func health(of target: Fault.Target, _ number: Int = 0) -> Health {
     let own = failures.indices.filter { failures[$0].kind.target == target && hits(failures[$0].kind, number: number) }
-    return Health(own.flatMap(faults(ofFailure:)))
+    var faults = own.flatMap(faults(ofFailure:))
+    // A part that is down has no brownout; requests that bypass a dead cache must not get its errors.
+    let outages = faults.compactMap(\.outage)
+    for index in faults.indices where faults[index].effect.isBrownout { faults[index].course.pauses = outages }
+    return Health(faults)
   }
 }

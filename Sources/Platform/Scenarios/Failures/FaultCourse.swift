@@ -14,6 +14,8 @@ package struct FaultCourse: Sendable {
   package let end: SimTime
   package let ramp: SimDuration
   package let remaining: Double
+  /// The periods in which it has no effect, because the part is down anyway.
+  var pauses: [Range<SimTime>] = []
   private static let steps: Int64 = 10
 
   package init(_ loss: CapacityLoss, from start: SimTime, for duration: SimDuration) {
@@ -28,7 +30,7 @@ package struct FaultCourse: Sendable {
 
   /// Share of the capacity that is left at a time: 1 when nothing is wrong.
   package func factor(at time: SimTime) -> Double {
-    guard time >= start, time < end + ramp else { return 1 }
+    guard time >= start, time < end + ramp, !pauses.contains(where: { $0.contains(time) }) else { return 1 }
     let stepNs = max(1, ramp.nanoseconds / Self.steps)
     let since = time < end ? (time - start).nanoseconds : (time - end).nanoseconds
     let done = ramp > .zero ? min(1, Double(since / stepNs + 1) / Double(Self.steps)) : 1

@@ -79,7 +79,7 @@ extension Feature {
     ) { scenario in
       let watched = scenario.withoutIdleChannels
       if watched.live.contains(where: { $0.advertising != nil }) { return "advertising" }
-      return watched.failures.contains { $0.kind is EncoderFailure } ? "failures" : nil
+      return watched.faults.contains { $0.target == .encoder } ? "failures" : nil
     },
   ]
 

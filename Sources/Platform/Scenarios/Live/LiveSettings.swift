@@ -480,12 +480,13 @@ extension Scenario {
     guard watched.count < live.count else { return self }
     var kept = self
     kept.live = watched.map { live[$0] }
-    kept.failures = failures.compactMap { failure in
+    // A failure that now hits nothing stays, because results name the failures by their positions.
+    kept.failures = failures.map { failure in
       guard var encoder = failure.kind as? EncoderFailure else { return failure }
-      encoder.which = watched.filter { number in
-        encoder.which.isEmpty || encoder.which.contains { EncoderFailure.victims.isMeant(number, by: $0, in: self) }
-      }.map { .name(live[$0].name) }
-      return encoder.which.isEmpty ? nil : FailureSettings(encoder)
+      let hit = live.indices.filter { hits(encoder, number: $0) }
+      let stillHit = hit.filter(watched.contains)
+      encoder.which = (stillHit.isEmpty ? hit : stillHit).map { .name(live[$0].name) }
+      return FailureSettings(encoder)
     }
     return kept
   }

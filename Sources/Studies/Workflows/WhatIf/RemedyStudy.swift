@@ -58,6 +58,9 @@ package struct RemedyStudy {
     else { throw change.error("the failure and the actions do not fit into one played period") }
     // The new actions are the last ones, and the failure is the last of those that are played.
     let whole = pair.files[1]
+    guard !whole.scenario.statedFailures.isEmpty else {
+      throw change.error("the scenario's last failure does not reach the players", "add --outage")
+    }
     func side(keeping kept: [Int], hasFailure: Bool = true) throws -> ScenarioFile {
       var side = whole.scenario
       let first = side.actions.count - added.count

@@ -18,6 +18,9 @@ extension ScenarioChange {
   /// When an action begins, and for how long; `nil` for the start and the end of the failure.
   package typealias ActionTime = (at: SimDuration?, length: SimDuration?)
 
+  /// Shares that add up to 1 may miss it by this much.
+  static let shareRounding = 1e-9
+
   package var hasRemedies: Bool { !remedies.isEmpty }
 
   package mutating func cap(at bitsPerSecond: Int64, _ time: ActionTime) throws {
@@ -33,6 +36,11 @@ extension ScenarioChange {
       let isOwn = name == "own" && !known.contains(name) && !sites.isEmpty
       guard isOwn || known.contains(name) else { throw unknown("vendor or site", name, among: known) }
       return ["which": .array((isOwn ? sites : [name]).map { .text($0) }), "share": .number(share)]
+    }
+    let total = shares.reduce(0) { $0 + $1.share }
+    let namesAllPlaces = sites.isEmpty && known.allSatisfy(shares.map(\.name).contains)
+    guard total < 1 + Self.shareRounding, !namesAllPlaces || total > 1 - Self.shareRounding else {
+      throw error("the shares add up to \(DisplayNumber.percent(total)), not to 100 %")
     }
     try addRemedy(items, time)
   }
@@ -72,9 +80,9 @@ extension ScenarioChange {
       try starts == [begins, begins + offset]
       ? alike : file.with(edits(on: calendar.day(of: clock, at: begins + offset)))
     let words = scenario.actions[first...].map(\.words).joined(separator: " and ")
+    let start = Quantity.text(baseUnits: clock.nanoseconds, .clockTime)
+    let statedLength = time.length.map { " for \(DisplayNumber.duration($0.seconds))" } ?? ""
     remedies.append(
-      Remedy(
-        options: origin, words: "\(words) at \(Quantity.text(baseUnits: clock.nanoseconds, .clockTime))",
-        numbers: first..<scenario.actions.count))
+      Remedy(options: origin, words: "\(words) at \(start)\(statedLength)", numbers: first..<scenario.actions.count))
   }
 }

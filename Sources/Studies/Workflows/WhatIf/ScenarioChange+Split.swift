@@ -60,7 +60,7 @@ extension ScenarioChange {
   /// If none has a weight, the rest goes to the own sites, or else to the vendor for overflow.
   private func completing(_ fixed: [Double?], like weights: [Double]) -> [Double]? {
     let rest = 1 - fixed.compactMap(\.self).reduce(0, +)
-    guard rest > 1e-9 else { return rest > -1e-9 ? fixed.map { $0 ?? 0 } : nil }
+    guard rest > Self.shareRounding else { return rest > -Self.shareRounding ? fixed.map { $0 ?? 0 } : nil }
     let open = fixed.indices.filter { fixed[$0] == nil }
     let overflow = scenario.cdn.providers.firstIndex { $0.name == scenario.cdn.overflow?.to } ?? 0
     guard let fallback = ([fixed.count - 1, overflow] + open).first(where: open.contains) else { return nil }

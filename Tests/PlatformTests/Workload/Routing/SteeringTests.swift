@@ -62,7 +62,7 @@ struct SteeringTests {
     let board = SiteLoads(
       SteeringPlan.Rules(), try Self.neighbourhood(2), providers: [nil, nil], interval: .seconds(1))
     func reports(_ bytes: [Int64], possible: Double) -> [SiteLoads.Report] {
-      bytes.map { SiteLoads.Report(carriedBytes: $0, possibleBytes: possible, isLost: false) }
+      bytes.map { SiteLoads.Report(carriedBytes: $0, possibleBytes: possible) }
     }
     board.update(reports([500, 500], possible: 1_000), at: .zero + .seconds(1))
     board.update(reports([400, 600], possible: 2_000), at: .zero + .seconds(2))

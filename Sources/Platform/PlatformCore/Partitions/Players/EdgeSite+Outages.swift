@@ -192,7 +192,6 @@ extension EdgeSiteState {
     let abandoned = audience.observer.totals.abandonedBytes
     return SiteLoads.Report(
       carriedBytes: visits?.carriedBytes(besides: played, abandonedBytes: abandoned) ?? played,
-      possibleBytes: audience.clock.possibleBytes(at: now),
-      isLost: isLost)
+      possibleBytes: audience.clock.possibleBytes(at: now))
   }
 }

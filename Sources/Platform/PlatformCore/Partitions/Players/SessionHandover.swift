@@ -36,7 +36,10 @@ final class SessionHandover {
   /// Makes a new plan where one is due, from what all sites have carried by `border`.
   func weigh(at border: SimTime) {
     guard let board = steering.board, border >= board.nextUpdate else { return }
-    board.update(measured.map { $0.state.loadReport(at: border) }, at: border)
+    let reports = measured.map { $0.state.loadReport(at: border) }
+    // Like the reports, this is the state before the events at the border.
+    let unavailable = steering.unavailablePlaces(at: border - .nanoseconds(1))
+    board.update(reports, without: unavailable, at: border)
     limits = links.limits(board.loads, before: limits)
     applyLimits(at: border)
     for (number, site) in measured.enumerated() {

@@ -50,9 +50,7 @@ package struct VisitRouting {
   }
 
   /// The sites and providers that do not respond at a time, or are drained.
-  func lostPlaces(at time: SimTime) -> Set<Int> {
-    Set(steering.outages.indices.filter { steering.isLost($0, at: time) || steering.actions.drains($0, at: time) })
-  }
+  func lostPlaces(at time: SimTime) -> Set<Int> { steering.unavailablePlaces(at: time) }
 
   /// The next moment at which one of them fails or recovers.
   func nextChange(after time: SimTime) -> SimTime { steering.nextChange(after: time) }

@@ -8,7 +8,6 @@ final class SiteLoads: @unchecked Sendable {
   struct Report {
     let carriedBytes: Int64
     let possibleBytes: Double
-    let isLost: Bool
   }
 
   let rules: SteeringPlan.Rules
@@ -38,34 +37,38 @@ final class SiteLoads: @unchecked Sendable {
 
   /// Makes a plan from what the sites have carried by `now`; it holds from then on.
   ///
-  /// - Parameter new: of the sites, and then of the providers if any has a capacity.
-  func update(_ new: [Report], at now: SimTime) {
+  /// - Parameters:
+  ///   - new: of the sites, and then of the providers if any has a capacity.
+  ///   - unavailable: the places that are down or drained, to which the plan sends nobody.
+  func update(_ new: [Report], without unavailable: Set<Int> = [], at now: SimTime) {
     let seconds = (now - reportedAt).seconds
     loads = new.indices.map { site in
-      let before = reports.isEmpty ? Report(carriedBytes: 0, possibleBytes: 0, isLost: false) : reports[site]
+      let before = reports.isEmpty ? Report(carriedBytes: 0, possibleBytes: 0) : reports[site]
       // An abandoned miss takes back the bytes that the link carried ahead of its fetch.
       let carried = Double(max(0, new[site].carriedBytes - before.carriedBytes))
       let possible = new[site].possibleBytes - before.possibleBytes
-      var load = SiteLoad(rate: carried * 8 / seconds, capacity: possible * 8 / seconds, isLost: new[site].isLost)
+      var load = SiteLoad(
+        rate: carried * 8 / seconds, capacity: possible * 8 / seconds, isLost: unavailable.contains(site))
       if load.isLost, !loads.isEmpty { load.rate = max(load.rate, loads[site].rate) }
       return load
     }
     reports = new
     reportedAt = now
-    plans.append((now, nextPlan()))
+    plans.append((now, nextPlan(without: unavailable)))
   }
 
   /// A plan for the measured loads.
   ///
   /// The viewers of a lost site soon count in the load of the others, and must not count twice. So a single lost site keeps
   /// the destinations that were planned before it failed. Those plans do not allow for several failures at once.
-  private func nextPlan() -> SteeringPlan {
+  private func nextPlan(without unavailable: Set<Int>) -> SteeringPlan {
     var (sites, providerLoads) = (Array(loads[providers.indices]), idleProviders)
     for place in loads.indices.dropFirst(sites.count) { providerLoads.add(loads[place].rate, at: place) }
     let lost = sites.indices.filter { sites[$0].isLost }
     let previous = lost.count == 1 ? plans.last?.plan : nil
     if previous != nil { sites[lost[0]].rate = 0 }
-    var plan = SteeringPlan(sites, rules, neighbourhood, providers: providers, providerLoads: providerLoads)
+    let working = providers.map { $0.flatMap { unavailable.contains($0) ? nil : $0 } }
+    var plan = SteeringPlan(sites, rules, neighbourhood, providers: working, providerLoads: providerLoads)
     if let previous { plan.courses[lost[0]].afterLoss = previous.courses[lost[0]].afterLoss }
     plan.addProviders(loads, providerLoads, rules)
     return plan

@@ -14,6 +14,13 @@ extension Steering {
   /// Whether a place does not respond at a time.
   func isLost(_ place: Int, at time: SimTime) -> Bool { outage(of: place, at: time) != nil }
 
+  /// Whether a place can take no viewers at a time, because it does not respond or is drained.
+  func isUnavailable(_ place: Int, at time: SimTime) -> Bool {
+    isLost(place, at: time) || actions.drains(place, at: time)
+  }
+
+  func unavailablePlaces(at time: SimTime) -> Set<Int> { Set(outages.indices.filter { isUnavailable($0, at: time) }) }
+
   /// The next moment after `time` at which a place fails or recovers, or an action begins or ends.
   func nextChange(after time: SimTime) -> SimTime {
     outages.joined().reduce(actions.nextChange(after: time)) { next, outage in

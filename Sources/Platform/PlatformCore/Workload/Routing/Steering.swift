@@ -191,10 +191,11 @@ struct Steering {
     guard let settings else { return [] }
     let courses = board?.courses(ofSite: site, since: start - settings.timeToLive) ?? []
     var places = courses.flatMap(\.newcomers).map(\.place)
-    if isLost(site, at: start) || actions.drains(site, at: start) {
+    if isUnavailable(site, at: start) {
       let planned = courses.last?.afterLoss.map(\.place) ?? []
       places =
-        planned.isEmpty ? neighbourhood.nearest(to: site, settings.candidates) { !isLost($0, at: start) } : planned
+        planned.isEmpty
+        ? neighbourhood.nearest(to: site, settings.candidates) { !isUnavailable($0, at: start) } : planned
     }
     return places.filter { $0 < siteCount && !isLost($0, at: start) }
   }
