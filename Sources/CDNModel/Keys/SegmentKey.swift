@@ -9,11 +9,11 @@
   @usableFromInline package let rawValue: UInt64
 
   /// Number of distinct titles that a key can name.
-  @usableFromInline static let titleLimit = 1 << 28
+  @inlinable static var titleLimit: Int { 1 << 28 }
   /// Number of representations of a title; the highest number is kept for whole-title keys.
-  @usableFromInline package static let representationLimit = (1 << 6) - 1
+  @inlinable package static var representationLimit: Int { (1 << 6) - 1 }
   /// Number of segments of a file; the highest number is kept for whole-file keys.
-  @usableFromInline package static let segmentLimit = (1 << 24) - 1
+  @inlinable package static var segmentLimit: Int { (1 << 24) - 1 }
 
   /// The key with a packed value below 2^58.
   @inlinable

@@ -82,7 +82,7 @@ package struct SamplingErrorMetrics: MetricGroup {
   package static let metrics = [
     Metrics.viewers.all, Metrics.people.all, Metrics.startupDelays.all, Metrics.playback.all, Metrics.player.all,
   ]
-  .joined().filter { $0.shown.contains(.samplingError) }
+  .joined().filter { $0.isShown(.samplingError) }
 
   package let errors = Self.metrics.map { metric in
     Measure<Subject>(
@@ -94,6 +94,6 @@ package struct SamplingErrorMetrics: MetricGroup {
 
   /// The standard error of a metric, if it has one.
   package static func error(of metric: Metric) -> Metric? {
-    metric.shown.contains(.samplingError) ? Metrics.samplingErrors.all.first { $0.name == name(of: metric) } : nil
+    metric.isShown(.samplingError) ? Metrics.samplingErrors.all.first { $0.name == name(of: metric) } : nil
   }
 }

@@ -45,8 +45,7 @@ extension PlatformResults {
       rows += providerRows(window)
       guard window.from >= observed.from else { continue }
       rows += backhaulRows(window)
-      for site in ownSites {
-        let span = SiteSpan(window.sites[site], seconds: window.seconds)
+      window.forEachSpan(ofSites: ownSites) { site, span in
         Metrics.edgeLinks.addRows(of: span, entity: siteNames[site], in: .eachSeries, at: at, to: &rows)
         Metrics.upstream.addRows(of: span, entity: siteNames[site], in: .eachSeries, at: at, to: &rows)
       }

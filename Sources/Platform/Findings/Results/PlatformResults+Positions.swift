@@ -1,15 +1,6 @@
 import PlatformCore
 import SimEngine
 
-/// The resume positions that viewers saved and looked up in a period, at all simulated sites.
-struct PositionCounts: Sendable {
-  var (writes, failedWrites) = (0.0, 0.0)
-  /// A read has failed if no store answered it.
-  var (reads, failedReads) = (0.0, 0.0)
-  /// The requests that one simulated request stands for.
-  var weight = 1.0
-}
-
 extension PlatformResults {
   /// The gateway counts them, with the calls that its breaker refuses; without services, the sites do.
   func positions(in window: ObservedWindow) -> PositionCounts {

@@ -76,8 +76,7 @@ extension PlatformResults {
       rows += Metrics.originLink.rows(of: origin, in: .series, at: at)
       if hasServices { rows += Metrics.serviceUse.rows(of: whole, in: .series, at: at) }
       rows += startupRows(window.everyone, in: .eachSeries, at: at)
-      for site in ownSites {
-        let span = SiteSpan(window.sites[site], seconds: window.seconds)
+      window.forEachSpan(ofSites: ownSites) { site, span in
         addRows(of: span, at: site, in: .eachSeries, time: at, to: &rows)
       }
     }

@@ -42,12 +42,11 @@ struct DayRunner {
     let (scenario, cycle) = (parts.record.scenario.withoutEvents, parts.ordinary.week)
     guard parts.plan.playsEvents, parts.record.cacheRun != nil || parts.ordinary.basis != .run, !cycle.rows.isEmpty
     else { return }
-    let links = LinkLimits(scenario, cycle.topology)
-    let reached = cycle.rows.map(links.reached)
     let demand = cycle.rates(.demand, of: Array(cycle.topology.places))
+    let atLimits = LinkLimits(scenario, cycle.topology).demandAtLimits(in: cycle, demand: demand)
     let leastBusy = Self.leastBusyShare * demand.reduce(0, +)
     let ofLoad = [ShortcutLimit.fullLinks, .fullUpstreamLinks, .overflow].filter { limit in
-      demand.indices.reduce(0) { $0 + (reached[$1].contains(limit) ? demand[$1] : 0) } > leastBusy
+      atLimits[limit, default: []].reduce(0, +) > leastBusy
     }
     let allDay = Self.limitsAtAnyLoad(of: scenario, in: cycle, pattern: runs.world.pattern)
     days.limits = allDay + ofLoad
@@ -60,7 +59,7 @@ struct DayRunner {
       || keepsCaches && scenario.cachesWithoutLiveCoalescing.contains(.edge)
       || limits.contains(.fullUpstreamLinks) && !scenario.cdn.tiers.allSatisfy(\.cache.coalesces)
 
-    let busy = zip(reached, demand).map { $0.contains(where: ofLoad.contains) ? $1 : 0 }
+    let busy = demand.indices.map { period in ofLoad.compactMap { atLimits[$0]?[period] }.max() ?? 0 }
     func beginsHour(_ period: Int) -> Bool {
       let clock = scenario.start + cycle.periods[period].lowerBound.sinceStart
       return clock.remainder(of: .seconds(3_600)) < TrafficAccounts.interval

@@ -34,6 +34,8 @@ package struct Metric: Hashable, Sendable {
     self.shown = shown
   }
 
+  package func isShown(_ place: Showing) -> Bool { shown.contains(place) }
+
   /// Component and name, as conditions and options write it: `player.rebuffer_ratio`.
   package var fullName: String { "\(component).\(name)" }
 }

@@ -73,11 +73,10 @@ package struct ComparisonResults: Sendable {
     self.baseline = baseline
     currency = Currency(of: configurations.flatMap(\.replications))
     // One column of values a metric; all runs list the same platform-wide metrics in the same order.
-    let metrics = Self.metrics(of: configurations)
+    let metrics = PlatformMetric.all(in: configurations.flatMap(\.replications))
     let byReplication = configurations.map { configuration in
       configuration.replications.map { replication in
-        var known: [PlatformMetric: Double] = [:]
-        for row in replication.summary where row.entity == "all" { known[PlatformMetric(row)] = row.value }
+        let known = replication.platformValues
         return metrics.map { known[$0] ?? replication.absentValue(of: $0.metric) }
       }
     }
@@ -166,31 +165,6 @@ package struct ComparisonResults: Sendable {
     return values[place]
   }
 
-  /// A platform-wide metric of some component.
-  private struct PlatformMetric: Hashable {
-    let component: String
-    let metric: String
-    let unit: String
-
-    init(_ row: MetricRow) {
-      component = row.component
-      metric = row.metric
-      unit = row.unit
-    }
-  }
-
-  /// Every platform-wide metric of any run, in the order in which the runs list them: a configuration may lack a
-  /// component that another one has.
-  private static func metrics(of configurations: [ResultFiles.Configuration]) -> [PlatformMetric] {
-    var metrics: [PlatformMetric] = []
-    var listed: Set<PlatformMetric> = []
-    for row in configurations.lazy.flatMap(\.replications).flatMap(\.summary) where row.entity == "all" {
-      let metric = PlatformMetric(row)
-      if listed.insert(metric).inserted { metrics.append(metric) }
-    }
-    return metrics
-  }
-
   /// Holm's correction over the comparisons that have a p-value, and the intervals that go with it.
   private static func holm(_ comparisons: [PairedComparison?]) -> [(p: Double, halfWidth: Double?)?] {
     let compared = comparisons.indices.filter { comparisons[$0]?.pValue != nil }
@@ -224,14 +198,14 @@ package struct ComparisonResults: Sendable {
   }
 
   /// The metrics that a reader looks at first, as far as the configurations have them.
-  package var firstMetrics: [Metric] { Metrics.all.filter { $0.shown.contains(.comparison) && contains($0) } }
+  package var firstMetrics: [Metric] { Metrics.all.filter { $0.isShown(.comparison) && contains($0) } }
 
   /// The metrics that configurations are ranked by, as far as the configurations have them: those of the cluster where it
   /// is all that was simulated.
   package var rankedMetrics: [Metric] {
     func metrics(ofCluster: Bool) -> [Metric] {
       RankedColumn.allCases.filter { $0.isOfCluster == ofCluster }.compactMap { column in
-        Metrics.all.first { $0.shown.contains(.ranked(column)) && contains($0) }
+        Metrics.all.first { $0.isShown(.ranked(column)) && contains($0) }
       }
     }
     let platform = metrics(ofCluster: false)

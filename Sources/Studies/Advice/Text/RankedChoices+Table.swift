@@ -97,7 +97,7 @@ extension RankedChoices {
     if !hasOwnColumns, JudgedPart.heading(metric) != nil { return results.outcomeColumns.contains(metric) ? 5 : 4 }
     if hasOwnColumns || [Metrics.monthlyCost.total, Metrics.playback.pictureQuality].contains(metric) { return 3 }
     if [Metrics.regional.byteHitRatio, Metrics.upstream.bytes].contains(metric) { return 0 }
-    return metric.shown.contains(.ranked(.origin)) || metric == Metrics.monthCaches.originBytes ? 1 : 2
+    return metric.isShown(.ranked(.origin)) || metric == Metrics.monthCaches.originBytes ? 1 : 2
   }
 
   /// Writes the values of a column with three digits and their unit.

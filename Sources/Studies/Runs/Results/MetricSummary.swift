@@ -116,7 +116,7 @@ package struct MetricSummary {
 
   private func isQuiet(_ metric: Metric) -> Bool {
     for case .quiet(let limit) in metric.shown { return values(metric, "all").allSatisfy { $0 <= limit } }
-    return metric.shown.contains(.quietAtAllSites) && values(metric, "all") == values(Metrics.engine.sites, "all")
+    return metric.isShown(.quietAtAllSites) && values(metric, "all") == values(Metrics.engine.sites, "all")
   }
 
   /// A text with `{where}` replaced by the part that has the greatest value of a metric, and `{period}` by the time that costs

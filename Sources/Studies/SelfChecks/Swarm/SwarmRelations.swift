@@ -61,7 +61,7 @@ enum SwarmRelations {
   static func unsharedRow(of first: [MetricRow], and second: [MetricRow]) -> String? {
     func names(_ rows: [MetricRow]) -> Set<String> {
       let fixed = rows.filter {
-        $0.entity == "all" || Metrics.metric($0.component, $0.metric)?.shown.contains(.namesParts) != true
+        $0.entity == "all" || Metrics.metric($0.component, $0.metric)?.isShown(.namesParts) != true
       }
       return Set(fixed.map { "\($0.component).\($0.metric) of \($0.entity)" })
     }

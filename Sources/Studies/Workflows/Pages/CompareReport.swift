@@ -188,7 +188,7 @@ package struct CompareReport {
       folder: timeline.charted(folder),
       groups: drawn.map { .init(name: settings.brief($0), runs: folder.runs(of: results.configurations[$0].name)) },
       timeAxis: timeline.chartAxis, spans: timeline.spans)
-    return try Metrics.all.filter { $0.shown.contains(.comparedOverTime) }.compactMap { metric in
+    return try Metrics.all.filter { $0.isShown(.comparedOverTime) }.compactMap { metric in
       let layout = FigureLayout(
         file: metric.fileName, metric.phrase.capitalisedFirst, axis: MetricText(metric.name, unit: metric.unit).name,
         metrics: [ChartedMetric(component: metric.component, metric: metric.name, label: nil)])

@@ -9,7 +9,7 @@ extension RankedChoices {
   /// Cost and quality of all configurations, and those that no other one beats; `nil` where there is no trade-off to show.
   var frontChart: TradeOffChart? {
     func ranking(_ column: RankedColumn) -> Ranking? {
-      guard let metric = results.rankedMetrics.first(where: { $0.shown.contains(.ranked(column)) }) else { return nil }
+      guard let metric = results.rankedMetrics.first(where: { $0.isShown(.ranked(column)) }) else { return nil }
       return Ranking(metric, of: results, upgrades: rows.reduce(into: [:]) { $0[$1.design] = $1.upgrade })
     }
     guard showsBill, let cost = ranking(.cost), let quality = ranking(.quality), !cost.isSame, !results.hasShadows,

@@ -30,8 +30,19 @@ package struct LinkLimits {
     (Array(topology.places) + topology.shared + topology.vendors).reduce(0) { max($0, row[$1].utilisation) }
   }
 
+  /// For each limit that some periods reach, the demand of these; that of the other periods is 0.
+  package func demandAtLimits(in cycle: TrafficAccounts, demand: [Double]) -> [ShortcutLimit: [Double]] {
+    var found: [ShortcutLimit: [Double]] = [:]
+    for period in cycle.rows.indices {
+      for limit in reached(in: cycle.rows[period]) {
+        found[limit, default: Array(repeating: 0, count: demand.count)][period] = demand[period]
+      }
+    }
+    return found
+  }
+
   /// Those that a period of an ordinary day reaches.
-  package func reached(in row: [LinkTraffic]) -> [ShortcutLimit] {
+  private func reached(in row: [LinkTraffic]) -> [ShortcutLimit] {
     let (use, all) = (highestUse(in: row), topology.total(of: row))
     var limits: [ShortcutLimit] = []
     if use >= (all.live >= Self.leastLiveShare * all.sent ? Self.busy : Self.full) { limits.append(.fullLinks) }

@@ -101,18 +101,20 @@ struct TitleList {
   }
 
   private func shares(ofViewing weights: [Double], nextEpisodeShare: Double) -> [Double] {
-    var sessions = weights
-    for case (let title, let next?) in nextEpisodes.enumerated() {
-      sessions[next] += sessions[title] * nextEpisodeShare
+    var shares = weights
+    for case (let title, let next?) in nextEpisodes.enumerated() { shares[next] += shares[title] * nextEpisodeShare }
+    shares.removeLast(max(0, shares.count - titles.count))
+    shares.withUnsafeMutableBufferPointer { buffer in
+      let shares = buffer
+      var total = 0.0
+      for title in shares.indices {
+        shares[title] = shares[title] * Double(titles[title].segments) * titles[title].segmentDuration.seconds
+        total += shares[title]
+      }
+      let divisor = max(total, .leastNormalMagnitude)
+      for title in shares.indices { shares[title] /= divisor }
     }
-    var total = 0.0
-    let seconds = [Double](count: min(sessions.count, titles.count)) { title in
-      let watched = sessions[title] * Double(titles[title].segments) * titles[title].segmentDuration.seconds
-      total += watched
-      return watched
-    }
-    let divisor = max(total, .leastNormalMagnitude)
-    return Array(count: seconds.count) { seconds[$0] / divisor }
+    return shares
   }
 
   private mutating func add(_ premiere: PremiereSettings) {

@@ -2,8 +2,22 @@ package import Scenarios
 import SimEngine
 
 extension PopularitySettings {
+  private struct Ranking: Equatable {
+    let settings: PopularitySettings
+    let ranks: Int
+  }
+
+  /// Every design of a study needs the same weights, for its warm-up and for its catalog.
+  ///
+  /// The second entry is for the catalog of one title that estimates use.
+  private static let recentWeights = RecentValues<Ranking, [Double]>(maxCount: 2)
+
   /// The share of the sessions that each rank has.
   package func weights(ranks: Int) -> [Double] {
+    Self.recentWeights.value(for: Ranking(settings: self, ranks: ranks)) { computeWeights(ranks: ranks) }
+  }
+
+  private func computeWeights(ranks: Int) -> [Double] {
     guard !curve.isEmpty else { return ZipfMandelbrot(count: ranks, exponent: exponent, shift: shift).probabilities }
     let points = curve.filter { $0.top < 1 }.map { (top: $0.top, share: $0.share) } + [(top: 1, share: 1)]
     let exponents = zip(points, points.dropFirst()).map {

@@ -3,15 +3,17 @@ package struct ResourceUse: Sendable {
   /// The greatest use in any window, as a share of what the resource could do; NaN before the first window.
   ///
   /// Links and servers replace it by that of windows which do not depend on `output.interval`.
-  var peak = Double.nan
+  package var peak = Double.nan
   /// Time in windows in which it was full, in seconds.
-  private(set) var fullSeconds = 0.0
+  package private(set) var fullSeconds = 0.0
 
   /// From this use on a resource counts as full: over a whole window no link is used to the last bit.
   package static let full = 0.95
 
+  package init() {}
+
   /// Adds a window.
-  mutating func add(_ use: Double, seconds: Double) {
+  package mutating func add(_ use: Double, seconds: Double) {
     guard use.isFinite else { return }
     peak = peak.isNaN ? use : max(peak, use)
     if use >= Self.full { fullSeconds += seconds }
