@@ -4,7 +4,7 @@ import Testing
 
 @Suite("simrun run --baseline-dir, --fail-if")
 struct BaselineTests {
-  private let smoke = Tool.path("scenarios/smoke.json")
+  private let smoke = Tool.quickSmoke
 
   private func run(_ out: String, _ extra: String...) throws -> Tool.Result {
     try Tool.call([smoke, "--until", "7min", "--replications", "3", "--no-html", "--out", out] + extra)

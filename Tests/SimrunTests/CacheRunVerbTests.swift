@@ -16,7 +16,7 @@ struct CacheRunVerbTests {
       #"failures=[{"at": "20:03", "what": "edge-site", "which": [1], "duration": "2min"}]"#,
     ].flatMap { ["--set", $0] }
     _ = try Tool.call(
-      [Tool.path("scenarios/smoke.json"), "--until", "7min", "--no-html", "-o", "out"] + settings, in: scratch.path)
+      [Tool.quickSmoke, "--until", "7min", "--no-html", "-o", "out"] + settings, in: scratch.path)
     #expect(try scratch.files("out")["summary.csv"]?.contains(",all,cold_caches,,0\n") == true)
   }
 
@@ -74,7 +74,7 @@ struct CacheRunVerbTests {
   func shipped(name: String) throws {
     let small = [
       "scale.fraction=0.05", "scale.viewers=0.02", "duration=2d", "warmup=1d", "catalog.titles=3000",
-      "catalog.releases.per_day=30",
+      "catalog.releases.per_day=30", "cdn.history=0s",
     ]
     let result = try Tool.call([Tool.path("scenarios/\(name).json"), "--no-html"] + small.flatMap { ["--set", $0] })
     #expect(result.status == 0 && result.output.contains("cache run"), "\(result.errors)")

@@ -5,7 +5,7 @@ import Testing
 
 @Suite("Results in SQLite")
 struct DatabaseTests {
-  private let smoke = Tool.path("scenarios/smoke.json")
+  private let smoke = Tool.quickSmoke
 
   /// Rows of a query as text, `NULL` as nothing.
   private func rows(_ sql: String, in file: String) throws -> [[String]] {

@@ -4,7 +4,7 @@ import Testing
 
 @Suite("From a result to a decision")
 struct DecisionTests {
-  private let small = [Tool.path("scenarios/smoke.json"), "--until", "7min", "--set", "viewers.memberships=3000"]
+  private let small = [Tool.quickSmoke, "--until", "7min", "--set", "viewers.memberships=3000"]
 
   private func call(_ arguments: [String], in scratch: Scratch) throws -> String {
     let result = try Tool.call(arguments, in: scratch.path)
@@ -48,7 +48,7 @@ struct DecisionTests {
         ["fidelity=caches", "duration=1d", "warmup=0s", "cdn.sample_rate=97", failure]
         + (links.map { ["network.edge_link=\($0)"] } ?? [])
       return try call(
-        ["compare", Tool.path("scenarios/smoke.json")] + settings.flatMap { ["--set", $0] }
+        ["compare", Tool.quickSmoke] + settings.flatMap { ["--set", $0] }
           + ["--vary", vary, "--replications", "1"], in: scratch
       ).unwrapped
     }

@@ -4,7 +4,7 @@ import Testing
 
 @Suite("Searching a value of a scenario")
 struct FindTests {
-  private let smoke = Tool.path("scenarios/smoke.json")
+  private let smoke = Tool.quickSmoke
 
   private func rows(_ file: String) throws -> [[Substring]] {
     try String(contentsOfFile: file, encoding: .utf8).split(separator: "\n").dropFirst().map {

@@ -17,7 +17,7 @@ struct OpeningTests {
       #"[{"at": "20:08", "what": "edge-site", "which": [0], "duration": "3min"}, "#
       + #"{"at": "20:12", "what": "edge-link", "which": [3], "remaining": 0.99, "duration": "1min"}]"#
     let result = try scratch.shell(
-      "simrun run \(Tool.path("scenarios/smoke.json")) --until 14min --set viewers.premiere=null --set cdn.edge.sites=4 "
+      "simrun run \(Tool.quickSmoke) --until 14min --set viewers.premiere=null --set cdn.edge.sites=4 "
         + #"--set 'cdn.steering={"candidates": 1, "ttl": "90s"}' --set 'failures=\#(failures)' -o a"#)
     let page = try scratch.files("a")["report.html"]
     let headline = try lead(page)

@@ -77,7 +77,7 @@ struct OperationsTests {
   func unusedOverrides() throws {
     let scratch = try Scratch()
     let common = [
-      Tool.path("scenarios/smoke.json"), "--until", "6min", "-q", "--no-html", "--set", "cdn.steering.above=0.5",
+      Tool.quickSmoke, "--until", "6min", "-q", "--no-html", "--set", "cdn.steering.above=0.5",
     ]
     let warning =
       "warning: cdn.steering (--set cdn.steering.above=0.5) has no effect: there is no second site to steer to"

@@ -8,7 +8,7 @@ struct OverwriteTests {
 
   /// A folder with a tiny.json of ten members, the stored files of earlier releases, and an export of 40 sessions in two countries.
   private func scratch() throws -> Scratch {
-    let scratch = try Scratch.withReleases()
+    let scratch = try Scratch.withQuickTiny()
     _ = try scratch.shell("sed -i 's/1200/10/' tiny.json")
     let rows = (0..<40).map {
       "2026-03-0\(2 + $0 / 10)T\(10 + $0 % 10):00:00Z,t\($0 % 7),600,\(["DE", "FR"][$0 % 2])\n"

@@ -5,7 +5,7 @@ import Testing
 @Suite("Pictures show what the tables have")
 struct PictureTests {
   private let scratch: Scratch
-  private static let smoke = "'\(Tool.path("scenarios/smoke.json"))'"
+  private static let smoke = "'\(Tool.quickSmoke)'"
 
   init() throws { scratch = try Scratch() }
 

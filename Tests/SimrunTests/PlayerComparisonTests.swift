@@ -4,7 +4,7 @@ import Testing
 @Suite("Comparisons of players, and failovers that do nothing")
 struct PlayerComparisonTests {
   private static let small =
-    "\(Tool.path("scenarios/smoke.json")) --set duration=8min --set warmup=2min --set viewers.memberships=1000 "
+    "\(Tool.quickSmoke) --set duration=8min --set warmup=2min --set viewers.memberships=1000 "
     + "--set viewers.premiere=null --replications 2 -j 1 -o o"
 
   @Test("players are ranked by MOS, and the result ends with the winner's real settings")

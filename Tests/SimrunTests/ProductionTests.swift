@@ -3,7 +3,7 @@ import Testing
 
 @Suite("Lines, bills and the ranking from the command line")
 struct ProductionTests {
-  private static let smoke = [Tool.path("scenarios/smoke.json"), "--until", "7min", "--no-html", "-o", "out"]
+  private static let smoke = [Tool.quickSmoke, "--until", "7min", "--no-html", "-o", "out"]
 
   private func write(_ text: String, to name: String, in scratch: Scratch) throws {
     let url = URL(fileURLWithPath: "\(scratch.path)/\(name)")

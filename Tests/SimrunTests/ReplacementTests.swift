@@ -19,7 +19,7 @@ struct ReplacementTests {
       (compare, "\(compare) --seed 5", 80), (sweep, "simrun sweep collect o", 60), (fit("muc1"), fit("ber2"), 20),
     ])
   func slowTierFullDisk(first: String, second: String, blocks: Int) throws {
-    let result = try Scratch.withReleases().shell(
+    let result = try Scratch.withQuickTiny().shell(
       """
       (\(first)) > /dev/null; cp -R o before
       (trap '' XFSZ; ulimit -f \(blocks); \(second) > /dev/null); echo $?; diff -r before o
@@ -29,7 +29,7 @@ struct ReplacementTests {
 
   @Test("the finished runs survive results that cannot be written")
   func runsSetAside() throws {
-    let result = try Scratch.withReleases().shell(
+    let result = try Scratch.withQuickTiny().shell(
       """
       mkdir -p o/compare.csv; \(Self.compare); echo $?; ls o.checkpoints | wc -l; rmdir o/compare.csv
       sed -i 's/,all,hit_ratio,/,all,hit_RATIO,/' o.checkpoints/*; \(Self.compare); grep -c hit_RATIO o/summary.csv; ls -d o*
@@ -41,7 +41,7 @@ struct ReplacementTests {
   @Test("the next reader completes a replacement that was killed after its commit")
   func recovery() throws {
     // The state after one of the new files has moved.
-    let result = try Scratch.withReleases().shell(
+    let result = try Scratch.withQuickTiny().shell(
       """
       set -e; simrun tiny.json -q --no-html -o o; touch o/stale.csv o/mine.csv
       simrun tiny.json -q --no-html -o new --seed 2; cp -R new o/.new.committed

@@ -6,7 +6,7 @@ import Testing
 
 @Suite("Report pages of runs")
 struct ReportPageTests {
-  private let smoke = Tool.path("scenarios/smoke.json")
+  private let smoke = Tool.quickSmoke
 
   /// Whether text is well-formed XML, and the names of its elements.
   private final class Elements: NSObject, XMLParserDelegate {

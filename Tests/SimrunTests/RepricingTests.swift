@@ -79,7 +79,7 @@ struct RepricingTests {
 
   private static let live =
     #"live=[{"name": "cup", "start": "20:00", "length": "20min", "audience": {"viewers": 50, "at": "20:05"}}]"#
-  private static let evening = ["start=20:00", "duration=10min", "warmup=1min"]
+  private static let evening = ["start=20:00", "duration=10min", "warmup=1min", "cdn.history=1h"]
 
   @Test(
     "prices apply to the stored traffic of every mode, with a vendor, upper tiers and live viewers",

@@ -4,7 +4,7 @@ import Testing
 
 @Suite("simrun run")
 struct RunTests {
-  private let smoke = Tool.path("scenarios/smoke.json")
+  private let smoke = Tool.quickSmoke
 
   @Test("two runs leave the same bytes for any number of threads; another seed leaves others")
   func reproducible() throws {

@@ -4,7 +4,7 @@ import Testing
 
 @Suite("Results are whole or not there")
 struct SafetyTests {
-  private let smoke = Tool.path("scenarios/smoke.json")
+  private let smoke = Tool.quickSmoke
 
   /// Checks that every file that has its name is whole.
   private func expectWhole(_ folder: String) throws {

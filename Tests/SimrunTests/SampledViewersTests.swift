@@ -5,7 +5,7 @@ import Testing
 @Suite("viewers.sample_rate on the command line")
 struct SampledViewersTests {
   private static let platform =
-    [Tool.path("scenarios/smoke.json"), "--until", "6min"]
+    [Tool.quickSmoke, "--until", "6min"]
     + [
       "fidelity=fast", "warmup=1min", "cdn.edge.prefill=empty", "cdn.history=10min", "failures=[]",
       "viewers.premiere=null",

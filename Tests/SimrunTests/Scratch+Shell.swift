@@ -9,6 +9,13 @@ extension Scratch {
     return scratch
   }
 
+  /// The same, where the tiny.json at the top has no history, which would take most of the time of its runs.
+  static func withQuickTiny() throws -> Scratch {
+    let scratch = try withReleases()
+    _ = try scratch.shell(#"sed -i 's/"cdn": { /&"history": "0s", /' tiny.json"#)
+    return scratch
+  }
+
   /// Runs a shell script in the folder, with `simrun` on the path.
   func shell(_ script: String) throws -> Tool.Result {
     try Tool.shell("PATH='\(Tool.executable.deletingLastPathComponent().path)':$PATH\n\(script)", in: path)

@@ -4,7 +4,7 @@ import Testing
 @Suite("simrun compare --shadow, simrun export")
 struct ShadowTests {
   private static let platform =
-    [Tool.path("scenarios/smoke.json"), "--until", "6min"]
+    [Tool.quickSmoke, "--until", "6min"]
     + [
       "fidelity=fast", "warmup=1min", "scale.viewers=0.3", "network.origin_link=100Gbit/s",
       "network.edge_link=30Gbit/s", "viewers.earlier=0s",

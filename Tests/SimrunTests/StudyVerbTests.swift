@@ -4,7 +4,7 @@ import Testing
 
 @Suite("simrun compare, verify, schema")
 struct StudyVerbTests {
-  private let smoke = Tool.path("scenarios/smoke.json")
+  private let smoke = Tool.quickSmoke
 
   @Test("a comparison pairs replications, writes compare.csv, and fails where a threshold is met", .long)
   func slowTierCompare() throws {

@@ -4,7 +4,7 @@ import Testing
 
 @Suite("Sweeps")
 struct SweepTests {
-  private let smoke = Tool.path("scenarios/smoke.json")
+  private let smoke = Tool.quickSmoke
 
   @Test("lines run in any order, missing ones are named, and collected tables are those of a comparison")
   func sweep() throws {

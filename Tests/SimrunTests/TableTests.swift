@@ -5,7 +5,7 @@ import TextFormats
 @Suite("Tables for analysts")
 struct TableTests {
   private let scratch: Scratch
-  private static let smoke = Tool.path("scenarios/smoke.json")
+  private static let smoke = Tool.quickSmoke
   private static let failure = #"failures=[{"at": "20:07", "what": "edge-site", "which": [1], "duration": "1min"}]"#
 
   private static let fewViewers = ["--set", "viewers.memberships=300", "--set", "cdn.sample_rate=31"]

@@ -23,6 +23,25 @@ enum Tool {
   /// A path inside the repository.
   static func path(_ name: String) -> String { root.appendingPathComponent(name).path }
 
+  /// smoke.json without a history of its caches, for tests that are not about the warm-up.
+  ///
+  /// The default history takes most of the time of a short run, and more the fewer viewers there are.
+  static let quickSmoke: String = {
+    let folder = executable.deletingLastPathComponent().appendingPathComponent("test-scenarios").path
+    do {
+      let files = FileManager.default
+      try? files.removeItem(atPath: folder)
+      try files.createDirectory(atPath: folder, withIntermediateDirectories: true)
+      try files.copyItem(atPath: path("scenarios/media"), toPath: "\(folder)/media")
+      let text = try String(contentsOfFile: path("scenarios/smoke.json"), encoding: .utf8)
+      let stated = text.replacing(#""cdn": { "#, with: #""cdn": { "history": "0s", "#)
+      try stated.write(toFile: "\(folder)/smoke.json", atomically: true, encoding: .utf8)
+    } catch {
+      Issue.record(error)
+    }
+    return "\(folder)/smoke.json"
+  }()
+
   /// Interrupts a run a moment after it has begun.
   static func interrupt(_ process: Process, onceLocked folder: String) {
     // The folder is locked when the simulation begins; before that a signal could be lost.

@@ -4,7 +4,7 @@ import Testing
 @Suite("Users' files and names in commands and tables")
 struct UserTextTests {
   private func run(_ script: String, files: KeyValuePairs<String, String> = [:]) throws -> Tool.Result {
-    let scratch = try Scratch.withReleases()
+    let scratch = try Scratch.withQuickTiny()
     for (name, text) in files { _ = try scratch.write(text, to: name) }
     return try scratch.shell("set -e\n" + script)
   }

@@ -137,7 +137,7 @@ struct WhatIfTests {
   func namesOfCaps() throws {
     let caps = "--top-rung 1Mbps:at=20:31,for=1min --top-rung 1Mbps:at=20:31,for=2min"
     let text = try run("what-if tv.json --outage oak:slow=5s,at=20:30,on=tuesday,for=3min \(caps) -j 1 -o out")
-    #expect(text.contains("at 20:31 for 1 min") && text.contains("at 20:31 for 2 min"), "\(text)")
+    #expect(text.contains("at 20:31 for 60 s") && text.contains("at 20:31 for 2 min"), "\(text)")
   }
 
   @Test("each option gives the figures of two plain runs", .long, arguments: Platform.allCases, options)
