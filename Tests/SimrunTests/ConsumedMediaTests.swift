@@ -4,7 +4,7 @@ import Testing
 @Suite("What the players of a run consume")
 struct ConsumedMediaTests {
   private static let run =
-    "simrun \(Tool.quickSmoke) -v --no-html -o out --set viewers.premiere=null "
+    "simrun \(Tool.path("scenarios/smoke.json")) -v --no-html -o out --set viewers.premiere=null "
     + "--set viewers.memberships=600 --set warmup=1min --until 6min"
   private static let clip = "--set catalog.manifest=clip/manifest.mpd --set catalog.scenes=true"
   private static let ownRates = "--set 'catalog.rungs=[]'"
