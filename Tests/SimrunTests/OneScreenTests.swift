@@ -7,7 +7,8 @@ struct OneScreenTests {
   private static let own = Tool.path("Tests/Fixtures/advice/own.json")
   private static let grid = "--vary cdn.edge.policy=lru,s3fifo,fifo --vary cdn.edge.disk=20GB,100GB,200GB,8TB"
   private static let small =
-    "--set viewers.memberships=600 --set network.origin_link=60Mbit/s --set cdn.edge.prefill=empty"
+    "--set viewers.memberships=600 --set network.origin_link=60Mbit/s --set cdn.edge.prefill=empty "
+    + "--set cdn.history=0s"
 
   /// Checks the size of what a command has printed, and returns its lines.
   @discardableResult

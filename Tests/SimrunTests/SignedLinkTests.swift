@@ -157,7 +157,7 @@ struct SignedLinkTests {
   func slowTierRevalidation() throws {
     let today = "--set cdn.edge.policy=nginx:inactive=30min --set cdn.edge.ttl=5min --set cdn.edge.revalidate=false"
     #expect(try compare(today).lines.isEmpty)
-    #expect(try scratch.rows("a/deploy.csv").map { $0["step"] } == ["Configure"])
+    #expect(try scratch.rows("a/deploy.csv").map { $0["step"] } == ["Configure", "Placement"])
     #expect(try compare(today + Self.none).lines.contains("proxy_cache_revalidate on;\n"))
   }
 
