@@ -19,7 +19,14 @@ struct SchedulerOracle {
     var attempt: Int
     var failures: Int
 
-    var key: (Int, Int64, Int, Int, Int, Int) { (level, order, title, rank, sequence, position) }
+    /// Without optimisation, a comparison of tuples is far slower.
+    func precedes(_ other: Self) -> Bool {
+      if level != other.level { return level < other.level }
+      if order != other.order { return order < other.order }
+      if title != other.title { return title < other.title }
+      if rank != other.rank { return rank < other.rank }
+      return sequence != other.sequence ? sequence < other.sequence : position < other.position
+    }
   }
 
   private struct Running {
@@ -125,7 +132,7 @@ struct SchedulerOracle {
     while running.count < settings.workers.count {
       waiting.removeAll { outcomes[$0.title].failed != nil }
       guard !waiting.isEmpty else { return }
-      waiting.sort { $0.key < $1.key }
+      waiting.sort { $0.precedes($1) }
       let next = waiting.removeFirst()
       let title = titles[next.title]
       let stretches = stretchCount(next.title)

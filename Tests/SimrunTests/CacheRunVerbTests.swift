@@ -62,7 +62,7 @@ struct CacheRunVerbTests {
   func slowTierColdComparison() throws {
     let result = try Tool.call(
       ["compare"] + Self.platform.prefix(3) + [
-        "--days", "2", "--set", "cdn.edge.prefill=empty", "--set", "catalog.titles=5000",
+        "--days", "2", "--set", "cdn.edge.prefill=empty", "--set", "catalog.titles=5000", "--set", "cdn.history=0s",
       ]
         + ["--vary", "cdn.edge.disk=10GB,50TB", "--no-html"])
     let row = try #require(result.output.firstMatch(of: #/\n(\d)  50TB/#)).1

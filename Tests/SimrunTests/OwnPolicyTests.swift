@@ -8,9 +8,8 @@ struct OwnPolicyTests {
     platform("viewers.memberships=100", "cdn.edge.disk=5GB", "cdn.history=0s") + ["--days", "1"]
   /// Fewer requests, for the tests in which a plug-in answers each of them.
   private static let fewViewers =
-    platform("viewers.memberships=25", "viewers.premiere=null", "cdn.edge.disk=2GB", "cdn.history=0s") + [
-      "--days", "1",
-    ]
+    platform("viewers.memberships=25", "viewers.premiere=null", "cdn.edge.disk=2GB", "cdn.history=0s")
+    + ["--days", "1"]
   private static let evening =
     platform(
       "fidelity=fast", "warmup=1min", "scale.viewers=0.1", "network.origin_link=100Gbit/s",

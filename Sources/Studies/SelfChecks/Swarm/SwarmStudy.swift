@@ -211,7 +211,13 @@ package struct SwarmStudy: Sendable {
     }
     if stream.below(3) == 0 { setLive(set, pick) }
     if stream.below(4) == 0 { set("viewers.earlier", pick(["1s", "3min"])) }
-    if stream.below(4) == 0 { set("cdn.history", pick(["1s", "25min"])) }
+    // The history that simrun chooses can last weeks, which only the smallest audiences replay quickly.
+    let hasManyViewers = overrides.contains { $0.path == "viewers.memberships" && !["0", "50"].contains($0.value) }
+    if stream.below(4) == 0 {
+      set("cdn.history", pick(["1s", "25min"]))
+    } else if hasManyViewers {
+      set("cdn.history", "6h")
+    }
     if stream.below(3) == 0 { setHouseholds(set, pick) }
     // With so short a buffer, dash.js may never reach a start-up buffer, and that is refused.
     if overrides.contains(where: { $0.value == "dash.js@5.1" }),
