@@ -125,6 +125,13 @@ struct WhatIfTests {
     #expect(result.status != 0 && result.errors.contains("add up to \(total)"), "\(result.errors)")
   }
 
+  @Test("an action names each place once")
+  func repeatedPlaceOfAction() throws {
+    let outage = "--outage oak:slow=5s,at=20:30,on=tuesday,for=3min"
+    let result = try call("what-if tv.json \(outage) --split oak=30%,oak=30%:at=20:31 -o out")
+    #expect(result.status != 0 && result.errors.contains("'oak' is given twice"), "\(result.errors)")
+  }
+
   @Test("an action in a failure that players never meet is refused")
   func actionInFailureOfWorkers() throws {
     let failure = #"failures=[{"at":"20:30","day":"tuesday","duration":"10min","what":"workers"}]"#

@@ -35,6 +35,7 @@ extension ScenarioChange {
     let items = try shares.map { name, share -> JSONValue in
       let isOwn = name == "own" && !known.contains(name) && !sites.isEmpty
       guard isOwn || known.contains(name) else { throw unknown("vendor or site", name, among: known) }
+      guard shares.count(where: { $0.name == name }) == 1 else { throw error("'\(name)' is given twice") }
       return ["which": .array((isOwn ? sites : [name]).map { .text($0) }), "share": .number(share)]
     }
     let total = shares.reduce(0) { $0 + $1.share }
