@@ -137,7 +137,7 @@ struct WhatIfTests {
     let failure = #"failures=[{"at":"20:30","day":"tuesday","duration":"10min","what":"workers"}]"#
     let ingest = #"ingest={"uploads":"2/h","workers":{"count":6}}"#
     let result = try call("what-if tv.json --set \(ingest) --set \(failure) --top-rung 1Mbps:at=20:32 -o out")
-    #expect(result.status != 0 && result.errors.contains("does not reach the players"), "\(result.errors)")
+    #expect(result.status != 0 && result.errors.contains("reaches the players"), "\(result.errors)")
   }
 
   @Test("two caps that differ only in their length have different names")

@@ -50,9 +50,9 @@ struct AssessmentTests {
     let sessions = [row(Metrics.arrivals.sessions, 1e6), row(Metrics.people.arrived, 1e6), row(Metrics.people.lost, 0)]
     var answer = DifferenceAnswer(subject, sides(run(100), run(100)))
     let runs = RunDifference(sides(run(0, sessions + today), run(0, sessions + changed)))
-    var extent = PlayedDifference.Extent()
+    var extent = Outcome.Extent()
     extent.hasLikeAudiences = isAlike
-    answer.played = PlayedDifference(runs, extent: extent)
+    answer.periods = [Outcome(runs, extent: extent)]
     return answer.sentence
   }
 

@@ -86,6 +86,78 @@ struct CombinedTroubleTests {
     #expect(Incident.all(of: run).worst?.causes.named.map(\.words) == [expected])
   }
 
+  @Test(
+    "a site whose servers are all down is down, also if two failures take them",
+    arguments: ["exact", "fast"], [[""], [#", "servers": [0]"#, #", "servers": [1]"#]])
+  func siteWithoutServers(fidelity: String, servers: [String]) throws {
+    func run(_ failures: [String]) throws -> Replication {
+      let items = failures.map { #"{"at": "20:05", "duration": "6min", "which": [0], \#($0)}"# }.joined(separator: ",")
+      return try self.run(["fidelity=\(fidelity)", "cdn.edge.servers=2", "cdn.steering={}", "failures=[\(items)]"])
+    }
+    let runs = try [[#""what": "edge-site""#], servers.map { #""what": "edge-server"\#($0)"# }].map(run)
+    let people = runs.map { $0.value(Metrics.people.gaveUp) ?? 0 }
+    #expect(people[0] > 10 && abs(people[1] / people[0] - 1) < 0.15, "\(people)")
+    #expect(Incident.all(of: runs[1]).worst?.causes.named.map(\.words) == ["failover"])
+  }
+
+  @Test("a site is down only while none of its servers is up")
+  func overlappingServerFailures() throws {
+    let scenario = try ScenarioFile.smoke([
+      "cdn.edge.servers=2",
+      """
+      failures=[{"at": "20:05", "duration": "5min", "what": "edge-server", "which": [0], "servers": [0]},
+        {"at": "20:08", "duration": "5min", "what": "edge-server", "servers": [1]}]
+      """,
+    ]).scenario
+    #expect(scenario.downtimes(ofSite: 0) == [SimTime.seconds(480)..<SimTime.seconds(600)])
+    #expect(scenario.downtimes(ofSite: 1).isEmpty)
+  }
+
+  @Test(
+    "an action without a length ends with the failures under way, or else with the next ones",
+    arguments: [("20:02", 780.0), ("20:06", 780), ("20:14", 1_260)])
+  func openAction(start: String, endS: Double) throws {
+    let failures = [("20:05", 5), ("20:08", 5), ("20:20", 1)].map {
+      #"{"at": "\#($0)", "duration": "\#($1)min", "what": "origin", "slow": "1s"}"#
+    }
+    let settings = [
+      "failures=[\(failures.joined(separator: ","))]", #"actions=[{"at": "\#(start)", "max_rate": "1Mbps"}]"#,
+    ]
+    let scenario = try ScenarioFile.smoke(settings).scenario
+    #expect(scenario.span(of: scenario.actions[0]).upperBound == .seconds(endS))
+    #expect(throws: (any Error).self) { try ScenarioFile.smoke(settings + ["failures=[]"]) }
+  }
+
+  @Test(
+    "the hours that a failure loses do not depend on when the run ends", arguments: ["exact", "fast"], [false, true])
+  func hoursToEnd(fidelity: String, isLive: Bool) throws {
+    let live = [
+      "viewers.memberships=0",
+      #"live=[{"name": "cup", "start": "20:00", "length": "25min", "audience": {"viewers": 60, "rise": "1min", "fall": "1min"}}]"#,
+    ]
+    let onDemand = [
+      "viewers.memberships=700", "viewers.patience.return_share=0.5", "viewers.patience.return_delay=5min",
+    ]
+    let slow = #"failures=[{"at": "20:05", "duration": "5min", "what": "edge-site", "which": [0], "slow": "12s"}]"#
+    func loss(_ metric: Metric, after duration: String) throws -> Double {
+      let common = (isLive ? live : onDemand) + ["fidelity=\(fidelity)", "duration=\(duration)"]
+      return try #require(try run(common).value(metric)) - #require(try run(common + [slow]).value(metric))
+    }
+    let early = try loss(Metrics.people.hoursToEnd, after: "12min")
+    let truth = try loss(Metrics.playback.hoursPlayed, after: isLive ? "40min" : "4h")
+    #expect(truth > 1 && abs(early / truth - 1) < 0.1, "\(early), \(truth)")
+  }
+
+  @Test("advice names a drain only for a part that can be drained", arguments: ["edge-site", "regional-cache"])
+  func drainAdvice(part: String) throws {
+    let run = try run([
+      #"cdn.regional={"count": 1, "disk": "1GB"}"#, "cdn.edge.disk=1GB",
+      #"failures=[{"at": "20:05", "duration": "6min", "what": "\#(part)", "which": [0], "slow": "12s"}]"#,
+    ])
+    let advice = try #require(Incident.all(of: run).worst?.causes.named.first).advice(MetricSummary([run]))
+    #expect(part == "edge-site" ? advice.contains("--split edge-0=0") : !advice.contains("--split"), "\(advice)")
+  }
+
   @Test("the failure of an idle channel keeps its position, and hits nothing")
   func idleChannel() throws {
     let scenario = try ScenarioFile.smoke([

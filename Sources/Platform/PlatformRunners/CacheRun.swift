@@ -136,7 +136,7 @@ package struct CacheRun {
     replay.originDowntimes = scenario.originDowntimes
     // Ledgers count failures by step, and a live segment is fetched in the step of its first request.
     guard !scenario.hasContinuousChannel else { return replay }
-    let failures = scenario.failureSpans.map { $0.during.lowerBound..<$0.during.upperBound }
+    let failures = scenario.troubleSpans.map { $0.lowerBound..<$0.upperBound }
     let live = scenario.occurrences.filter { $0.event.kind == .live }.map(\.span)
     let steps = Int64(CacheHistory.step(sampleRate: batches.plans[0].sample.rate) / Self.longestStep)
     let isSparse = scenario.sessionsPerDay < 1e6 && batches.plans[0].sample.rate > 60

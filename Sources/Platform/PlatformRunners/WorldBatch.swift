@@ -4,7 +4,7 @@ package import Scenarios
 import Synchronization
 
 /// Worlds with the same visits, which share their playback templates, one pass through the history, and
-/// the visits of the run where these do not depend on the caches.
+/// the visits of the run where these depend neither on the caches nor on the trouble.
 package final class WorldBatch: @unchecked Sendable {
   private let scenarios: [Scenario]
   private let pattern: SegmentPattern
@@ -16,7 +16,7 @@ package final class WorldBatch: @unchecked Sendable {
   private var worlds: [Result<World, any Error>?] = []
 
   /// - Parameters:
-  ///   - scenarios: equal in `withDefaultCaches`.
+  ///   - scenarios: equal in `withDefaultCaches`, apart from their failures and actions.
   ///   - jobs: threads for the history.
   package init(
     _ scenarios: [Scenario], pattern: SegmentPattern, edgeTrace: CapacityTrace?, identity: RunIdentity, jobs: Int
@@ -41,15 +41,15 @@ package final class WorldBatch: @unchecked Sendable {
 
   private func build(keepsGoing: () -> Bool) {
     var assemblies: [Assembly] = []
+    let visits = scenarios.map { _ in SharedVisits() }
     for scenario in scenarios {
       let world = Result { try World(scenario: scenario, pattern: pattern, edgeTrace: edgeTrace, identity: identity) }
-      if let assembly = try? world.get().assembly { assemblies.append(assembly) }
       worlds.append(world)
-    }
-    let visits = SharedVisits()
-    for assembly in assemblies {
-      assembly.sharedVisits = visits
-      visits.expectRun()
+      guard let assembly = try? world.get().assembly else { continue }
+      let first = scenarios.firstIndex { $0.failures == scenario.failures && $0.actions == scenario.actions } ?? 0
+      assembly.sharedVisits = visits[first]
+      visits[first].expectRun()
+      assemblies.append(assembly)
     }
     Assembly.warm(assemblies, jobs: jobs, keepsGoing: keepsGoing)
   }

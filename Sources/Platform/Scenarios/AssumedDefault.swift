@@ -111,7 +111,7 @@ extension Scenario {
     return defaults
   }
 
-  private var playsSiteFailure: Bool { !runsCachesOnly && failures.contains(where: \.kind.cutsOffSites) }
+  private var playsSiteFailure: Bool { !runsCachesOnly && effectiveFailures.contains(where: \.cutsOffSites) }
 
   package func has(_ condition: DefaultCondition) -> Bool {
     switch condition {

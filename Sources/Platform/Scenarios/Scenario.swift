@@ -66,8 +66,9 @@ public struct Scenario: SettingsGroup, Equatable {
     _read { yield storedIngest.value }
     _modify { yield &storedIngest.value }
   }
-  /// What fails and when, followed by the operator's actions; see `Action`.
+  /// What fails and when.
   package var failures: [FailureSettings] = []
+  package var actions: [Action] = []
   /// The cluster that keeps sessions and resume offsets; without one viewers start at once.
   @inlinable package var cluster: ClusterTable? {
     _read { yield storedCluster.value }
@@ -161,10 +162,7 @@ public struct Scenario: SettingsGroup, Equatable {
       .marked(.choice)
       .optionalGroup("ingest", \.ingest, "Upload, encoding and publication of titles.")
       .marked(.choice)
-      .value(
-        "failures", \.statedFailures,
-        FailureList.codec, "Scheduled failures."
-      )
+      .value("failures", \.failures, FailureList.codec, "Scheduled failures.")
       .marked(.assumption, .prefix("failure"))
       .list("actions", \.actions, 0...1_000, "What the operator does, and when: cap the bit rate, or move viewers.")
       .marked(.choice, .prefix("action"))
@@ -252,6 +250,7 @@ public struct Scenario: SettingsGroup, Equatable {
     contradictionsOfSize { object($0, $1, suggestion: $2) }
     contradictionsOfDays { object($0, $1, suggestion: $2) }
     contradictionsOfFailures { object($0, $1, suggestion: $2) }
+    contradictionsOfActions { object($0, $1, suggestion: $2) }
     contradictionsOfLive { object($0, $1, suggestion: $2) }
     contradictionsOfRegions { object($0, $1, suggestion: $2) }
     contradictionsOfSharedLinks { object($0, $1, suggestion: $2) }

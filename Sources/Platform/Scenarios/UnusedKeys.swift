@@ -68,10 +68,10 @@ package struct UnusedKeys {
     scenario.hasLateFirstBytes || scenario.failures.contains { $0.kind.failsFetches || $0.kind.hindersSomeFetches }
   }
   private var hasRefusedSegments: Bool { scenario.live.contains { $0.tooEarly == .refused } }
-  private var hasDowntime: Bool { scenario.failures.contains(where: \.kind.cutsOffViewers) }
+  private var hasDowntime: Bool { scenario.effectiveFailures.contains(where: \.cutsOffViewers) }
   private var mayTimeOut: Bool {
     scenario.hasLateFirstBytes
-      || scenario.failures.contains { $0.kind.cutsOffViewers || $0.kind.isBrownout || $0.kind.has(.lessCapacity) }
+      || scenario.effectiveFailures.contains { $0.cutsOffViewers || $0.isBrownout || $0.has(.lessCapacity) }
   }
 
   private mutating func addModes() {
@@ -133,7 +133,7 @@ package struct UnusedKeys {
     add(["edge_server", "per_circuit", "by_site", "setup", "sites_month"], in: "cdn.prices.owned", reason)
     add(["edge_link", "edge_link_factor", "shared_links", "cross_traffic", "edge_trace"], in: "network", reason)
     add(["network.backhaul_link"], reason)
-    add(["cdn.regional"] + scenario.failuresLeftOut.map(scenario.key(ofFailure:)), reason)
+    add(["cdn.regional"] + scenario.failuresLeftOut.map { "failures[\($0)]" }, reason)
   }
 
   private mutating func addSteering() {

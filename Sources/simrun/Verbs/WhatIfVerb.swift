@@ -43,14 +43,14 @@ enum WhatIfVerb {
       simulated too: through that event or outage, or else in the scenario's own failure and in the busiest hour. \
       Writes difference.csv, the scenarios today.json and changed.json, the tables of both runs, the runs with players \
       in played/, and report.html, in which prices can be edited. With actions, it plays waiting, each action and all of them \
-      together, ranks them by the viewing hours lost, and writes remedies.csv.
+      together, ranks them by the viewing hours lost and then by people, stalls and bit rate, and writes remedies.csv.
       """,
     operands: [
       Operand("SCENARIO", "Today's scenario, and optionally a changed one.", count: 1...2, completion: .file)
     ],
     options: questions + ScenarioOptions.options.filter { !["until", "exact"].contains($0.name) }
       + PluginOptions.options + [
-        .flag("play", "Simulate the players however long that takes."),
+        .flag("play", "Simulate the players however long that takes, and in a congestion collapse every viewer."),
         .value("out", "DIR", short: "o", completion: .folder, "Output folder; reports/NAME-what-if by default."),
         ForceOption.folder, .flag("no-html", "No report.html and no chart."),
         .flag("quiet", short: "q", "No progress and no summary."), SummaryOption.verbose,
@@ -97,8 +97,11 @@ enum WhatIfVerb {
         try step(&change, (today, scheduler))
       }
       if change.hasRemedies {
-        ScenarioOptions.warnOfUnusedOverrides(in: [today], checksKeys: false)
-        return (try RemedyStudy(today: today, change: change).run(on: scheduler, writer: writer).screen, [])
+        var study = try RemedyStudy(today: today, change: change)
+        study.ignoresBudget = invocation.flag("play")
+        ScenarioOptions.warnOfUnusedOverrides(in: [study.month], checksKeys: false)
+        let ranking = try study.run(on: scheduler, writer: writer)
+        return (ranking.screen, ranking.warnings.oneOfEachKind)
       }
       var study = try WhatIfStudy(today: today, change: change)
       if !invocation.flag("play") {
@@ -141,8 +144,8 @@ enum WhatIfVerb {
     var steps: [(origin: String, step: Step)] = [("--change", { change, _ in try change.set(overrides) })]
     var actions: [(origin: String, step: Step)] = []
     for option in questions.dropFirst().map(\.name) where invocation.isGiven(option) {
-      // The order of the device classes decides which viewer gets which.
-      var texts = option == "codec" ? invocation.texts(option).sorted() : invocation.texts(option)
+      // The order of the options must not decide who gets which codec, nor the default times of events.
+      var texts = invocation.texts(option).sorted()
       if ["top-rung", "split"].contains(option) {
         for text in texts.withoutRepeats where text.contains(timeOfAction) {
           actions.append(
@@ -168,7 +171,7 @@ enum WhatIfVerb {
     )
     guard value.option == "split" else {
       let rate = try subject.quantity(.bitRate)
-      return { change, _ in try change.cap(at: rate, time) }
+      return { change, _ in change.cap(at: rate, time) }
     }
     let shares = try subject.assignments().map { (name: $0.name, share: try $0.value.share(in: 0...1)) }
     return { change, _ in try change.move(shares, time) }

@@ -25,10 +25,9 @@ extension PlatformResults {
     let own = 1 - scenario.providerShares(ofSite: site).reduce(0) { $0 + $1.share }
     let threshold = min(scenario.cdn.overflow?.above ?? .infinity, scenario.cdn.steering?.above ?? .infinity)
     let judged = scenario.cdn.overflow?.of == .platform ? sites : site..<site + 1
-    let outages = scenario.failureSpans.filter {
-      let kind = scenario.failures[$0.number].kind
-      return kind.cutsOffSites && scenario.hits(kind, number: site)
-    }.map { $0.during.lowerBound..<$0.during.upperBound + Self.returnTime }
+    let outages = scenario.health(of: .site, site).faults.filter { $0.outage != nil }.map {
+      $0.course.start..<$0.course.period.upperBound + Self.returnTime
+    }
     var most = (rate: 0.0, share: 0.0)
     for accounts in all {
       for (period, row) in zip(accounts.periods, accounts.rows) where !outages.contains(where: period.overlaps) {

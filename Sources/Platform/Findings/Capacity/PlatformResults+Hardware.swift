@@ -89,7 +89,7 @@ extension PlatformResults {
     }
     let overloads = overloaded(in: week + own + [loads.throttled])
     var extent = CacheRunExtent(overloads: overloads.map(\.use))
-    if !scenario.failureSpans.isEmpty || !loads.throttled.periods.isEmpty {
+    if !scenario.troubleSpans.isEmpty || !loads.throttled.periods.isEmpty {
       extent.normalOverloads = overloaded(in: week + own.map(outsideFailures)).count
     }
     return Metrics.cacheRuns.rows(of: extent, in: .summary)
@@ -104,9 +104,9 @@ extension PlatformResults {
     let places = Array(topology.places)
     var demand = UnservedDemand(toleratedQualityLoss: scenario.viewers.toleratedQualityLoss)
     demand.throttledShare = month.throttledShare
-    let failures = scenario.failureSpans
-    if !failures.isEmpty { demand.share = share { month.traffic($0, of: places).gigabytes * 1e9 } }
-    let outages = failures.filter { scenario.failures[$0.number].kind.cutsOffViewers }
+    let kinds = scenario.effectiveFailures
+    if !scenario.troubleSpans.isEmpty { demand.share = share { month.traffic($0, of: places).gigabytes * 1e9 } }
+    let outages = scenario.failureSpans.filter { kinds[$0.number].cutsOffViewers }
     if !outages.isEmpty {
       let during = month.events.filter { period in
         outages.contains { period.overlaps($0.during.lowerBound..<$0.during.upperBound) }
@@ -122,7 +122,7 @@ extension PlatformResults {
 
   /// The periods outside the failures, each of which is taken to need its duration again to recover.
   func outsideFailures(_ accounts: TrafficAccounts) -> TrafficAccounts {
-    let failures = scenario.failureSpans.map(\.during)
+    let failures = scenario.troubleSpans
     return accounts.filter { period in
       !failures.contains {
         $0.lowerBound < period.upperBound && period.lowerBound < $0.upperBound + ($0.upperBound - $0.lowerBound)
@@ -132,7 +132,7 @@ extension PlatformResults {
 
   /// Rows of summary.csv: peaks outside the failures.
   var normalPeakRows: [MetricRow] {
-    guard !scenario.failureSpans.isEmpty else { return [] }
+    guard !scenario.troubleSpans.isEmpty else { return [] }
     let normal = outsideFailures(peakPeriods)
     // If the failures cover the run, the billed days are all that is known of normal traffic.
     return normalPeakRows(in: normal.periods.isEmpty ? month.ordinary.week : normal, keptShare: 1)

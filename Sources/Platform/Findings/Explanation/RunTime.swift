@@ -11,8 +11,8 @@ import SimEngine
 package struct RunTime {
   /// In CPU seconds.
   package let seconds: Double
-  /// The part of it that a design takes which shares the visits of another.
-  package let cacheSeconds: Double
+  /// The part of it that a design takes which shares the visits of another, or in a played run its history.
+  package let secondsWhenShared: Double
   let row: ExplanationRow
 
   /// CPU seconds for each unit of work.
@@ -20,6 +20,7 @@ package struct RunTime {
     /// Reading the scenario and its media, and writing the page.
     static let run = 0.4
     static let exactSegment = 2e-6
+    static let segmentOnFullLink = 8e-6
     static let playedSegment = 0.45e-6
     /// At a site that plays everyone: on constant lines without failures, and else with some exact windows.
     static let steadySegment = 0.3e-6
@@ -66,7 +67,10 @@ package struct RunTime {
     // Each world plays its own templates, and channels with equal settings share theirs.
     let channels = Double(Set(scenario.firstEqualChannels).count * (1 + month.cacheRuns.count)) * Cost.channel
     seconds = run.seconds + visits * Cost.drawnVisit + events + channels
-    cacheSeconds = run.cacheSeconds
+    let history = HistoryWork(scenario: scenario).drawnSessions * Cost.drawnVisit
+    // A run that restarts replays its history by itself.
+    let shared = Self.restartShare(of: scenario, sample: sample) > 0 ? 0 : history + channels + Cost.run
+    secondsWhenShared = scenario.runsCachesOnly ? run.cacheSeconds : seconds - shared
     row = ExplanationRow(
       "run_time", "CPU s", seconds,
       "segments, visits, cache requests, channels, the back end and the runs for the bill, each at its cost on one server core",
@@ -106,17 +110,30 @@ package struct RunTime {
     let backEnd = sessions * scale.toldShare / scale.keptShare * callCost
     let sampledSegment = sample.busyShare * Cost.exactSegment + (1 - sample.busyShare) * Cost.playedSegment
     let isSteady =
-      scenario.failures.allSatisfy { $0.kind is WorkersFailure }
+      scenario.failures.allSatisfy { $0.kind is WorkersFailure } && scenario.actions.isEmpty
       && scenario.viewers.access.allSatisfy { $0.line == nil && $0.traces.isEmpty }
     let unsampledSegment = isSteady ? Cost.steadySegment : Cost.validatedSegment
     let playedSegment = sample.sampledSites > 0 ? sampledSegment : unsampledSegment
     let segment =
       scenario.runsFast
       ? played * playedSegment + (1 - played) * Cost.visitSegment : Cost.exactSegment * (isPlain ? 1 : 3)
-    let trouble = scenario.runsFast ? LiveTrouble(scenario, pattern: pattern).share(of: scenario.duration) : 0
+    let onFullLink = segments * restartShare(of: scenario, sample: sample) * Cost.segmentOnFullLink
+    // A crowd may watch for only a part of the run.
+    let crowd = scenario.live.reduce(0) { $0 + Double($1.audience.viewers) }
+    let watchedS = scenario.live.reduce(0) { $0 + scenario.expectedViewing(of: $1).seconds } / max(1, crowd)
+    let troubleS = LiveTrouble(scenario, pattern: pattern).share(of: scenario.duration) * scenario.duration.seconds
+    let trouble = scenario.runsFast ? min(1, troubleS / max(1, watchedS)) : 0
     let ofLive = live(in: scenario, playedShare: played) * (1 + trouble * (Cost.liveTrouble - 1))
-    let others = ofLive + ingest(in: scenario) + Cost.run
+    let others = ofLive + onFullLink + ingest(in: scenario) + Cost.run
     return (segments * segment + cacheSeconds + backEnd + others, cacheSeconds)
+  }
+
+  /// The share of a fast run in which everyone is played behind a failed upstream link, which restarts it.
+  private static func restartShare(of scenario: Scenario, sample: ViewerSample) -> Double {
+    guard scenario.runsFast, sample.sampledSites == 0 else { return 0 }
+    let run = SimTime.zero..<SimTime.zero + scenario.duration
+    let losses = scenario.faults.filter { $0.effect == .lessCapacity && $0.target.delivers && !$0.target.servesViewers }
+    return min(1, losses.reduce(0) { $0 + $1.course.period.clamped(to: run).seconds } / run.seconds)
   }
 
   /// The time for the live viewers.

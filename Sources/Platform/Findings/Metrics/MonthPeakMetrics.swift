@@ -77,7 +77,7 @@ extension PlatformResults {
       }
     }
     add(MonthPeakMetrics.upstream, billed.peak(.upstream, of: Array(sites)) / 1e9 / scale.keptShare)
-    guard !scenario.failureSpans.isEmpty else { return rows }
+    guard !scenario.troubleSpans.isEmpty else { return rows }
     var normal = outsideFailures(month.loads.firstEvents)
     for accounts in demands.week { normal.append(accounts) }
     for (metric, row) in zip(MonthPeakMetrics.normal, normalPeakRows(in: normal, keptShare: scale.keptShare)) {

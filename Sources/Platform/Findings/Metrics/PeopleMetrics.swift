@@ -38,6 +38,20 @@ package struct PeopleMetrics: MetricGroup {
     "people_never_played", "lost people on the whole platform whose video never started", better: .less,
     .samplingError
   ) { $0.ofPlatform($0.totals.people.neverPlayed) }
+  /// Its difference between two runs with the same viewers does not depend on when the runs end.
+  package let hoursToEnd = Measure<PeopleSpan>(
+    "hours_played_to_end", "hours watched on the whole platform, with what viewers have left when the run ends",
+    unit: "h", better: .more, .samplingError
+  ) { Double($0.totals.playNs + $0.totals.remainingNs) / 3.6e12 / $0.keptShare }
+}
+
+/// The size of a run's trouble.
+package struct TroubleMetrics: MetricGroup {
+  package typealias Subject = Double
+
+  package let exposure = Measure<Double>(
+    "failure_exposure", "largest share of the measured viewing that one failure hits"
+  ) { $0 }
 }
 
 extension PlatformResults {
@@ -55,7 +69,7 @@ extension PlatformResults {
         }
       rows += Metrics.people.rows(of: span, entity: cause.rawValue, in: .eachSummary)
     }
-    return rows
+    return rows + (failureExposure.map { Metrics.trouble.rows(of: $0, in: .summary) } ?? [])
   }
 }
 

@@ -22,6 +22,8 @@ package struct Tolerance: Sendable {
   /// Of lost viewers or plays among all sessions, where the varied part exists to prevent that loss.
   package static let lostSessions = Tolerance(relative: failedShare.bounds.absolute)
   package static let viewingHours = Tolerance(relative: 0.02)
+  /// Between remedies, of the hours, the people and the stalled time: a share of the viewing in trouble, and of the loss.
+  package static let lossInTrouble = Tolerance(absolute: 0.005, relative: 0.05)
   /// Of late or unpublished titles among all titles.
   package static let lateTitles = Tolerance(absolute: 1, relative: 0.05)
 }

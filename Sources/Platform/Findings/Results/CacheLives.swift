@@ -42,7 +42,7 @@ struct CacheLives: Sendable {
     }
     (history, warmup) = (scenario.cdn.history, scenario.warmup)
     mayStartCold = scenario.mayStartCold
-    hasEvents = !scenario.failures.isEmpty || scenario.viewers.premiere != nil || !scenario.ownPremieres.isEmpty
+    hasEvents = scenario.hasTrouble || scenario.viewers.premiere != nil || !scenario.ownPremieres.isEmpty
   }
 
   /// The bytes that each cache of a tier holds at the end.

@@ -31,6 +31,7 @@ struct IncidentJudge {
   }
 
   private let results: PlatformResults
+  private let failureKinds: [any FailureKind]
   private var scenario: Scenario { results.scenario }
   private var topology: Topology { results.topology }
   private var windows: [ObservedWindow] { results.windows }
@@ -48,7 +49,10 @@ struct IncidentJudge {
   /// The typical time after which a player repeats a failed request, in seconds.
   private static let retryS = 1.0
 
-  init(_ results: PlatformResults) { self.results = results }
+  init(_ results: PlatformResults) {
+    self.results = results
+    failureKinds = results.scenario.effectiveFailures
+  }
 
   /// The harm of each incident; where they overlap, the later one has the people who could belong to both.
   mutating func harms(of incidents: [PlatformResults.Incident]) -> [IncidentHarm] {
@@ -166,8 +170,9 @@ struct IncidentJudge {
 
   /// Adds those whose requests a failure has hindered, unless it cannot hinder any.
   private func addHindered(by number: Int, _ people: PeopleTally, to harm: inout IncidentHarm) {
-    let kind = scenario.failures[number].kind
-    let faults = scenario.faults.filter { $0.number == number && $0.hindrance != nil }
+    let kind = failureKinds[number]
+    let ofSites = kind.target == .site ? topology.sites.flatMap { scenario.health(of: .site, $0).faults } : []
+    let faults = (scenario.faults + ofSites).filter { $0.number == number && $0.hindrance != nil }
     guard let fault = faults.max(by: { Self.waitS(through: $0) < Self.waitS(through: $1) }),
       kind.target.servesViewers || kind.target == .origin || kind.target == .encoder || kind.isBrownout
     else { return }

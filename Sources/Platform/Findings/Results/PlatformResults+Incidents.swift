@@ -38,9 +38,9 @@ extension PlatformResults {
         after: known.filter { $0.from >= end && $0.from < end + length }, affected: hit.sorted(),
         receiving: receivers.sorted(), others: sites.indices.filter { !hit.contains($0) && !receivers.contains($0) })
     }
+    let kinds = scenario.effectiveFailures
     let failures = scenario.failureSpans.compactMap { number, span in
-      let kind = scenario.failures[number].kind
-      return kind.isAction ? nil : incident(number, type(of: kind).name, kind, span)
+      incident(number, type(of: scenario.failures[number].kind).name, kinds[number], span)
     }
     return failures + scenario.clusterFaults.compactMap { incident($0.number, $0.action.failureName, nil, $0.during) }
   }
@@ -80,6 +80,38 @@ extension PlatformResults {
       ComponentTable(.causes, rows: ofFailures + ofRun),
     ]
     return tables.filter { !$0.rows.isEmpty }
+  }
+
+  /// The largest share of the measured viewing that one failure hits; `nil` without a failure.
+  ///
+  /// Failures whose viewers give up come first, so that a harmless one does not widen the tolerances that follow from it.
+  var failureExposure: Double? {
+    guard observed.seconds > 0 else { return nil }
+    let measured = observed.from...observed.to
+    let all = incidents.filter { $0.span.overlaps(measured) }
+    let people = observed.everyone.people
+    let harmful = all.filter { $0.kind != nil && people[.failure($0.number)].gaveUp > 0 }
+    return (harmful.isEmpty ? all : harmful).map { incident in
+      let span = incident.span.clamped(to: measured)
+      return shareOfViewers(in: incident) * (span.upperBound - span.lowerBound).seconds / observed.seconds
+    }.max()
+  }
+
+  /// The share of the viewers who are at the places that fail, or behind the cache that does, when that begins.
+  private func shareOfViewers(in incident: Incident) -> Double {
+    let window = incident.before.last ?? incident.during[0]
+    guard let kind = incident.kind, window.everyone.sessionNs > 0 else { return 1 }
+    let places: [SiteCounters]
+    switch kind.target {
+    case .site, .regionalCache: places = incident.affected.map { window.sites[$0] }
+    case .vendor:
+      let hit = zip(scenario.providerPoints, window.providers).filter { point, _ in
+        !point.isOrigin && scenario.hits(kind, number: point.number)
+      }
+      places = hit.map(\.1)
+    default: return 1
+    }
+    return places.reduce(0) { $0 + $1.sessionNs } / window.everyone.sessionNs
   }
 
   /// The sites that fail, or that lie behind what fails.

@@ -36,11 +36,11 @@ extension PlatformResults {
 
   /// subsamples.csv: by how much each subsample's value of a metric differs from the mean of all.
   var subsampleTables: [ComponentTable] {
-    guard isCachesOnly ? ahead?.run.sampling.rate ?? 1 > 1 : viewerSample.rate > 1, !sites.isEmpty else { return [] }
+    let isSampled = isCachesOnly ? ahead?.run.sampling.rate ?? 1 > 1 : viewerSample.rate > 1
+    guard isSampled || purpose.needsSubsamples, !sites.isEmpty else { return [] }
     let subsamples = viewerSubsamples(of: played)
-    let metrics =
-      (subsamples.isEmpty ? [] : viewerMetrics(of: subsamples)) + cacheMetrics(viewers: subsamples)
-      + (hasBill ? billing.subsampleCosts(bill) : [])
+    var metrics = subsamples.isEmpty ? [] : viewerMetrics(of: subsamples)
+    if isSampled { metrics += cacheMetrics(viewers: subsamples) + (hasBill ? billing.subsampleCosts(bill) : []) }
     let rows = metrics.filter { $1.allSatisfy(\.isFinite) }.flatMap { metric, values in
       Self.deviations(of: values).enumerated().map { number, value -> [ComponentTable.Field] in
         [

@@ -134,7 +134,8 @@ extension TableSchema {
 
   package static let subsamples = TableSchema(
     "subsamples", "the spread of the main metrics over subsamples of the viewers and segments",
-    notes: "It is written if viewers or segments are sampled. The standard errors of a single run come from it.",
+    notes:
+      "It is written if viewers or segments are sampled, and for remedies. The standard errors of a single run come from it.",
     fields: [
       .text("component", "The part of the platform."),
       .text("metric", "The name of the metric, as in summary.csv."),

@@ -50,7 +50,7 @@ struct PartitionFactory {
     // The settings that are removed here may be what keeps the run in exact mode.
     if !scenario.runsFast { plain.fidelity = .exact }
     // The failures come with the health of each place, and the tables are those of the own sites.
-    plain.failures = []
+    plain.removeTrouble()
     (plain.cdn.edge, plain.cdn.regional) = (EdgeSettings(), nil)
     var sites: [EdgeSite] = []
     for (index, point) in zip(directory.providers, scenario.providerPoints) {

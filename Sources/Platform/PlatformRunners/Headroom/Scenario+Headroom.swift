@@ -9,7 +9,7 @@ extension Scenario {
   package var headroomRun: Scenario {
     let measured = duration - warmup
     var calm = self
-    calm.failures = []
+    calm.removeTrouble()
     var run: Scenario
     if let record = RecordedPeriod(self) {
       // The days of a record cannot be chosen, so the run goes through them.

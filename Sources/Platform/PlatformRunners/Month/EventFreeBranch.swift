@@ -21,7 +21,7 @@ struct EventFreeBranch {
     self.run = run
     self.windows = windows
     scenario = world.scenario.withoutEvents
-    guard !world.scenario.failures.isEmpty else {
+    guard world.scenario.hasTrouble else {
       plan = world.visitPlan
       return
     }

@@ -111,7 +111,7 @@ struct MonthRunner {
         let run = try CacheRun(
           batch.map(\.run), pattern: world.pattern, edgeTrace: world.edgeTrace, identity: world.identity)
         let traffic = run.traffic(
-          skipsEqualGroups: skipsEqualGroups && batch[0].run.failures.isEmpty,
+          skipsEqualGroups: skipsEqualGroups && !batch[0].run.hasTrouble,
           branches: plan.branches(run.world.scenario), jobs: jobs
         ) { _ in keepsGoing() }
         for (member, own) in zip(batch, traffic ?? []) { found[member.index] = own.traffic }

@@ -14,7 +14,7 @@ extension Scenario {
     (cluster?.events ?? []).enumerated().filter(\.element.action.isFault).map { index, event in
       let begins = event.moment(after: start)
       let ends: SimTime = event.lasting > .zero ? begins + event.lasting : max(begins, .zero + duration)
-      return (statedFailures.count + index, event.action, begins...ends)
+      return (failures.count + index, event.action, begins...ends)
     }
   }
 }

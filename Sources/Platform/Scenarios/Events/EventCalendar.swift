@@ -35,7 +35,7 @@ package struct EventCalendar: Sendable {
       start: scenario.start, weekday: scenario.weekday, firstDay: 1 + skipped,
       cacheRunDuration: isCacheRun ? duration : nil)
     guard isCacheRun else { return }
-    let events = scenario.events
+    let events = scenario.eventsWithLengths
     latestDaily = events.filter { $0.day == nil }.reduce(duration) { latest, event in
       let excess = moment(event.timeOfDay).sinceStart + event.length - duration
       return excess > .zero ? min(latest, duration - .day * Int64((excess / .day).rounded(.up))) : latest
@@ -140,8 +140,9 @@ extension Scenario {
   func contradictionsOfDays(_ object: (String, String, String?) -> Void) {
     var stated: [(key: String, day: NumberOrName?, clock: SimDuration)] = []
     for (number, failure) in failures.enumerated() {
-      stated.append((key(ofFailure: number), failure.kind.span.day, failure.kind.span.at))
+      stated.append(("failures[\(number)]", failure.kind.span.day, failure.kind.span.at))
     }
+    stated += actions.enumerated().map { ("actions[\($0)]", $1.day, $1.at) }
     stated += premieres.map { ($0.key, $0.settings.day, $0.settings.at - .seconds($0.timeZone * 3_600)) }
     for (number, channel) in live.enumerated() where channel.day != nil {
       guard channel.isEvent, let begins = channel.start else {

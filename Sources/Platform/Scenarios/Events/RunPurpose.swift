@@ -12,6 +12,8 @@ package struct RunPurpose: Sendable, Equatable {
   package var forcesShortcuts = false
   /// Its load.csv has a whole week of everything that can fail, and not only the busiest day.
   package var listsWeek = false
+  /// It has subsamples.csv even if every viewer is played, so that one run gives paired intervals.
+  package var needsSubsamples = false
   /// The period that was asked for, if events have extended or moved it; it has the ordinary days of the bill.
   package var requestedPeriod: RunPeriod?
   /// The numbers of the live events that its study plays anyway, so that the bill can use that run.

@@ -31,28 +31,28 @@ extension Scenario {
     case .none:
       run = run.withoutEvents
     case .unmoved(let withFailures):
-      if !withFailures { run.failures = [] }
+      if !withFailures { run.removeTrouble() }
       run.keepTimesOfEvents(in: self)
     case .measured(let withFailures):
-      if !withFailures { run.failures = [] }
+      if !withFailures { run.removeTrouble() }
       run = run.measuringEvents(of: self)
     }
     return run
   }
 
-  /// The same run without failures, premieres and live events.
+  /// The same run without failures, actions, premieres and live events.
   package var withoutEvents: Scenario {
     var run = self
-    run.failures = []
+    run.removeTrouble()
     run.live.removeAll(where: \.isEvent)
     run.removePremieres()
     return run
   }
 
-  /// The same run, in which nothing fails and the other events keep their times.
+  /// The same run, in which nothing fails, nobody acts, and the other events keep their times.
   package var withoutFailures: Scenario {
     var run = self
-    run.failures = []
+    run.removeTrouble()
     run.keepTimesOfEvents(in: self)
     return run
   }
@@ -75,16 +75,29 @@ extension Scenario {
   /// Whether the demand depends on the day of the week.
   package var hasUnlikeWeekdays: Bool { Set(viewers.weekly).count > 1 }
 
+  /// The same run, in which no event moves if another is added or removed.
+  package var withNumberedDays: Scenario {
+    var run = self
+    run.numberDays(of: occurrences, in: self)
+    return run
+  }
+
   /// Gives all events numbered days, if any would come at another time than in the original.
   private mutating func keepTimesOfEvents(in original: Scenario) {
-    let kept = original.occurrences.filter { !failures.isEmpty || $0.event.kind != .failure }
+    let kept = original.occurrences.filter { hasTrouble || $0.event.kind.isCrowd }
     let starts = failures.indices.map { original.moment(of: original.failures[$0].kind.span) }
     guard kept.map(\.span) != occurrences.map(\.span) || starts != failures.map({ moment(of: $0.kind.span) }) else {
       return
     }
-    for occurrence in kept { place(occurrence) }
-    for (number, time) in starts.enumerated() {
-      let day = calendar.day(of: failures[number].kind.span.at, at: time)
+    numberDays(of: kept, in: original)
+  }
+
+  /// Places some occurrences, and all failures, where the original has them.
+  private mutating func numberDays(of occurrences: [Occurrence], in original: Scenario) {
+    for occurrence in occurrences { place(occurrence) }
+    for number in failures.indices {
+      let span = original.failures[number].kind.span
+      let day = calendar.day(of: span.at, at: original.moment(of: span))
       failures[number].kind.span.day = day
     }
   }
@@ -115,13 +128,11 @@ extension Scenario {
     guard let first = undated.min(by: { sinceStart($0.timeOfDay) < sinceStart($1.timeOfDay) }) else { return self }
     let later = (original.span(of: first).lowerBound - span(of: first).lowerBound).remainder(of: .week)
     let record = RecordedPeriod(self)
-    guard hasUnlikeWeekdays || liveCycleDays > 1 || hasDatedEvents || record?.lengthS ?? 0 >= 7 * 86_400 else {
-      return self
-    }
+    let dependsOnWeekday = hasUnlikeWeekdays || liveCycleDays > 1 || hasDatedEvents
     var run = self
     if record == nil, !events.contains(where: \.hasNumberedDay) {
       run.weekday = weekday.adding(days: Int(later / .day))
-    } else if duration + later <= Self.longestRun {
+    } else if dependsOnWeekday || record?.lengthS ?? 0 >= 7 * 86_400, duration + later <= Self.longestRun {
       // Numbered days cannot be chosen, so the run goes on to the right one.
       run.duration += later
     }

@@ -129,6 +129,8 @@ extension Scenario {
       occurrences.contains { $0.event.kind == kind && $0.event.number == number }
     }
     run.failures = failures.indices.filter { has(.failure, $0) }.map { run.failures[$0] }
+    let keptActions = actions.indices.filter { has(.action, $0) }
+    run.actions = keptActions.map { run.actions[$0] }
     for number in live.indices {
       run.live[number].every = nil
       if live[number].isEvent, !has(.live, number) { run.live[number].audience.viewers = 0 }
@@ -144,6 +146,13 @@ extension Scenario {
     run.output.sessionSample = 0
     run.player.frameSample = 0
     run.cdn.history = .zero
+    for (position, number) in keptActions.enumerated() where actions[number].lengthNs == nil {
+      var open = run.actions[position]
+      open.lengthNs = nil
+      // The end of the cluster's script depends on the caller, which may leave it out.
+      let endsAlike = run.span(of: open) == run.span(of: run.actions[position]) && run.clusterScript.isEmpty
+      if endsAlike { run.actions[position] = open }
+    }
     return EventRun(scenario: run, start: start)
   }
 

@@ -1,14 +1,17 @@
 package import SimEngine
 package import TextFormats
 
-/// Something that changes the traffic for a while: a failure, a premiere, or a live channel that has a length.
+/// Something that changes the traffic for a while: a failure, an action, a premiere, or a live channel with a length.
 package struct ScenarioEvent: Sendable {
   package enum Kind: Sendable {
-    case failure, premiere, live
+    case failure, action, premiere, live
+
+    /// Whether it brings viewers.
+    package var isCrowd: Bool { self == .premiere || self == .live }
   }
 
   package let kind: Kind
-  /// Its index in `failures`, `regions` or `live`; `nil` for `viewers.premiere`.
+  /// Its index in `failures`, `actions`, `regions` or `live`; `nil` for `viewers.premiere`.
   package let number: Int?
   /// The key that describes it, such as `live[0]`.
   package let key: String
@@ -23,7 +26,7 @@ package struct ScenarioEvent: Sendable {
   package var viewersAfter = SimDuration.zero
 
   /// The part of its length that a run is extended or arranged to measure.
-  var measuredLength: SimDuration { kind == .failure ? min(length, .week) : length }
+  var measuredLength: SimDuration { kind.isCrowd ? length : min(length, .week) }
   var hasNumberedDay: Bool { if case .number? = day { true } else { false } }
 
   /// Whether it stands for all of `cluster.events`.
@@ -72,9 +75,27 @@ extension Scenario {
     return all
   }
 
-  /// All events: failures, then premieres, then live events.
+  /// All events: failures, actions, premieres, and then live events.
   package var events: [ScenarioEvent] {
+    events { action in
+      let span = span(of: action)
+      return span.upperBound - span.lowerBound
+    }
+  }
+
+  /// The events that the calendar arranges; an action without a length ends with a failure, and so moves nothing.
+  var eventsWithLengths: [ScenarioEvent] { events { $0.lengthNs.map { .nanoseconds($0) } } }
+
+  /// - Parameter length: that of an action, or `nil` to leave it out.
+  private func events(actingFor length: (Action) -> SimDuration?) -> [ScenarioEvent] {
     var events = failureEvents { $0.changesDelivery }
+    for (number, action) in actions.enumerated() where !action.isLeftOut(of: self) {
+      guard let length = length(action) else { continue }
+      events.append(
+        ScenarioEvent(
+          kind: .action, number: number, key: "actions[\(number)]", timeOfDay: action.at, day: action.day,
+          length: length))
+    }
     for (key, region, premiere, timeZone) in premieres where premiere.sessions > 0 {
       events.append(
         ScenarioEvent(
@@ -98,22 +119,26 @@ extension Scenario {
     let leftOut = failuresLeftOut
     return failures.enumerated().filter { isIncluded($1.kind) && !leftOut.contains($0) }.map { number, failure in
       ScenarioEvent(
-        kind: .failure, number: number, key: key(ofFailure: number), timeOfDay: failure.kind.span.at,
+        kind: .failure, number: number, key: "failures[\(number)]", timeOfDay: failure.kind.span.at,
         day: failure.kind.span.day, length: failure.kind.span.duration + failure.kind.loss.ramp)
     }
   }
 
   /// What only players notice: the failures of encoders and of the back end, and the events of the cluster as one.
   package var playedFailures: [Occurrence] {
-    var events = failureEvents { !$0.changesDelivery && !($0 is WorkersFailure) }
-    let script = (cluster?.events ?? []).map { (from: $0.moment(after: start), length: $0.lasting) }
-    if let first = script.map(\.from).min(), let last = script.map({ $0.from + $0.length }).max() {
-      events.append(
-        ScenarioEvent(
-          kind: .failure, number: nil, key: "cluster.events", timeOfDay: calendar.timeOfDay(at: first), day: nil,
-          length: max(.seconds(1), last - first)))
-    }
+    let events = failureEvents { !$0.changesDelivery && !($0 is WorkersFailure) } + clusterScript
     return events.map { Occurrence(event: $0, span: span(of: $0)) }
+  }
+
+  /// All of `cluster.events` as one event, if there are any.
+  var clusterScript: [ScenarioEvent] {
+    let script = (cluster?.events ?? []).map { (from: $0.moment(after: start), length: $0.lasting) }
+    guard let first = script.map(\.from).min(), let last = script.map({ $0.from + $0.length }).max() else { return [] }
+    return [
+      ScenarioEvent(
+        kind: .failure, number: nil, key: "cluster.events", timeOfDay: calendar.timeOfDay(at: first), day: nil,
+        length: max(.seconds(1), last - first))
+    ]
   }
 
   /// The first occurrence of each event.
@@ -149,7 +174,7 @@ extension Scenario {
 
   /// The time up to which the traffic is normal; the end of the run if nothing happens.
   package var firstEvent: SimTime {
-    let starts = failureSpans.map(\.during.lowerBound) + occurrences.map { $0.span.lowerBound + $0.event.viewersAfter }
+    let starts = troubleSpans.map(\.lowerBound) + occurrences.map { $0.span.lowerBound + $0.event.viewersAfter }
     return starts.reduce(.zero + duration, min)
   }
 
@@ -180,22 +205,30 @@ extension Scenario {
     for region in regions.indices { regions[region].premiere = nil }
   }
 
-  /// Gives an event the numbered day on which it has an occurrence; that of a failure may begin late.
+  /// Gives an event the numbered day on which it has an occurrence; that of a failure or an action may begin late.
+  ///
+  /// An action gets a length too, because its failures may not be in place yet.
   mutating func place(_ occurrence: Occurrence) {
+    let rest = occurrence.span.upperBound - occurrence.span.lowerBound
+    let skipped = occurrence.event.kind.isCrowd ? .zero : max(.zero, occurrence.event.length - rest)
     var timeOfDay = occurrence.event.timeOfDay
-    let skipped = occurrence.event.length - (occurrence.span.upperBound - occurrence.span.lowerBound)
-    if skipped > .zero, occurrence.event.kind == .failure, let number = occurrence.event.number {
-      timeOfDay = (timeOfDay + skipped).remainder(of: .day)
-      failures[number].kind.span.at = timeOfDay
-      failures[number].kind.span.duration = max(.seconds(1), failures[number].kind.span.duration - skipped)
-    }
+    if skipped > .zero { timeOfDay = (timeOfDay + skipped).remainder(of: .day) }
     let day = calendar.day(of: timeOfDay, at: occurrence.span.lowerBound)
     guard let number = occurrence.event.number else {
       viewers.premiere?.day = day
       return
     }
     switch occurrence.event.kind {
-    case .failure: failures[number].kind.span.day = day
+    case .failure:
+      var span = failures[number].kind.span
+      span.at = timeOfDay
+      span.day = day
+      if skipped > .zero { span.duration = max(.seconds(1), span.duration - skipped) }
+      failures[number].kind.span = span
+    case .action:
+      actions[number].at = timeOfDay
+      actions[number].day = day
+      actions[number].lengthNs = (skipped > .zero ? max(.seconds(1), rest) : rest).nanoseconds
     case .premiere: regions[number].premiere?.day = day
     case .live:
       live[number].day = day

@@ -1,15 +1,12 @@
-import SimEngine
+package import SimEngine
 package import TextFormats
 
 /// What the operator does for a while: cap the bit rate, or move viewers.
 ///
-/// It is stored behind the failures, so that the calendar and every derived run move and drop it with them. It has no
-/// effect on the health of any part.
-package struct Action: FailureKind {
-  package static let name = "action"
-  package static let target = Fault.Target.site
+/// It has no effect on the health of any part.
+package struct Action: SettingsGroup, Equatable {
   /// The vendors, and then the own sites.
-  package static let victims = FailureVictims(
+  private static let targets = FailureVictims(
     one: "vendor or site", key: "cdn",
     count: { $0.cdn.providers.count + ($0.cdn.edge.ownsSites ? $0.cdn.edge.sites : 0) },
     name: {
@@ -17,18 +14,25 @@ package struct Action: FailureKind {
     },
     simulated: { $0.cdn.providers.count + $0.simulatedEdgeSites })
 
-  package var span = FailureSpan()
+  /// The time of day at which it begins.
+  package var at = SimDuration.zero
+  package var day: NumberOrName?
+  /// `nil` if it lasts until the failures have ended.
+  package var lengthNs: Int64?
   package var maxBitsPerSecond: Int64?
   package var names: [String] = []
   package var share: Double?
 
   package init() {}
 
-  package var which: [NumberOrName] { names.map { .name($0) } }
-  package var effects: [(effect: Fault.Effect, loss: CapacityLoss)] { [] }
-
   package static let settings = SettingsTable<Action>("Something that the operator does for a while.")
-    .including(\.span)
+    .clock("at", \.at.nanoseconds, "Time of day at which it begins.")
+    .eventDay(\.day)
+    .value(
+      "duration", \.lengthNs, .optional(.quantity(.duration, FailureSpan.lengths), initial: 60_000_000_000),
+      "How long it lasts; if omitted, until the failures under way, or else the next ones, have ended."
+    )
+    .required("at")
     .value(
       "max_rate", \.maxBitsPerSecond, .optional(.quantity(.bitRate, 1_000...1_000_000_000), initial: 2_000_000),
       "Players request no rung above this bit rate, as with catalog.max_rate."
@@ -41,11 +45,26 @@ package struct Action: FailureKind {
   /// The numbers of the vendors and of the sites that it names.
   package func places(in scenario: Scenario) -> (vendors: [Int], sites: [Int]) {
     let count = scenario.cdn.providers.count
-    let all = names.isEmpty ? [] : (0..<Self.victims.count(scenario)).filter { scenario.hits(self, number: $0) }
+    let all = (0..<Self.targets.count(scenario)).filter { number in
+      names.contains { Self.targets.isMeant(number, by: .name($0), in: scenario) }
+    }
     return (all.filter { $0 < count }, all.filter { $0 >= count }.map { $0 - count })
   }
 
-  package func contradictions(in scenario: Scenario) -> [FailureContradiction] {
+  /// Whether it names only sites that a slice leaves out.
+  package func isLeftOut(of scenario: Scenario) -> Bool {
+    !names.isEmpty && !names.contains { Self.targets.isSimulated(.name($0), in: scenario) }
+  }
+
+  fileprivate func unknownNames(in scenario: Scenario) -> [FailureContradiction] {
+    names.enumerated().compactMap { position, name in
+      Self.targets.objection(to: .name(name), in: scenario).map {
+        FailureContradiction(key: "which[\(position)]", message: $0.message, suggestion: $0.suggestion)
+      }
+    }
+  }
+
+  fileprivate func contradictions(in scenario: Scenario) -> [FailureContradiction] {
     func objection(_ key: String, _ message: String, _ suggestion: String) -> [FailureContradiction] {
       [FailureContradiction(key: key, message: message, suggestion: suggestion)]
     }
@@ -72,24 +91,42 @@ package struct Action: FailureKind {
 }
 
 extension Scenario {
-  /// The key `failures`.
-  package var statedFailures: [FailureSettings] {
-    get { failures.filter { !$0.kind.isAction } }
-    set { failures = newValue + failures.filter(\.kind.isAction) }
+  /// Whether anything fails, or the operator acts.
+  package var hasTrouble: Bool { !failures.isEmpty || !actions.isEmpty }
+
+  package mutating func removeTrouble() {
+    failures = []
+    actions = []
   }
 
-  package var actions: [Action] {
-    get { failures.compactMap { $0.kind as? Action } }
-    set { failures = statedFailures + newValue.map { FailureSettings($0) } }
+  /// When an action is in force; empty if it has no length and no failure to wait for.
+  package func span(of action: Action) -> Range<SimTime> {
+    let start = calendar.moment(action.at, on: action.day)
+    if let length = action.lengthNs { return start..<start + .nanoseconds(length) }
+    let spans = failureSpans.map { $0.during.lowerBound..<$0.during.upperBound } + clusterScript.map(span(of:))
+    let end = Health.merged(spans).first { $0.upperBound > start }?.upperBound
+    return start..<(end ?? start)
   }
 
-  /// `failures[1]` or `actions[0]`, for a position in `failures`.
-  package func key(ofFailure number: Int) -> String {
-    let isAction = failures[number].kind.isAction
-    return "\(isAction ? "actions" : "failures")[\(failures[..<number].count { $0.kind.isAction == isAction })]"
+  /// The times of the simulated failures and actions.
+  package var troubleSpans: [ClosedRange<SimTime>] {
+    let acting = actions.filter { !$0.isLeftOut(of: self) }.map(span(of:))
+    return failureSpans.map(\.during) + acting.map { $0.lowerBound...$0.upperBound }
   }
-}
 
-extension FailureKind {
-  package var isAction: Bool { self is Action }
+  /// Reports what speaks against the actions, each with the path of the key that says it.
+  func contradictionsOfActions(_ object: (String, String, String?) -> Void) {
+    for (number, action) in actions.enumerated() {
+      let key = "actions[\(number)]"
+      let span = span(of: action)
+      if action.day == nil, span.lowerBound >= .zero + duration {
+        object("\(key).at", "is outside the run, which starts at 'start' and lasts 'duration'", nil)
+      } else if span.isEmpty {
+        object("\(key).at", "no failure is under way then or follows, so the action has no end", "add 'duration'")
+      }
+      for found in action.unknownNames(in: self) + action.contradictions(in: self) {
+        object("\(key).\(found.key)", found.message, found.suggestion)
+      }
+    }
+  }
 }

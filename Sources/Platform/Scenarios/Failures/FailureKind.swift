@@ -105,14 +105,14 @@ package struct FailureSpan: SettingsGroup, Equatable {
   /// A minute.
   package init() {}
 
+  /// From a millisecond to 30 days, in nanoseconds.
+  static let lengths: ClosedRange<Int64> = 1_000_000...2_592_000_000_000_000
+
   /// The keys that every failure has.
   package static let settings = SettingsTable<FailureSpan>("When a failure happens.")
     .clock("at", \.at.nanoseconds, "Time of day at which it begins.")
     .eventDay(\.day)
-    .duration(
-      "duration", \.duration.nanoseconds, 1_000_000...2_592_000_000_000_000,
-      "Time until recovery begins."
-    )
+    .duration("duration", \.duration.nanoseconds, lengths, "Time until recovery begins.")
     .required("at", "duration")
 }
 

@@ -159,9 +159,50 @@ extension Scenario {
   package func health(of target: Fault.Target, _ number: Int = 0) -> Health {
     let own = failures.indices.filter { failures[$0].kind.target == target && hits(failures[$0].kind, number: number) }
     var faults = own.flatMap(faults(ofFailure:))
+    if target == .site { faults += lossesOfAllServers(ofSite: number, in: faults) }
     // A part that is down has no brownout; requests that bypass a dead cache must not get its errors.
     let outages = faults.compactMap(\.outage)
     for index in faults.indices where faults[index].effect.isBrownout { faults[index].course.pauses = outages }
     return Health(faults)
+  }
+
+  /// A site without a server does not respond; each such outage belongs to the failure that takes the last server.
+  private func lossesOfAllServers(ofSite site: Int, in faults: [Fault]) -> [Fault] {
+    let stops = faults.compactMap { fault -> (fault: Fault, servers: [Int])? in
+      guard case .serversDown(let servers, _) = fault.effect else { return nil }
+      return (fault, servers)
+    }
+    guard !stops.isEmpty else { return [] }
+    let servers = 0..<cdn.edge.cache(ofSite: site).servers
+    let downtimes = servers.map { server in
+      Health.merged(stops.filter { $0.servers.isEmpty || $0.servers.contains(server) }.map(\.fault.course.period))
+    }
+    let outages = downtimes.dropFirst().reduce(downtimes[0]) { common, own in
+      common.flatMap { period in own.filter(period.overlaps).map { $0.clamped(to: period) } }
+    }
+    return outages.compactMap { outage in
+      guard let last = stops.last(where: { $0.fault.course.start == outage.lowerBound })?.fault else { return nil }
+      let course = FaultCourse(CapacityLoss(), from: outage.lowerBound, for: outage.upperBound - outage.lowerBound)
+      return Fault(
+        number: last.number, name: last.name, target: .site, which: [.number(site)], effect: .lessCapacity,
+        course: course)
+    }
+  }
+
+  /// The kind of each failure; one that leaves sites without a server counts as the failure of these sites.
+  package var effectiveFailures: [any FailureKind] {
+    var kinds = failures.map(\.kind)
+    guard kinds.contains(where: { $0 is EdgeServerFailure }), cdn.edge.ownsSites else { return kinds }
+    let outages = (0..<cdn.edge.sites).flatMap { health(of: .site, $0).faults }.filter { $0.outage != nil }
+    for case (let number, let servers as EdgeServerFailure) in kinds.enumerated() {
+      let sites = outages.filter { $0.number == number }.flatMap(\.which)
+      guard !sites.isEmpty else { continue }
+      var whole = EdgeSiteFailure()
+      whole.span = servers.span
+      whole.which = servers.which.isEmpty && sites.count >= cdn.edge.sites ? [] : sites
+      whole.restoresContent = servers.keepsContent
+      kinds[number] = whole
+    }
+    return kinds
   }
 }

@@ -65,7 +65,8 @@ package struct Health: Sendable {
     }
   }
 
-  private static func merged(_ periods: [Range<SimTime>]) -> [Range<SimTime>] {
+  /// The same times in order, and without overlaps.
+  static func merged(_ periods: [Range<SimTime>]) -> [Range<SimTime>] {
     periods.sorted { $0.lowerBound < $1.lowerBound }.reduce(into: []) { merged, period in
       guard let last = merged.last, period.lowerBound <= last.upperBound else { return merged.append(period) }
       merged[merged.count - 1] = last.lowerBound..<max(last.upperBound, period.upperBound)

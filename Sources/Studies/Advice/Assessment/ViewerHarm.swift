@@ -84,7 +84,9 @@ enum ViewerHarm {
     let known = zip(pair.best, pair.other).filter { $0.isFinite && $1.isFinite }
     guard !known.isEmpty else { return nil }
     let change = Estimate(replications: known.map { $1 - $0 })
-    return change.mean.magnitude > change.halfWidth ?? 0
-      ? (Estimate(replications: known.map(\.0)).mean, change.mean) : nil
+    return isCertain(change) ? (Estimate(replications: known.map(\.0)).mean, change.mean) : nil
   }
+
+  /// Whether the 95 % interval of a paired difference excludes zero; one without an interval counts as it is.
+  static func isCertain(_ change: Estimate) -> Bool { change.mean.magnitude > change.halfWidth ?? 0 }
 }

@@ -136,7 +136,7 @@ package struct ComparisonResults: Sendable {
   }
 
   /// The deviations of a replication's subsamples from its value, by metric.
-  private static func deviations(in replication: Replication) -> [PlatformMetric: [Double]] {
+  static func deviations(in replication: Replication) -> [PlatformMetric: [Double]] {
     guard let table = replication.tables.first(where: { $0.name == PlatformResults.subsampleTableName }) else {
       return [:]
     }

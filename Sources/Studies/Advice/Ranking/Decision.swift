@@ -11,7 +11,7 @@ package struct Decision {
   struct Criterion {
     let metric: Metric
     /// Whether a configuration that is worse for viewers is excluded.
-    let guardsViewers: Bool
+    var guardsViewers: Bool
     /// `false` where only parts without a price are chosen, so that bills differ by chance alone.
     var showsBill = true
 
@@ -37,6 +37,8 @@ package struct Decision {
   package let isRepeated: Bool
   /// The eligible candidates by their first runs.
   package let firstRanking: Ranking
+  /// `nil` unless the candidates differ only in the operator's actions, and no criterion was asked for.
+  let remedyJudge: RemedyJudge?
   /// `nil` if no candidate is eligible.
   package private(set) var winner: Int?
   /// The candidates that are not significantly worse than the winner.
@@ -108,12 +110,18 @@ package struct Decision {
     self.candidates = candidates
     self.members = members
     self.assumptions = assumptions
-    self.criterion = criterion
     settings = VariedSettings(candidates.configurations.map(\.settings))
     let runs = candidates.configurations.map { configuration in
       configuration.replications
         + candidates.extra.replications(of: configuration.name).filter { $0.number >= candidates.replications }
     }
+    let ranksRemedies =
+      criterion.guardsViewers && criterion.metric == Metrics.people.hoursToEnd && candidates.variesRemediesOnly
+    remedyJudge = ranksRemedies ? RemedyJudge(of: candidates, runs: runs, settings: settings) : nil
+    // That judge weighs the harms against each other, so none rules a candidate out.
+    var criterion = criterion
+    if ranksRemedies { criterion.guardsViewers = false }
+    self.criterion = criterion
     assessments = Assessment.all(of: candidates, runs: runs, by: criterion)
     let rule = RankingRule(assessments, guardsViewers: criterion.guardsViewers)
     let repeated = runs.indices.filter { runs[$0].count > candidates.replications }
@@ -126,6 +134,12 @@ package struct Decision {
   }
 
   private mutating func pickWinner() {
+    if let remedyJudge {
+      let order = remedyJudge.order.filter { objections[$0] == nil }
+      winner = order.first
+      rivals = order.dropFirst().filter { !remedyJudge.differClearly($0, order[0]) }
+      return
+    }
     let values = values(of: criterion.metric).enumerated().map { objections[$0] == nil ? $1 : [] }
     let subset = BestSubset(values, wantsLess: criterion.metric.better == .less)
     guard criterion.metric.better != nil, let first = subset.ranked.first?.alternative else { return }

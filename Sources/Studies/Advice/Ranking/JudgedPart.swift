@@ -63,6 +63,7 @@ struct JudgedPart {
     Metrics.history.storage: "stored bytes", Metrics.gateway.positionsLost: "lost positions",
     Metrics.gateway.positionsMissed: "missed resumes", Metrics.search.partialAnswers: "partial results",
     Metrics.searchIndex.behind: "not yet searchable", Metrics.ingest.failed: "failed titles",
+    Metrics.people.hoursToEnd: "viewing hours",
   ]
 }
 
@@ -121,8 +122,17 @@ extension ComparisonResults {
     return !paths.isEmpty && paths.allSatisfy { $0.hasPrefix("live.") && ScenarioKey($0).role == .choice }
   }
 
-  /// What viewers see, if all choices are settings of the player or of live channels.
+  /// Whether all choices are the operator's actions, which `RemedyJudge` ranks.
+  var variesRemediesOnly: Bool {
+    let paths = decidingPaths
+    return !paths.isEmpty && paths.allSatisfy { $0.hasPrefix("actions") } && isKnownForAll(Metrics.people.hoursToEnd)
+  }
+
+  /// What viewers see, if all choices are actions, or settings of the player or of live channels.
   var playerOutcomes: [Metric] {
+    if variesRemediesOnly {
+      return [Metrics.people.gaveUp, Metrics.playback.rebufferRatio, Metrics.playback.meanBitrate].filter(contains)
+    }
     if variesChannelsOnly { return [Metrics.live.median, Metrics.playback.rebufferRatio].filter(isKnownForAll) }
     guard variesPlayersOnly else { return [] }
     return [Metrics.playback.opinion, Metrics.playback.rebufferRatio, Metrics.startupDelays.mean].filter(contains)
@@ -142,7 +152,8 @@ extension ComparisonResults {
     if !decidingPaths.isEmpty, decidingPaths.allSatisfy({ $0.hasPrefix("actions") || $0.hasPrefix("failures") }),
       isKnownForAll(Metrics.playback.hoursPlayed), isKnownForAll(Metrics.playback.rebufferRatio)
     {
-      return Metrics.playback.hoursPlayed
+      // The results of earlier releases have only the hours within the run.
+      return isKnownForAll(Metrics.people.hoursToEnd) ? Metrics.people.hoursToEnd : Metrics.playback.hoursPlayed
     }
     if variesChannelsOnly, isKnownForAll(Metrics.live.median),
       !differs(in: Metrics.monthlyCost.total, by: Tolerance.bill.bounds.relative)

@@ -148,7 +148,9 @@ package struct RankedChoices {
     // Designs that save too little share the winner's place, and among themselves the cheapest still comes first.
     var candidates = Array(decision.runs.indices)
     if decision.marginal != nil { candidates = order(candidates, by: columns[0]) { scores[$0] } }
+    let judged = decision.remedyJudge?.order
     let order = order(candidates, by: columns[0], group: group, winner: decision.winner) {
+      if let rank = judged?.firstIndex(of: $0) { return -Double(rank) }
       let isPassedOver =
         decision.marginal != nil && scores[$0] < scores[decision.winner ?? $0] && decision.objections[$0] == nil
       return scores[isPassedOver || decision.twins.contains($0) ? decision.winner ?? $0 : $0]

@@ -25,7 +25,7 @@ package enum RecordPart: String {
     guard scenario.runsCachesOnly, let period = RecordedPeriod(scenario) else { return [] }
     let own = scenario.warmup.seconds..<scenario.duration.seconds
     // A bill covers only the days before the first event, so a longer run would not change it.
-    let hasEvents = !scenario.failures.isEmpty || !scenario.events.isEmpty
+    let hasEvents = scenario.hasTrouble || !scenario.events.isEmpty
     guard !period.repeated.isEmpty, !file.purpose.isCutShort, !hasEvents else { return [(.whole, own)] }
     let cycleS = period.lengthS - period.repeated.lowerBound
     var lengthS = cycleS * (weekS / cycleS).rounded(.up)

@@ -51,7 +51,18 @@ extension Incident.Cause {
     }
   }
 
-  /// What helps against it.
+  /// Whether its part is one site or vendor, which can be drained.
+  private func servesViewers(in figures: MetricSummary) -> Bool {
+    (figures.parts(Metrics.edgeLinks.peakUse) + figures.parts(Metrics.providers.bytes)).contains { $0.entity == entity }
+  }
+
+  private func capacity(hasPurchase: Bool) -> String {
+    guard !hasPurchase else { return "the capacity below" }
+    let place = link?.kind == .provider ? "at \(entity)" : "to \(link?.words ?? "the full link")"
+    return "capacity \(place) ('simrun headroom' gives the sizes)"
+  }
+
+  /// What helps against it; an action can also harm, so it is only named as something to test.
   ///
   /// - Parameters:
   ///   - figures: those of the played run.
@@ -63,14 +74,9 @@ extension Incident.Cause {
     case .outage: "nothing takes over from what fails, so shorten the outage"
     case .errors: "shorten the fault, or retry more often (player.request_retries, cdn.origin.on_error)"
     case .slow:
-      ["origin", "shield"].contains(entity) || entity.contains("regional")
-        ? "shorten the fault, or cache more"
-        : "shorten the fault, or move the viewers away (actions, or --split with at=)"
-    case .capacity:
-      hasPurchase
-        ? "add the capacity below, or lower the bit rates"
-        : "add capacity \(link?.kind == .provider ? "at \(entity)" : "to \(link?.words ?? "the full link")") "
-          + "('simrun headroom' gives the sizes), or lower the bit rates"
+      servesViewers(in: figures)
+        ? "shorten the fault; 'what-if --split \(entity)=0:at=TIME' tests a drain" : "shorten the fault"
+    case .capacity: "add \(capacity(hasPurchase: hasPurchase)); 'what-if --top-rung RATE:at=TIME' tests a cap"
     case .slowFirstByte: "shorten the time to the first byte (\(hop.key)), or cache more"
     case .backEnd:
       "raise the limits of the back end (services)"

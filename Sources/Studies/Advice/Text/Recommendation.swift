@@ -23,7 +23,14 @@ package struct Recommendation {
 
   /// `nil` where nothing is recommended.
   package var winner: Int? {
-    ranking.isSame && (decision.upgrades.isEmpty || !decision.showsBill) ? nil : decision.winner
+    let isSame = ranking.isSame && decidingFigure == nil
+    return isSame && (decision.upgrades.isEmpty || !decision.showsBill) ? nil : decision.winner
+  }
+
+  /// The first figure in which the best remedy is clearly better than the reference, or else than another one.
+  private var decidingFigure: RemedyJudge.Criterion? {
+    guard let judge = decision.remedyJudge, let best = decision.winner else { return nil }
+    return ([reference] + judge.order).lazy.compactMap { judge.advantages(of: best, over: $0).first }.first
   }
   package var assumptionWords: String {
     SettingWords.list(decision.assumptions.map { (decision.candidates.configurations[0].named($0.path), $0.value) })
@@ -54,7 +61,11 @@ package struct Recommendation {
     let steps = decision.contributions.map(\.words)
     var action = steps.isEmpty ? decision.steps(from: reference, to: winner) : steps.joined(separator: ", ")
     if winner == reference { action = "keep \(decision.words(winner))" }
-    if !decision.isByCost, decision.eligible.count > 1 { action += ", by \(ranking.name)" }
+    if decision.remedyJudge != nil {
+      action += decidingFigure.map { ", by \($0.words)" } ?? ", because no design is clearly better"
+    } else if !decision.isByCost, decision.eligible.count > 1 {
+      action += ", by \(ranking.name)"
+    }
     if let upgrade = decision.upgrades[winner] {
       action += ", and add \(decision.showsBill ? upgrade.order : upgrade.items)"
     }

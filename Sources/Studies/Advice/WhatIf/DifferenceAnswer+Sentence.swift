@@ -51,7 +51,7 @@ extension DifferenceAnswer {
     if effects.isEmpty, overload == nil, assessment.harms.isEmpty, let played, played.extent.hasLikeAudiences,
       played.extent.hasWholeChange, played.extent.growthOnDemand > 0
     {
-      effects = ["viewers see no difference" + (alsoPlayed == nil ? played.scope : "")]
+      effects = ["viewers see no difference" + (periods.count == 1 ? played.scope : "")]
     }
     if let played, played.sharesFailure, loss == nil, played.keptViewers == nil, !played.changes.isEmpty {
       effects.insert("about as many viewers give up in the failure", at: 0)
@@ -81,9 +81,11 @@ extension DifferenceAnswer {
 
   private var losses: [String] {
     var losses: [String] = []
-    if let played, let loss {
-      let count = ViewerLoss.count(loss.gaveUp)
-      losses.append("about \(count) \(count == "1" ? "viewer gives" : "viewers give") up\(played.scope)")
+    if addedViewersInAll == 0 {
+      losses.append("about as many viewers give up, but at other times")
+    } else if let added = addedViewersInAll ?? loss?.gaveUp, added > 0 {
+      let count = ViewerLoss.count(added)
+      losses.append("about \(count) \(count == "1" ? "viewer gives" : "viewers give") up\(scopeOfLosses)")
     }
     if assessment.isHarmed(in: Metrics.unserved.share) {
       let hours = month.unserved.text(month.unserved.changed)
@@ -94,15 +96,17 @@ extension DifferenceAnswer {
   }
 
   private var gain: [String] {
-    guard let played, let kept = played.keptViewers else { return [] }
+    guard let kept = addedViewersInAll.map(-) ?? played?.keptViewers, kept > 0 else { return [] }
     let count = ViewerLoss.count(kept)
-    return ["about \(count) fewer \(count == "1" ? "viewer gives" : "viewers give") up\(played.scope)"]
+    return ["about \(count) fewer \(count == "1" ? "viewer gives" : "viewers give") up\(scopeOfLosses)"]
   }
+
+  private var scopeOfLosses: String { addedViewersInAll == nil ? played?.scope ?? "" : " in all" }
 
   /// All that viewers notice in the month and in the main played period, the largest change first.
   private var changes: [ViewerChange] { (assessment.pictureHarms + noticed(in: played)).sorted { $0.size > $1.size } }
 
-  private func noticed(in played: PlayedDifference?) -> [ViewerChange] {
+  private func noticed(in played: Outcome?) -> [ViewerChange] {
     // Where viewers are lost, the means of those who stay can improve; their latency does not.
     let hasLosses = !losses.isEmpty || overloadsLink
     return (played?.changes ?? []).filter { change in
@@ -118,14 +122,20 @@ extension DifferenceAnswer {
     changes.prefix(1).filter { !$0.isWorse } + changes.filter(\.isWorse).prefix(1)
   }
 
-  /// The direction of each smaller change, and of those that only the second played period has.
+  /// The direction of each smaller change, and of those that only another played period has.
   private var otherChanges: [String] {
     let (changes, named) = (changes, namedChanges.map(\.metric))
     let smaller = changes.filter { !named.contains($0.metric) }.map(direction)
-    let elsewhere = noticed(in: alsoPlayed).filter { other in
-      !changes.contains { $0.metric == other.metric && $0.isWorse == other.isWorse }
+    var known = changes
+    var elsewhere: [String] = []
+    for period in periods.dropFirst() {
+      let new = noticed(in: period).filter { other in
+        !known.contains { $0.metric == other.metric && $0.isWorse == other.isWorse }
+      }
+      known += new
+      elsewhere += new.map { direction(of: $0) + (period.scope.isEmpty ? " from \(period.extent.time)" : period.scope) }
     }
-    return smaller + elsewhere.map { direction(of: $0) + (alsoPlayed?.scope ?? "") }
+    return smaller + elsewhere
   }
 
   /// Changes that alone would mislead: gains beside a loss or an overload, and a bit rate that moves against the picture.

@@ -16,10 +16,17 @@ package struct DifferenceAnswer {
   package private(set) var overloads: [Overload] = []
   /// The same for servers, whose throughput players do not feel.
   private var serverOverloads: [Overload] = []
-  package var played: PlayedDifference? { didSet { loss = played.flatMap(ViewerLoss.init) } }
+  /// The periods with players; they notice most in the first.
+  package var periods: [Outcome] = [] {
+    didSet {
+      addedViewersInAll = periods.addedViewersInAll
+      loss = played.flatMap(ViewerLoss.init)
+    }
+  }
+  package var played: Outcome? { periods.first }
   private(set) var loss: ViewerLoss?
-  /// A second period with players, in which they notice less.
-  package var alsoPlayed: PlayedDifference?
+  /// The balance of several periods in which more or fewer people give up.
+  private(set) var addedViewersInAll: Double?
   /// The command that simulates players, if that would have taken too long.
   package var playCommand: String?
   package var remarks: [String] = []
@@ -124,14 +131,24 @@ package struct DifferenceAnswer {
     let purchases = purchases
     let advice = loss?.advice(hasPurchase: purchases != nil)
     let facts: [(String, String?)] = [
-      ("Changes", isSubjectTooLong ? subject : nil), ("Cause", loss?.text), ("Advice", advice),
-      ("Recovery", recovery),
+      ("Changes", isSubjectTooLong ? subject : nil), ("Give up", lossesByPeriod), ("Cause", loss?.text),
+      ("Advice", advice), ("Recovery", recovery),
       (bill.label, bill.differs() || omitsBill ? nil : bill.text(bill.today)),
       ("Harm", harms.isEmpty ? nil : Purchase.list(harms)),
       ("Investment", investment > 0 ? "\(bill.text(investment)), written off in the bill\(payback)" : nil),
       ("To buy", purchases),
     ]
     return facts.compactMap { label, text in text.map { Fact(label, $0) } } + assumptions.facts(isBrief: isBrief)
+  }
+
+  /// `33 more from 12:00 to 12:10 and 100 fewer from 18:30 to 18:40`; `nil` unless the sentence adds up several periods.
+  private var lossesByPeriod: String? {
+    guard addedViewersInAll != nil else { return nil }
+    let parts = periods.withChangedLosses.map { period in
+      let added = period.addedViewers
+      return "\(ViewerLoss.count(abs(added))) \(added > 0 ? "more" : "fewer") from \(period.extent.time)"
+    }
+    return Purchase.list(parts)
   }
 
   /// The upgrades of both sides, or else what the change lacks to meet the target.
@@ -168,12 +185,15 @@ package struct DifferenceAnswer {
     return assumptions
   }
 
-  package var allWarnings: [RunWarning] { sides.flatMap(\.warnings) }
+  package var allWarnings: [RunWarning] { (sides.flatMap(\.warnings) + periods.flatMap(\.warnings)).oneOfEachText }
 
   /// Those of the changed side, and those that only today has; the sentence and the table have the overloads.
   package var warnings: [RunWarning] {
-    let changed = sides[1].warnings.filter(\.isShown)
-    let others = allWarnings.filter { old in !changed.contains { $0.code == old.code } }
+    // What the players doubt concerns the sentence, so it stands for its kind.
+    let ofPlayers = periods.flatMap(\.warnings).filter { $0.code == RunWarning.notPlayed }
+    let all = (ofPlayers + allWarnings).oneOfEachKind
+    let changed = all.filter { $0.configuration == sides[1].name && $0.isShown }
+    let others = all.filter { old in !changed.contains { $0.code == old.code } }
     return (changed + others).filter { $0.code != "overloaded-link" }
   }
 

@@ -11,12 +11,12 @@ struct ViewerLoss {
   private let returned: Double
   private let lost: Double
   private let mostMissing: Double
-  private let played: PlayedDifference
+  private let played: Outcome
 
   /// `nil` within the tolerance or the noise.
-  init?(_ played: PlayedDifference) {
+  init?(_ played: Outcome) {
     let (runs, extent, results) = (played.runs, played.extent, played.runs.assessment.results)
-    let growth = extent.hasLikeAudiences ? results.audience(of: 1) / results.audience(of: 0) : extent.growthOnDemand
+    let growth = played.growth
     func counts(_ metric: Metric, _ entity: String = "all") -> (usual: Double, changed: Double) {
       (growth * (runs.today.mean(metric, entity: entity) ?? 0), runs.changed.mean(metric, entity: entity) ?? 0)
     }
@@ -26,10 +26,9 @@ struct ViewerLoss {
     let ofCauses: ViewerHarm.Pair = (
       [parts.map(\.usual).reduce(0, +)], [parts.map(\.changed).reduce(0, +)]
     )
-    let all = results.values(of: Metrics.people.gaveUp)
-    guard
-      let more = results.moreViewers(extent.hasLikeAudiences ? (all[0].map { $0 * growth }, all[1]) : ofCauses, in: 1)
-    else { return nil }
+    guard let more = results.moreViewers(extent.hasLikeAudiences ? played.giveUpCounts : ofCauses, in: 1) else {
+      return nil
+    }
     gaveUp = more * extent.shareOfPlatform
     share = more / results.audience(of: 1)
     returned = min(more, excess(counts(Metrics.people.returned))) * extent.shareOfPlatform

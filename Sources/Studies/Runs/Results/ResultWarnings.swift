@@ -37,7 +37,7 @@ extension MetricSummary {
     "unscalable-policy": ("cdn.sample_rate", "a cache policy that sampling distorts"),
     "mispredicted": ("fidelity", "coalesced requests and quick evictions"),
   ]
-  static let shortcutKeys = ["fidelity", "viewers.sample_rate", "cdn.sample_rate"]
+  package static let shortcutKeys = ["fidelity", "viewers.sample_rate", "cdn.sample_rate"]
 
   /// - Parameter chosenKeys: those of `shortcutKeys` that simrun has chosen; `not-played` stands for their warnings.
   package func warnings(of configuration: String, chosenKeys: [String] = []) -> [RunWarning] {
@@ -121,12 +121,23 @@ extension RunWarning {
   }
 
   static let failedFailover = "failover-failed"
-  static let unusedCapacity = "paid-but-unused"
+  package static let unusedCapacity = "paid-but-unused"
   package static let coldCache = "cold-cache"
   package static let failedPlugin = "plugin-failed"
 }
 
 extension [RunWarning] {
+  /// The first warning of each kind for each configuration.
+  package var oneOfEachKind: [RunWarning] { firsts { [$0.code, $0.configuration ?? ""] } }
+
+  /// The same without repeats.
+  package var oneOfEachText: [RunWarning] { firsts { [$0.code, $0.configuration ?? "", $0.text] } }
+
+  private func firsts(by key: (RunWarning) -> [String]) -> [RunWarning] {
+    var seen: Set<[String]> = []
+    return filter { seen.insert(key($0)).inserted }
+  }
+
   /// One line for each kind of warning, with the configurations that it concerns.
   ///
   /// Warnings from metrics differ only in their figures, so the first one's text stands for its kind.

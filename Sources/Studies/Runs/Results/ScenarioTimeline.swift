@@ -1,3 +1,4 @@
+import Platform
 package import Reporting
 package import Scenarios
 import SimEngine
@@ -60,7 +61,7 @@ package struct ScenarioTimeline {
     monthSpans = scenario.occurrences(on: calendar).compactMap { Self.span(ofCrowd: $0, in: scenario) }
     let missing = whole?.failuresLeftOut
     var leftOut: [LineChart.Span] = []
-    for (number, kind) in scenario.statedFailures.map(\.kind).enumerated() {
+    for (number, kind) in scenario.failures.map(\.kind).enumerated() {
       let begins = calendar.moment(kind.span.at, on: kind.span.day).seconds
       let stated = json?["failures"]?.listItems[number]
       let name = Self.title(
@@ -76,11 +77,11 @@ package struct ScenarioTimeline {
       }
     }
     for (index, event) in (json?["cluster"]?["events"]?.listItems ?? []).enumerated() {
-      declaredFailures[scenario.statedFailures.count + index] = (Self.nodes(of: event), nil)
+      declaredFailures[scenario.failures.count + index] = (Self.nodes(of: event), nil)
     }
     for action in scenario.actions {
-      let begins = calendar.moment(action.span.at, on: action.span.day).seconds
-      monthSpans.append(LineChart.Span(action.words, begins...begins + action.span.duration.seconds))
+      let begins = calendar.moment(action.at, on: action.day).seconds
+      monthSpans.append(LineChart.Span(action.words, begins...begins + scenario.span(of: action).seconds))
     }
     var found = monthSpans
     if warmup > 0 { found.append(LineChart.Span("warm-up, not counted", 0...warmup).of(kind: .warmup)) }
@@ -138,7 +139,7 @@ package struct ScenarioTimeline {
       LineChart.Span(name, time.lowerBound.seconds...(time.upperBound - rest).seconds)
     }
     switch event.kind {
-    case .failure: return nil
+    case .failure, .action: return nil
     case .live: return event.number.map { span("live \(scenario.live[$0].name)", less: scenario.live[$0].latency) }
     case .premiere:
       let premiere = event.number.flatMap { scenario.regions[$0].premiere } ?? scenario.viewers.premiere

@@ -89,13 +89,19 @@ private struct VisitKey: Equatable {
     scenario = file.scenario.withDefaultCaches
     pattern = file.pattern
     edgeTrace = file.edgeTrace
-    guard scenario.runsCachesOnly else { return }
+    guard scenario.runsCachesOnly else {
+      // The history precedes all trouble, but the first event decides how many of its days the bill needs.
+      requests = ["\(scenario.billedDaysOfHistory)"]
+      scenario.failures.removeAll { $0.kind.target != .encoder && $0.kind.target != .workers }
+      scenario.actions = []
+      return
+    }
     requests = file.requestSettings + ["\(file.sampleRate)"]
     scenario = scenario.withoutPrices
     scenario.cdn.capacity = .init()
     scenario.cdn.chosenSampleRate = 1
     // The number of servers changes the visits only if some of them fail.
-    guard scenario.failures.isEmpty else { return }
+    guard !scenario.hasTrouble else { return }
     scenario.cdn.edge.cache.servers = 1
     for site in scenario.cdn.edge.listed.indices { scenario.cdn.edge.listed[site].servers = nil }
   }

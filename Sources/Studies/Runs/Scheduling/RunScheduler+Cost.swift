@@ -63,8 +63,8 @@ extension RunScheduler {
       for case let file? in [source.file, played] where runs > 0 && file.scenario.kind == .platform {
         let time = RunTime(
           scenario: file.scenario, pattern: file.pattern, sample: file.viewerSample, purpose: file.purpose)
-        let sharesVisits = file.scenario.runsCachesOnly && !leaders.contains(index)
-        work.seconds += Double(runs) * (sharesVisits ? time.cacheSeconds : time.seconds)
+        let isShared = file.scenario.mode == source.file.scenario.mode && !leaders.contains(index)
+        work.seconds += Double(runs) * (isShared ? time.secondsWhenShared : time.seconds)
         work.files.append(file)
       }
     }

@@ -34,7 +34,7 @@ package enum SliceCheck {
     let uneven = scenario.failures.indices.filter { number in
       let failure = scenario.failures[number].kind
       let victims = type(of: failure).victims
-      guard !failure.which.isEmpty, !failure.isAction, let kept = victims.simulated?(scenario),
+      guard !failure.which.isEmpty, let kept = victims.simulated?(scenario),
         scenario.moment(of: failure.span) < .zero + scenario.duration
       else { return false }
       let hit = (0..<kept).count { one in failure.which.contains { victims.isMeant(one, by: $0, in: scenario) } }

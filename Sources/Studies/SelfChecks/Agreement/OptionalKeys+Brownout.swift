@@ -23,6 +23,8 @@ extension OptionalKeys {
       let effect = pick([#""slow":"2s""#, #""slow":"5s""#, #""slow":"12s""#, #""errors":0.2"#])
       set("failures", #"[{"at":"20:08","duration":"6min","what":\#(pick(parts)),\#(effect)}]"#)
     }
-    if choice < 2 { set("actions", #"[{"at":"20:10","duration":"4min",\#(pick(actions))}]"#) }
+    // In a brownout, the action ends with it.
+    let length = choice == 0 ? #""duration":"4min","# : ""
+    if choice < 2 { set("actions", #"[{"at":"20:10",\#(length)\#(pick(actions))}]"#) }
   }
 }

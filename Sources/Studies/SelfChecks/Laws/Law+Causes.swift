@@ -10,7 +10,7 @@ extension Law {
   ]
 
   /// Fifty minutes of a small audience from 20:00, with a failure at 20:32.
-  private struct Drill {
+  private struct Evening {
     let platform: RandomPlatform
     let settings: [String]
     /// The name that `--outage` takes, and the same part for `failures`.
@@ -50,13 +50,13 @@ extension Law {
 
   /// An ample link loses a tenth, while viewers give up at the licence server and try again.
   private static func harmlessFailureChangesNoCount(_ trial: LawTrial) throws {
-    var drill = Drill(trial)
+    var evening = Evening(trial)
     let settings = [
       "network.origin_link=100Gbit/s", #"viewers.startup={"license":{"mean":"350ms","failure":0.05}}"#,
-      "viewers.sample_rate=1", "fidelity=\(drill.stream.chance(0.5) ? "exact" : "fast")",
+      "viewers.sample_rate=1", "fidelity=\(evening.stream.chance(0.5) ? "exact" : "fast")",
     ]
     let failure = #"{"at":"20:25","duration":"20min","what":"origin-link","remaining":0.9}"#
-    let runs = try [nil, failure].map { try drill.run(trial, failure: $0, set: settings) }
+    let runs = try [nil, failure].map { try evening.run(trial, failure: $0, set: settings) }
     for name in [
       "sessions", "left_at_startup", "left_in_stall", "people_gave_up", "people_returned", "people_lost",
       "missing_viewers_peak",
@@ -82,8 +82,8 @@ extension Law {
   }
 
   private static func sentenceHasThePeople(_ trial: LawTrial) throws {
-    let drill = Drill(trial)
-    let (calm, failed) = try (drill.run(trial, failure: nil), drill.run(trial, failure: drill.failure))
+    let evening = Evening(trial)
+    let (calm, failed) = try (evening.run(trial, failure: nil), evening.run(trial, failure: evening.failure))
     let said = People(in: failed.output)
     let weight = try failed.metric("viewer_sample_rate") ?? 1
     for (name, count) in [
@@ -99,16 +99,16 @@ extension Law {
   }
 
   private static func capacityNeedsFullLink(_ trial: LawTrial) throws {
-    let drill = Drill(trial)
+    let evening = Evening(trial)
     // In every other seed, dash.js runs out of retries and plays its buffer, so viewers leave when the origin is back.
-    let leavesLate = drill.platform.seed % 2 == 1
-    let (part, length) = leavesLate ? ("origin", "20s") : (drill.part.name, drill.length)
+    let leavesLate = evening.platform.seed % 2 == 1
+    let (part, length) = leavesLate ? ("origin", "20s") : (evening.part.name, evening.length)
     let late = ["cdn.history=0s", "player.abr=dash.js", "network.origin_link=20Gbit/s", "cdn.edge.disk=10GB"]
-    let outage = "\(part):at=20:32,on=\(drill.platform.weekday),for=\(length)"
+    let outage = "\(part):at=20:32,on=\(evening.platform.weekday),for=\(length)"
     let answer = try trial.simrun(
-      "what-if", drill.platform, set: leavesLate ? late : drill.settings, with: ["--outage", outage, "--play"])
+      "what-if", evening.platform, set: leavesLate ? late : evening.settings, with: ["--outage", outage, "--play"])
     let played = CommandResults(folder: "\(answer.folder)/played", output: answer.output)
-    for results in [played, try drill.run(trial, failure: drill.failure)] {
+    for results in [played, try evening.run(trial, failure: evening.failure)] {
       guard let advice = results.output.firstMatch(of: #/[Aa]dd (?:the )?capacity|Cause capacity/#) else { continue }
       let isFull = try results.rows("summary").contains {
         $0["configuration"] != "today"

@@ -18,9 +18,13 @@ extension Law {
   /// The columns of remedies.csv that decide.
   private static let judgedColumns = ["hours_lost", "people_gave_up", "rebuffer_ratio", "mean_bitrate_kbps"]
 
+  /// Half a minute, which an idle part can lose by rounding.
+  private static let negligibleHours = 0.01
+
   /// The interval of the difference between two rows is at most the sum of theirs.
   private static func noise(_ column: String, _ one: Row, _ other: Row) -> Double {
-    one.number("\(column)_half_width_95") + other.number("\(column)_half_width_95")
+    let least = column == "hours_lost" ? negligibleHours : 0
+    return max(least, one.number("\(column)_half_width_95") + other.number("\(column)_half_width_95"))
   }
 
   private static func expectSameRows(
@@ -92,7 +96,7 @@ extension Law {
     let found = waiting.number("hours_lost")
     trial.expect(
       "the hours that waiting loses", found, equals: min(max(found, least), most), within: 0.1,
-      plus: waiting.number("hours_lost_half_width_95"))
+      plus: max(negligibleHours, waiting.number("hours_lost_half_width_95")))
   }
 
   /// A row beats the winner if it is no worse in any column, and better in one beyond all noise and tolerance.

@@ -39,7 +39,7 @@ struct TroubleQuestion {
     let platform = Self.platform(like: trial.platform, event: event, audience: audience, isSliced: siteFraction < 1)
     let sites = platform.sites.indices.prefix(siteFraction < 1 ? 2 : .max).map(platform.name(ofSite:))
     let vendors = platform.vendors.map(\.name)
-    places = pick(sites + vendors, vendors + sites)
+    places = pick(sites + vendors, platform.vendors.first?.share == nil ? sites + vendors : vendors + sites)
 
     var settings = [
       "scale.fraction=\(siteFraction)", "scale.viewers=\(viewerFraction)",

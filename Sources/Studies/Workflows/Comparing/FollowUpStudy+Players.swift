@@ -13,7 +13,7 @@ extension FollowUpStudy {
     guard study.playedBaseline == nil else { return }
     var budgets: [String: Double] = [:]
     while let (decision, name, question) = try nextQuestion() {
-      var budget = budgets[decision.assumption] ?? PlayedPair.budget(for: question.sides)
+      var budget = budgets[decision.assumption] ?? Drill.budget(for: question.sides)
       var scheduler = scheduler
       scheduler.store = nil
       study.beginPhase("players")
@@ -22,7 +22,7 @@ extension FollowUpStudy {
         continue
       }
       budgets[decision.assumption] = budget
-      for (runName, side) in zip(PlayedCheck.runNames(of: name), played.results) {
+      for (runName, side) in zip(PlayedCheck.runNames(of: name), played.sides) {
         results.extra.add(side.replications[0], of: runName, under: nil, input: "")
       }
     }

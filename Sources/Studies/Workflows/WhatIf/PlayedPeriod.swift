@@ -11,10 +11,11 @@ import TextFormats
 struct PlayedPeriod {
   let measured: Range<SimTime>
   /// The events or failures that it is about; empty for an overload or the busiest hour.
-  let trouble: [Occurrence]
+  let trouble: [DrillEvent]
   private let overloads: [Overload]
   /// The failures among `trouble` that began earlier; they are played from the measured period on, so that their start counts.
-  private let postponed: [Occurrence]
+  private let postponed: [DrillEvent]
+  /// The reference, and the side with the change.
   private let sides: [Scenario]
 
   static let (hour, longest) = (SimDuration.seconds(3_600), SimDuration.seconds(3 * 3_600))
@@ -25,23 +26,18 @@ struct PlayedPeriod {
   private static let largestMargin = 1.5
 
   /// - Parameters:
-  ///   - events: those to play; without any, the worst overload is played, or else the month's busiest hour.
+  ///   - events: the first is played, and the others as far as they fit; without any, the worst overload is played,
+  ///     or else the month's busiest hour.
   ///   - overloads: those that the change causes, the worst first.
   ///   - load: that of the cache run with the change.
   init(
-    of events: [Occurrence], overloads: [Overload], sides: [Scenario], load: MonthLoad, atMost limit: SimDuration
+    of events: [DrillEvent], overloads: [Overload], sides: [Scenario], load: MonthLoad, atMost limit: SimDuration
   ) {
-    let demand = load.series()
-    let spans = events.map {
-      (isFailure: $0.event.kind == .failure, span: Self.playedSpan(of: $0, in: sides[1], load, limit))
-    }
-    func rank(_ index: Int) -> (Int, Double) {
-      (spans[index].isFailure ? 1 : 0, Self.peak(of: demand, in: spans[index].span))
-    }
+    let spans = events.map { Self.playedSpan(of: $0, load, limit) }
     var measured: Range<SimTime>
-    if let worst = spans.indices.max(by: { rank($0) < rank($1) }) {
-      measured = spans.reduce(spans[worst].span) { span, other in
-        let both = min(span.lowerBound, other.span.lowerBound)..<max(span.upperBound, other.span.upperBound)
+    if let first = spans.first {
+      measured = spans.reduce(first) { span, other in
+        let both = min(span.lowerBound, other.lowerBound)..<max(span.upperBound, other.upperBound)
         return both.seconds <= (limit + Self.margin * 2).seconds ? both : span
       }
     } else if let worst = overloads.first {
@@ -54,13 +50,12 @@ struct PlayedPeriod {
       let hasBackEnd = sides.contains { $0.services != nil || $0.cluster != nil }
       measured = (hasBackEnd ? crowds.map(\.span.lowerBound) : []).reduce(start, min)..<start + Self.hour
     }
-    let reach = measured.lowerBound..<measured.lowerBound + Self.longest
+    let reach = measured.lowerBound..<max(measured.upperBound, measured.lowerBound + Self.longest)
     self.overloads = overloads.filter { $0.span.overlaps(reach) }
     let end = self.overloads.map { $0.span.upperBound + Self.margin }.reduce(measured.upperBound, max)
     measured = measured.lowerBound..<min(end, measured.lowerBound + limit)
     postponed = events.filter {
-      $0.event.kind == .failure && !$0.event.isClusterScript && $0.span.overlaps(measured)
-        && $0.span.lowerBound < measured.lowerBound
+      $0.failure != nil && $0.span.overlaps(measured) && $0.span.lowerBound < measured.lowerBound
     }
     (self.measured, trouble, self.sides) = (measured, events, sides)
   }
@@ -96,18 +91,16 @@ struct PlayedPeriod {
   }
 
   /// All of an event that fits, the busiest hour of an outage, or a crowd from its arrival through its busiest hour.
-  private static func playedSpan(of event: Occurrence, in scenario: Scenario, _ load: MonthLoad, _ limit: SimDuration)
-    -> Range<SimTime>
-  {
+  private static func playedSpan(of event: DrillEvent, _ load: MonthLoad, _ limit: SimDuration) -> Range<SimTime> {
     let span = event.span
-    guard span.seconds > (limit + margin).seconds, !event.event.isClusterScript else {
+    guard span.seconds > (limit + margin).seconds, !event.occurrence.event.isClusterScript else {
       return span.lowerBound..<span.upperBound + margin
     }
     func start(in period: Range<SimTime>) -> SimTime? {
       let start = max(period.lowerBound, span.lowerBound)
       return period.contains(start) && start + hour <= span.upperBound ? start : nil
     }
-    guard event.event.kind == .failure, let number = event.event.number else {
+    guard !event.kind.isCrowd else {
       let demand = load.series()
       let window = demand.busiestWindow(
         of: hour, tolerance: plateau, canStart: { start(in: demand.periods[$0]) != nil })
@@ -115,7 +108,7 @@ struct PlayedPeriod {
       return (end - span.lowerBound <= limit ? span.lowerBound : end - hour)..<end
     }
     // Only a site is still listed with its viewers while it is down.
-    let site = load.parts.first { $0.kind == .edge && scenario.failures[number].kind.which == [.name($0.name)] }
+    let site = load.parts.first { $0.kind == .edge && event.failure?.which == [.name($0.name)] }
     let first = load.busiestStart(of: site ?? .init(), for: hour, start: start) ?? span.lowerBound
     return first..<first + hour
   }
@@ -146,7 +139,7 @@ struct PlayedPeriod {
   /// Both sides start before the crowds that are under way, and before the end of those failures.
   private var start: SimTime {
     let firsts = sides.flatMap(occurrences).map {
-      $0.event.kind == .failure && !$0.event.isClusterScript ? $0.span.upperBound : $0.span.lowerBound
+      $0.event.kind.isCrowd || $0.event.isClusterScript ? $0.span.lowerBound : $0.span.upperBound
     }
     return max(.zero, firsts.reduce(measured.lowerBound, min) - Self.margin)
   }
@@ -154,8 +147,8 @@ struct PlayedPeriod {
   /// The events and failures of a side as its run has them.
   func events(of scenario: Scenario) -> [Occurrence] {
     var events = occurrences(of: scenario)
-    for (index, event) in events.enumerated() where event.event.kind == .failure {
-      let isPostponed = postponed.contains { $0.event.isSame(as: event.event) && $0.span == event.span }
+    for (index, event) in events.enumerated() where !event.event.kind.isCrowd {
+      let isPostponed = event.event.kind == .failure && postponed.contains { $0.span == event.span }
       events[index].span = event.span.clamped(to: (isPostponed ? measured.lowerBound : start)..<SimTime.distantFuture)
     }
     return events

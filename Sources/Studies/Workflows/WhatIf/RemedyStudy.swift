@@ -1,6 +1,5 @@
 package import Advice
 import Findings
-import PageLayout
 import Platform
 import Reporting
 package import Runs
@@ -9,149 +8,169 @@ import Scenarios
 import SimEngine
 import TextFormats
 
-/// `simrun what-if` with actions: one period played without the failure, with waiting, with each action, and with all.
+/// `simrun what-if` with actions: a drill without the failures, with waiting, with each action, and with all of them.
 package struct RemedyStudy {
-  /// The month with the failure and all actions.
-  private let month: ScenarioFile
-  private let change: ScenarioChange
-
-  private static let calm = "no failure"
-  private static let tones: [Tone] = [.blue, .green, .orange, .pink, .midBlue, .ink]
-
-  package init(today: ScenarioFile, change: ScenarioChange) throws {
-    var month = try WhatIfStudy(today: today, change: change).sides[1]
-    month.purpose.needsOnlyDemand = true
-    (self.month, self.change) = (month, change)
+  private struct Candidate {
+    let options: String
+    let words: String
+    /// The options that it consists of.
+    let optionCount: Int
+    let actions: [Action]
   }
 
-  /// The failure that the actions are about.
-  private var failureNumber: Int { month.scenario.statedFailures.count - 1 }
+  /// The cache run with the failures, and without the actions of the question.
+  package let month: ScenarioFile
+  /// Whether a collapse gets every viewer, however long that takes.
+  package var ignoresBudget = false
+  private let change: ScenarioChange
+  /// The same month with numbered days, and the failures that the question is about.
+  private let waiting: Scenario
+  private let failures: [DrillEvent]
 
-  /// The options of each side, its words, and the actions that it has.
-  private var candidates: [(options: String, words: String, numbers: [Int])] {
-    let each = change.remedies.map { (options: $0.options, words: $0.words, numbers: Array($0.numbers)) }
-    let all = (
-      each.map(\.options).joined(separator: " "), each.count > 2 ? "take all actions" : "take both actions",
-      each.flatMap(\.numbers)
-    )
-    return [("", "wait", [])] + each + (each.count > 1 ? [all] : [])
+  static let calm = "no failure"
+  /// The work that all replications may take together, and their largest number.
+  private static let replicationBudget = Work.budget / 2
+  private static let mostReplications = 8
+
+  package init(today: ScenarioFile, change: ScenarioChange) throws {
+    let sides = try WhatIfStudy(today: today, change: change).sides
+    var month = sides[1]
+    month.purpose.needsOnlyDemand = true
+    self.month = month
+    self.change = change
+    waiting = month.scenario.withNumberedDays
+    let new = DrillEvent.all(in: waiting, notIn: sides[0].scenario).filter { $0.failure != nil }
+    failures = new.isEmpty ? DrillEvent.all(in: waiting).filter { $0.failure != nil } : new
+    if waiting.failures.isEmpty {
+      throw change.error("an action needs a failure to act on", "add --outage, or leave out the time")
+    }
+    if failures.isEmpty { throw change.error("no failure of the scenario reaches the players", "add --outage") }
+    if let plugin = waiting.pluginSetting { throw change.error("players cannot be simulated with \(plugin)") }
+    guard failures.allSatisfy({ $0.occurrence.event.length <= Drill.longestRanked }) else {
+      throw change.error(
+        "actions are ranked for failures of up to \(DisplayNumber.duration(Drill.longestRanked.seconds))")
+    }
+  }
+
+  /// Waiting, each option, and all options together.
+  private func candidates() throws -> [Candidate] {
+    let each = try change.remedies.map { remedy -> Candidate in
+      let actions = try remedy.actions(against: failures, in: waiting, of: month)
+      return Candidate(options: remedy.options, words: remedy.words(of: actions), optionCount: 1, actions: actions)
+    }
+    let all = Candidate(
+      options: each.map(\.options).joined(separator: " "),
+      words: each.count > 2 ? "take all actions" : "take both actions",
+      optionCount: each.count, actions: each.flatMap(\.actions))
+    if let twice = each.indices.first(where: { index in each[..<index].contains { $0.words == each[index].words } }) {
+      throw InputError(InputPlace(source: each[twice].options), "'\(each[twice].words)' is given twice")
+    }
+    return [Candidate(options: "", words: "wait", optionCount: 0, actions: [])] + each + (each.count > 1 ? [all] : [])
+  }
+
+  /// The month without the failures of the question; its own actions keep their times.
+  private var calmMonth: Scenario {
+    let numbers = failures.compactMap(\.occurrence.event.number)
+    var calm = waiting
+    calm.failures = waiting.failures.indices.filter { !numbers.contains($0) }.map { waiting.failures[$0] }
+    return calm
+  }
+
+  private func drill(of candidates: [Candidate], on scheduler: RunScheduler) throws -> Drill {
+    func cacheRun(_ name: String, of file: ScenarioFile) throws -> Replication {
+      try scheduler.leavingProgress(0.9) { try WhatIfStudy.run([RunSource(name: name, file: file)], on: scheduler)[0] }
+    }
+    let run = try cacheRun("demand", of: month)
+    let load = MonthLoad(run)
+    try change.checkAudience(of: failures, in: waiting, load: load)
+    var overloads = load.overloads(beyond: MonthLoad([]))
+    if !overloads.isEmpty {
+      let usual = try cacheRun("demand without the failures", of: month.changed { $0 = calmMonth })
+      overloads = load.overloads(beyond: MonthLoad(usual))
+    }
+    let sides = candidates.map { candidate -> Drill.Side in
+      var scenario = waiting
+      scenario.actions += candidate.actions
+      return Drill.Side(label: candidate.words, file: month, scenario: scenario, month: run)
+    }
+    let reference = Drill.Side(label: Self.calm, file: month, scenario: calmMonth, month: run)
+    var drill = Drill([reference] + sides, overloads: overloads)
+    drill.ranksSides = true
+    return drill
   }
 
   /// Runs all sides, and writes their tables, the ranking and the page.
   package func run(on scheduler: RunScheduler, writer: ResultWriter) throws -> RemedyRanking {
     try writer.check(for: month.scenario)
-    let scenario = month.scenario
-    if let plugin = scenario.pluginSetting { throw change.error("players cannot be simulated with \(plugin)") }
-    let added = change.remedies.flatMap(\.numbers)
-    let numbers = [failureNumber] + added.map { failureNumber + 1 + $0 }
-    let trouble = (scenario.occurrences + scenario.playedFailures).filter {
-      $0.event.kind == .failure && $0.event.number.map(numbers.contains) == true
+    let candidates = try candidates()
+    let drill = try drill(of: candidates, on: scheduler)
+    let topics = drill.topics(new: failures)
+    let budget = Drill.budget(for: [month, month]) / Double(topics.count)
+    var periods = try topics.map { topic -> Drill.Result in
+      guard let stage = try drill.stage(for: topic, within: budget),
+        topic.events.allSatisfy({ stage.period.covers($0.span) })
+      else { throw change.error("the failures follow each other for too long to be simulated whole") }
+      return try drill.play(stage, within: ignoresBudget ? .infinity : budget, on: scheduler)
     }
-    let demand = try scheduler.leavingProgress(0.9) {
-      try WhatIfStudy.run([RunSource(name: "demand", file: month)], on: scheduler)
+    var ranking = rank(candidates, in: periods)
+    let affordable = Int(
+      min(Double(Self.mostReplications), Self.replicationBudget / periods.map(\.stage.work).reduce(0, +)))
+    while case let count = periods[0].sides[0].replications.count, count < affordable, ranking.isInDoubt {
+      let more = try periods.map { try drill.run($0.stage, numbers: count..<min(2 * count, affordable), on: scheduler) }
+      guard more.allSatisfy(\.isPaired) else { break }
+      for (period, result) in more.enumerated() {
+        for (side, runs) in result.sides.enumerated() { periods[period].sides[side].replications += runs.replications }
+      }
+      ranking = rank(candidates, in: periods)
     }
-    guard
-      let pair = try PlayedPair.fitting(
-        .newEvents(trouble), of: .init(sides: [month, month], runs: demand + demand, changesCaches: false),
-        overloads: [],
-        budget: .infinity), trouble.allSatisfy({ pair.period.measured.contains($0.span.lowerBound) })
-    else { throw change.error("the failure and the actions do not fit into one played period") }
-    // The new actions are the last ones, and the failure is the last of those that are played.
-    let whole = pair.files[1]
-    guard !whole.scenario.statedFailures.isEmpty else {
-      throw change.error("the scenario's last failure does not reach the players", "add --outage")
-    }
-    func side(keeping kept: [Int], hasFailure: Bool = true) throws -> ScenarioFile {
-      var side = whole.scenario
-      let first = side.actions.count - added.count
-      side.actions = side.actions.enumerated().filter { $0.offset < first || kept.contains(added[$0.offset - first]) }
-        .map(\.element)
-      if !hasFailure { side.statedFailures.removeLast() }
-      var file = try whole.stating(side)
-      file.purpose.needsOnlyDemand = true
-      return file
-    }
-    let candidates = candidates
-    let files = try [side(keeping: [], hasFailure: false)] + candidates.map { try side(keeping: $0.numbers) }
-    let sources = zip([Self.calm] + candidates.map(\.words), files).map { RunSource(name: $0, file: $1) }
-    let results = try zip(sources, WhatIfStudy.run(sources, on: scheduler)).map {
-      ResultFiles.Configuration($0.file, name: $0.name, replications: [$1])
-    }
-    let remedies = zip(candidates, results.dropFirst()).map {
-      RemedyRanking.Remedy(options: $0.options, words: $0.words, pair.difference(of: [results[0], $1]))
-    }
-    let ranking = RemedyRanking(
-      change.phrases.isEmpty ? "the scenario's failure" : Purchase.list(change.phrases), remedies)
-    let best = 1 + (candidates.firstIndex { $0.options == ranking.remedies[0].options } ?? 0)
-    let content = ResultWriter.Content(
-      scenario: files[best].scenario, configurations: results, sources: sources, files: whole.inputs,
-      warnings: results[1].warnings)
-    try writer.write(content) { folder in
-      try folder.write(ranking.file, to: RemedyRanking.schema.fileName)
-      try folder.write(ranking.remedies[0].played.runs.table, to: RunDifference.schema.fileName)
-      try WhatIfStudy.write([files[0], files[best]], to: folder, for: writer.directory.path)
-      guard writer.hasPage else { return }
-      try writePage(
-        ranking, of: try ResultFolder(folder, title: writer.directory.path, holding: results), whole.scenario,
-        to: folder)
-    }
+    ranking.remarks = change.remarks + periods.flatMap(\.stage.period.remarks) + remarks(on: candidates, in: periods)
+    ranking.monthWarnings = drill.sides[1].month.warnings
+    try write(ranking, of: periods, with: writer)
     return ranking
   }
 
-  private func writePage(
-    _ ranking: RemedyRanking, of folder: ResultFolder, _ whole: Scenario, to directory: OutputDirectory
-  ) throws {
-    let timeline = ScenarioTimeline(scenario: Scenario.settings.resolved(whole))
-    let spans = timeline.spans.filter {
-      $0.kind == .failure || $0.kind == .event && $0.range.lowerBound >= timeline.warmup
+  private func rank(_ candidates: [Candidate], in periods: [Drill.Result]) -> RemedyRanking {
+    let outcomes = periods.map(\.outcomes)
+    let remedies = candidates.enumerated().map { side, candidate in
+      RemedyRanking.Remedy(
+        options: candidate.options, words: candidate.words, actionCount: candidate.optionCount,
+        outcomes: outcomes.map { $0[side] })
     }
-    func strip(_ title: String, _ metric: Metric, unit: String = "", factor: Double = 1, height: Double)
-      -> TimelineChart.Strip
-    {
-      func line(_ name: String, as label: String) -> LineChart.Series? {
-        var series = folder.mean(of: metric, runs: folder.runs(of: name))?.scaled(by: factor)
-        series?.name = label
-        return series
-      }
-      // The winner is drawn last, over the lines that coincide with it.
-      let lines = ranking.remedies.enumerated().reversed().map { rank, remedy in
-        line(remedy.words, as: "\(rank + 1) \(remedy.words)")?
-          .drawn(in: remedy.options.isEmpty ? .vermilion : Self.tones[rank % Self.tones.count])
-      }
-      let all = [line(Self.calm, as: Self.calm)?.drawn(in: .grey, as: .dashedLine)] + lines
-      return .lines(
-        LineChart(
-          title, x: timeline.axis, y: ChartAxis("", unit: unit), series: all.compactMap(\.self),
-          spans: spans.filter { $0.kind == .failure }, height: height))
+    let own = failures.count > 1 ? "the scenario's failures" : "the scenario's failure"
+    return RemedyRanking(change.phrases.isEmpty ? own : Purchase.list(change.phrases), remedies)
+  }
+
+  /// Names the time of the actions that no period has.
+  private func remarks(on candidates: [Candidate], in periods: [Drill.Result]) -> [String] {
+    var all = waiting
+    all.actions = candidates.flatMap(\.actions)
+    let spans = all.actions.map(all.span(of:))
+    return periods.map(\.stage.period).compactMap { period in
+      let isCut = spans.contains { $0.overlaps(period.measured) && !period.covers($0) }
+      return isCut ? "What the actions do outside \(period.time) is not counted." : nil
     }
-    var axis = timeline.axis
-    (axis.range, axis.unit) = (max(0, timeline.warmup - 300)...whole.duration.seconds, "")
-    let chart = TimelineChart(
-      "The remedies", axis: axis,
-      strips: [
-        .lanes(LaneChart("", LaneChart(events: spans).lanes)),
-        strip("Viewers", Metrics.viewers.concurrency, height: 200),
-        strip("Rebuffering", Metrics.playback.rebufferRatio, unit: "%", factor: 100, height: 80),
-        strip("Bit rate", Metrics.playback.meanBitrate, unit: "Mbit/s", factor: 1e-3, height: 80),
-      ])
-    let picture = Picture(
-      "remedies", ranking.finding, caption: "Hours are lost while viewers are away, and while they wait in a stall.",
-      chart,
-      data: [TableSchema.timeseries.fileName, RemedyRanking.schema.fileName])
-    let scenarios = [
-      ("changed.json", "the played period with the best remedy"), ("today.json", "the same without the failure"),
-    ]
-    let sections: [ReportPage.Section] = [
-      .init(
-        "",
-        [
-          .lead(ranking.sentence), .picture(picture),
-          .sideBySide([.markedTable(ranking.table)], [.facts(ranking.facts)]),
-        ]),
-      .init("Files", [.links(scenarios + DataPackage.simulation.links(to: folder.contains))], isFolded: true),
-    ]
-    let page = ReportPage(
-      title: "\(whole.name): what to do", identity: WhatIfReport.identity(of: folder), sections: sections)
-    try ReportFiles.write(page, [.init(picture)], to: directory)
+  }
+
+  /// The folder has the period in which the best remedy acts, or else the one in which waiting loses most.
+  private func write(_ ranking: RemedyRanking, of periods: [Drill.Result], with writer: ResultWriter) throws {
+    let best = 1 + ranking.order[0]
+    let acting = periods.indices.filter { periods[$0].stage.originals[best] != 1 }
+    let choices = acting.isEmpty ? Array(periods.indices) : acting
+    let shown = choices[choices.map { ranking.candidates[0].outcomes[$0] }.worstPeriod]
+    let stage = periods[shown].stage
+    let results = periods[shown].sides
+    let content = ResultWriter.Content(
+      scenario: stage.files[best].scenario, configurations: results,
+      sources: stage.files.indices.map(stage.source(of:)),
+      files: stage.files[best].inputs, warnings: ranking.warnings.oneOfEachKind)
+    try writer.write(content) { folder in
+      try folder.write(ranking.file, to: RemedyRanking.schema.fileName)
+      try folder.write(ranking.remedies[0].outcomes[shown].runs.table, to: RunDifference.schema.fileName)
+      try WhatIfStudy.write([stage.files[0], stage.files[best]], to: folder, for: writer.directory.path)
+      guard writer.hasPage else { return }
+      let stored = try ResultFolder(folder, title: writer.directory.path, holding: results)
+      try RemedyReport(ranking: ranking, folder: stored, scenario: stage.files[stage.files.count - 1].scenario)
+        .write(to: folder)
+    }
   }
 }

@@ -87,9 +87,31 @@ extension ScenarioChange {
       failure["servers"] = [.integer(Int64(server))]
       words = "server \(server) of \(words)"
     }
+    outageOptions[scenario.failures.count] = origin
     try add(
-      failure, as: "failures.\(scenario.statedFailures.count)", timeKeys: ("at", "duration"), time,
+      failure, as: "failures.\(scenario.failures.count)", timeKeys: ("at", "duration"), time,
       atPeakOf: .init(target.link, name), words, today: today)
+  }
+
+  /// Refuses an `--outage` at a time when nobody watches anywhere.
+  ///
+  /// - Parameter load: that of the month with all changes.
+  func checkAudience(of events: [DrillEvent], in month: Scenario, load: MonthLoad) throws {
+    let demand = load.series(.demand)
+    // A small audience on demand has gaps by chance.
+    let margin = month.sessionsPerDay > 0 ? PlayedPeriod.hour : .zero
+    for event in events where event.kind == .failure {
+      guard let option = event.occurrence.event.number.flatMap({ outageOptions[$0] }) else { continue }
+      let span = event.span.lowerBound - margin..<event.span.upperBound + margin
+      let rates = zip(demand.periods, demand.rates).filter { $0.0.overlaps(span) }.map(\.1)
+      let hasViewers = rates.contains { $0 > 0 } || rates.isEmpty && month.sessionsPerDay > 0
+      guard !hasViewers, !PlayedPeriod.occurrences(of: month, in: span).contains(where: \.event.kind.isCrowd) else {
+        continue
+      }
+      throw InputError(
+        InputPlace(source: option), "nobody watches at that time",
+        suggestion: "change at= or on=, or leave both out for the busiest time")
+    }
   }
 
   private mutating func add(

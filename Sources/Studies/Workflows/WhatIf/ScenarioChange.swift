@@ -14,7 +14,9 @@ package struct ScenarioChange {
   var remarks: [String] = []
   /// Edits that today's side gets too, and that leave its month as it is.
   var sharedEdits = ScenarioEdits()
-  var remedies: [Remedy] = []
+  var remedies: [RemedyOption] = []
+  /// The options that have added failures, by the position of the failure in `failures`.
+  var outageOptions: [Int: String] = [:]
   /// The option that is being applied, for messages.
   package var origin = ""
 

@@ -30,17 +30,17 @@ struct SharedEvents {
   }
 
   /// The final cache run; it plays for itself what the played run does not cover.
-  func after(_ played: WhatIfStudy.PlayedSides?) -> RunSource {
-    guard let played, let run = played.results[1].replications.first, let accounts = run.accounts,
+  func after(_ played: Drill.Result?) -> RunSource {
+    guard let played, let run = played.sides[1].replications.first, let accounts = run.accounts,
       !Self.meetsOtherLimit(run)
     else {
       return RunSource(name: name, file: changed)
     }
-    let pair = played.pair
-    var source = source(sharing: events.filter { pair.period.covers($0.span) }) { hash in
-      ["players of \(hash(pair.files[1]))"]
+    let stage = played.stage
+    var source = source(sharing: events.filter { stage.period.covers($0.span) }) { hash in
+      ["players of \(hash(stage.files[1]))"]
     }
-    source.playedTraffic = PlayedTraffic(accounts, from: pair.start, with: pair.period.events(of: changed.scenario))
+    source.playedTraffic = PlayedTraffic(accounts, from: stage.start, with: stage.period.events(of: changed.scenario))
     return source
   }
 

@@ -79,13 +79,26 @@ package struct WhatIfStudy {
     return try file.withStatedPeriod(edits.overrides(from: "the period of both sides"))
   }
 
-  private static func newEvents(of changed: Scenario, beside today: Scenario) -> [Occurrence] {
-    let known = today.events + today.playedFailures.map(\.event)
-    return (changed.occurrences + changed.playedFailures).filter { new in
-      !known.contains {
-        $0.isSame(as: new.event) && $0.timeOfDay == new.event.timeOfDay && $0.length == new.event.length
-      }
+  var changedKeys: [String] { sides[0].scenario.keys(thatDifferFrom: sides[1].scenario) }
+
+  /// Viewers cannot notice a price, and every other change is played.
+  private var changesOnlyPrices: Bool { sides[0].scenario.withoutPrices == sides[1].scenario.withoutPrices }
+
+  /// The drill of today and the change, after their cache runs.
+  private func drill(after cacheRuns: [Replication]) -> Drill {
+    let answer = DifferenceAnswer("", results(of: cacheRuns, differingIn: changedKeys))
+    let both = sides.indices.map {
+      Drill.Side(label: Self.names[$0], file: sides[$0], scenario: sides[$0].scenario, month: cacheRuns[$0])
     }
+    var drill = Drill(both, overloads: answer.overloads)
+    drill.changesCaches = answer.changesCaches || changedKeys.contains { Feature.of(key: $0)?.keepsRequests == true }
+    return drill
+  }
+
+  /// The runs of the period in which viewers notice most, for a comparison, which judges them itself.
+  func playWithoutAnswer(on scheduler: RunScheduler, budget: inout Double) throws -> Drill.Result? {
+    let runs = try Self.run(zip(Self.names, sides).map { RunSource(name: $0, file: $1) }, on: scheduler)
+    return try drill(after: runs).playChange(on: scheduler, budget: &budget).periods.first?.result
   }
 
   /// The typical share of a question's time that its played runs take, if it has any.
@@ -104,28 +117,30 @@ package struct WhatIfStudy {
   }
 
   static func run(_ sources: [RunSource], on scheduler: RunScheduler) throws -> [Replication] {
-    let request = RunRequest(sources)
-    let title = sources[0].file.scenario.name
-    try scheduler.announce(title, [(request, 1)])
-    return try scheduler.run(request, title: title).map(\.[0])
+    try scheduler.announceAndRun(RunRequest(sources)).map(\.[0])
   }
 
   /// Runs both sides, and writes their tables, their scenarios and the page.
   package func run(on scheduler: RunScheduler, writer: ResultWriter) throws -> DifferenceAnswer {
     try writer.check(for: sides[0].scenario)
-    let events = Self.newEvents(of: sides[1].scenario, beside: sides[0].scenario)
+    let new = DrillEvent.all(in: sides[1].scenario, notIn: sides[0].scenario)
+    let events = new.filter { $0.kind != .action }.map(\.occurrence)
     let shared = SharedEvents(events, of: sides[1], name: Self.names[1])
     var sources = [RunSource(name: Self.names[0], file: sides[0]), shared.beforePlayers]
     let needsPlayers = !changesOnlyPrices
     var runs = try scheduler.leavingProgress(needsPlayers ? Self.playedShareOfTime : 0) {
       try Self.run(sources, on: scheduler)
     }
+    try change.checkAudience(of: new, in: sides[1].scenario, load: MonthLoad(runs[1]))
     let awaitsPlayers = shared.areAwaited(by: runs[1])
-    var budget = playCommand == nil ? .infinity : PlayedPair.budget(for: sides)
-    let viewers =
-      try needsPlayers
-      ? play(events, after: runs, on: scheduler, budget: &budget, keepsAccounts: awaitsPlayers) : PlayedViewers()
-    let played = viewers.periods.first
+    var viewers = Drill.Findings()
+    if needsPlayers {
+      var budget = playCommand == nil ? .infinity : Drill.budget(for: sides)
+      var drill = drill(after: runs)
+      drill.keepsAccounts = awaitsPlayers
+      viewers = try drill.playChange(on: scheduler, budget: &budget)
+    }
+    let played = viewers.periods.first?.result
     if awaitsPlayers {
       sources[1] = shared.after(played)
       runs[1] = try Self.run([sources[1]], on: scheduler)[0]
@@ -139,10 +154,9 @@ package struct WhatIfStudy {
       answer.remarks.append("Other sites draw other viewers, so small differences are chance.")
     }
     answer.remarks += viewers.remarks
-    answer.played = played?.difference
-    answer.alsoPlayed = viewers.periods.dropFirst().first?.difference
+    answer.periods = viewers.periods.map(\.outcome)
     if viewers.exceedsBudget { answer.playCommand = playCommand }
-    for warning in ScenarioFile.warningsOfUnusedOverrides(in: sides, besides: played?.pair.files ?? []) {
+    for warning in ScenarioFile.warningsOfUnusedOverrides(in: sides, besides: played?.stage.files ?? []) {
       WarningLog.post(RunWarning("unused-key", warning))
     }
     let content = ResultWriter.Content(
@@ -157,13 +171,13 @@ package struct WhatIfStudy {
         let (scenario, path) = (sides[0].scenario, writer.directory.path(of: Self.playedFolder))
         let subfolder = try OutputDirectory(Self.playedFolder, in: folder)
         try OutputDirectory.make(path)
-        try Self.write(played.pair.files, to: subfolder, for: path)
-        _ = try RunTables(played.results, scenario: scenario.name, seed: UInt64(scenario.seed)).write(to: subfolder)
+        try Self.write(played.stage.files, to: subfolder, for: path)
+        _ = try RunTables(played.sides, scenario: scenario.name, seed: UInt64(scenario.seed)).write(to: subfolder)
         try DataPackage.simulation.write(to: subfolder, in: Currency(of: scenario))
         if writer.hasPage, !events.isEmpty {
           incident = IncidentPicture(
-            played: try ResultFolder(subfolder, title: path, holding: played.results), incident: answer.incident,
-            timelines: played.pair.files.map { ScenarioTimeline(scenario: Scenario.settings.resolved($0.scenario)) },
+            played: try ResultFolder(subfolder, title: path, holding: played.sides), incident: answer.incident,
+            timelines: played.stage.files.map { ScenarioTimeline(scenario: Scenario.settings.resolved($0.scenario)) },
             dataFile: "\(Self.playedFolder)/\(TableSchema.timeseries.fileName)")
         }
       }

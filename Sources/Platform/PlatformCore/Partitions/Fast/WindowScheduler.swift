@@ -155,7 +155,7 @@ final class WindowScheduler {
   /// Whether live viewers may be missing because a place has failed; their attempts begin in the next window at the earliest.
   private func losesLiveViewers(at time: SimTime) -> Bool {
     platform.scenario.hasLiveViewers
-      && platform.steering.outages.joined().contains {
+      && platform.steering.availability.outages.joined().contains {
         $0.lowerBound <= time && time < $0.upperBound + platform.scenario.liveRecoveryTime
       }
   }

@@ -145,7 +145,7 @@ extension EdgeSiteState {
 
 extension SessionPlan {
   /// What the next episode takes over from a finished session.
-  fileprivate init(finishedBy viewer: Viewer) {
+  init(finishedBy viewer: Viewer) {
     let choice = viewer.choice
     self.init(
       title: Int(choice.title), accessClass: Int(choice.accessClass), device: Int(choice.device),

@@ -55,7 +55,7 @@ extension EdgeSiteState {
   /// new connection.
   private mutating func reconnect(_ viewer: ViewerHandle, at now: SimTime) {
     // The servers of a lost site fail before `isLost` is set.
-    if viewer.download.phase == .onLink, steering.outage(of: index, at: now) != nil {
+    if viewer.download.phase == .onLink, steering.availability.outage(of: index, at: now) != nil {
       viewer.download.cutOffWaitS = cutOffWaitS(of: viewer, at: now)
     }
     guard giveUpRequest(of: viewer, at: now) else { return }
@@ -65,14 +65,15 @@ extension EdgeSiteState {
 
   /// The end of the present outage of this place or of the origin, if there is one.
   func endOfOutage(at now: SimTime) -> SimTime? {
-    (steering.outage(of: index, at: now) ?? node.cache.originOutages.first { $0.contains(now) })?.upperBound
+    (steering.availability.outage(of: index, at: now) ?? node.cache.originOutages.first { $0.contains(now) })?
+      .upperBound
   }
 
   /// Whether a viewer's next requests may fail, avoid renditions, end a failover, or lead back to a recovered place.
   func failoverConcerns(_ viewer: ViewerHandle, at now: SimTime) -> Bool {
     let left = viewer.displacedFrom
     return isLost || viewer.isRetrying || viewer.download.errors.hasExclusions
-      || left != Viewer.stays && !steering.isLost(Int(left), at: now) || steering.followsActions(at: now)
+      || left != Viewer.stays && !steering.availability.isLost(Int(left), at: now) || steering.followsActions(at: now)
   }
 
   /// Handles a request that the site does not serve, because it has failed or the viewer goes elsewhere.

@@ -49,7 +49,7 @@ extension EdgeSiteState {
     let retries = retries(of: viewer)
     let timeout = cutOffWaitS > 0 ? SimDuration.seconds(Double(cutOffWaitS)) : retries.timeout
     audience.observer.turnedAway(viewer, .unanswered, at: now)
-    let recovery = (steering.outage(of: index, at: now)?.upperBound ?? now) - now
+    let recovery = (steering.availability.outage(of: index, at: now)?.upperBound ?? now) - now
     let earliestError = hasUsedAllAttempts(viewer) ? .zero : timeout
     viewer.download.errors.action = nil
     var wait = SimDuration.seconds(1)

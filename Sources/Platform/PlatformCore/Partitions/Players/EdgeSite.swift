@@ -88,7 +88,7 @@ struct EdgeSiteState: PartitionState {
     record = EventRecord("edge", named: "site \(index)", at: outbox.address, run: run)
     audience.clock.applyCapacitySchedule(at: .zero, next: .linkChange)
     scheduleCacheChanges()
-    for outage in steering.outages[index] {
+    for outage in steering.availability.outages[index] {
       audience.clock.queue.schedule(.siteFails, at: outage.lowerBound)
       audience.clock.queue.schedule(.siteReturns, at: outage.upperBound)
     }
@@ -303,6 +303,7 @@ struct EdgeSiteState: PartitionState {
     audience.observe(at: end)
     audience.countPlayback(to: end)
     if audience.observer.snapshots.last?.at != end { takeSnapshot(at: end) }
+    countRemaining(at: end)
     let observer = audience.endObservation(at: end)
     if audience.isPredicting { audience.checkPlayers(&record, at: end) }
     let snapshots = visits?.merged(into: observer.snapshots) ?? observer.snapshots

@@ -38,7 +38,7 @@ final class SessionHandover {
     guard let board = steering.board, border >= board.nextUpdate else { return }
     let reports = measured.map { $0.state.loadReport(at: border) }
     // Like the reports, this is the state before the events at the border.
-    let unavailable = steering.unavailablePlaces(at: border - .nanoseconds(1))
+    let unavailable = steering.availability.unavailablePlaces(at: border - .nanoseconds(1))
     board.update(reports, without: unavailable, at: border)
     limits = links.limits(board.loads, before: limits)
     applyLimits(at: border)

@@ -39,6 +39,8 @@ package struct SiteCounters: RunningTotals {
   package var stallNs: Int128 = 0
   /// Media time that was played, in nanoseconds: a million viewers watch 2^63 of them in two and a half hours.
   package var playNs: Int128 = 0
+  /// The media time that viewers have left when the run ends, in nanoseconds; see `countRemaining`.
+  package var remainingNs: Int128 = 0
   /// Changes of quality between successive played segments.
   package var switches: Int64 = 0
   /// Nominal video bit rate of what was played, integrated over its media time, in kbit.

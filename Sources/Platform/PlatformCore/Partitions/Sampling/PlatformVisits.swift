@@ -97,7 +97,7 @@ final class PlatformVisits {
       let capacity = mayBeCalm ? schedule?.leastCapacity(in: window) ?? 0 : 0
       let course = steering.board?.course(ofSite: place, madeAt: now)
       return PlaceState(
-        isLost: steering.isLost(place, at: now),
+        isLost: steering.availability.isLost(place, at: now),
         isCalm: sites[place].state.visits?.link.hasHeadroom(at: capacity) == true,
         leavingShare: sites[place].state.visits?.link.leavingShare ?? 0,
         missingLiveShare: missing?.share(of: place) ?? 0, escapedShare: escaped[place],

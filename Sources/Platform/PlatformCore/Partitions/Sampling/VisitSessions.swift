@@ -87,7 +87,7 @@ struct VisitSessions {
     noPlays = RankedPlays(ranks)
     own = VisitBatch(place: site)
     steady = SteadyRuns(profile.catalog, titles: noPlays)
-    batchOfPlace = steering.outages.map { _ in nil }
+    batchOfPlace = steering.availability.places.map { _ in nil }
     _ = batch(for: site)
   }
 

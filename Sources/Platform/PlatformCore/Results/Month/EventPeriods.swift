@@ -103,7 +103,7 @@ package struct EventPeriods {
   ///
   /// A failure thus never changes how the rest of its event is billed.
   private func busyPeriods(crowded: [Range<SimTime>]) -> [Range<SimTime>] {
-    let incidents = occurrences.filter { $0.event.kind == .failure }.map {
+    let incidents = occurrences.filter { !$0.event.kind.isCrowd }.map {
       wholePeriods($0.span.lowerBound..<$0.span.upperBound + Self.liveRecovery)
     }
     return crowds(in: crowded).map { event in
@@ -127,7 +127,7 @@ package struct EventPeriods {
     let routing = VisitRouting(scenario)
     return failures.compactMap { failure in
       let start = failure.span.lowerBound
-      guard let kind = failure.event.number.map({ scenario.failures[$0].kind }), !kind.isAction else { return nil }
+      guard let kind = failure.event.number.map({ scenario.failures[$0].kind }) else { return nil }
       // A brownout drives viewers away for as long as it lasts, like an outage of the origin.
       let isLasting = kind.isBrownout || scenario.originDowntimes.contains(where: failure.span.overlaps)
       // A failover drives viewers away only when it begins.

@@ -83,7 +83,7 @@ package struct MonthAccounts: Sendable {
     }
     self.ordinary = ordinary
     events = all[0].billed
-    let routing = scenario.failures.isEmpty ? nil : VisitRouting(scenario)
+    let routing = scenario.hasTrouble ? VisitRouting(scenario) : nil
     /// - Parameter periods: those of the accounts if they have events, some of which are played already.
     func delivered(_ accounts: TrafficAccounts, of periods: EventPeriods? = nil, hasFailures: Bool = false) -> Delivery
     {

@@ -51,8 +51,8 @@ package struct MonthPlan {
     firstOccurrences = occurrences
     playsEvents = !purpose.isCutShort && !purpose.needsOnlyDemand
     days = Self.days(of: scenario, purpose: purpose)
-    var times = scenario.failureSpans.map { $0.during.lowerBound..<$0.during.upperBound + Scenario.refillTime }
-    for occurrence in occurrences where occurrence.event.kind != .failure {
+    var times = scenario.troubleSpans.map { $0.lowerBound..<$0.upperBound + Scenario.refillTime }
+    for occurrence in occurrences where occurrence.event.kind.isCrowd {
       let end = occurrence.span.upperBound + (occurrence.event.kind == .live ? TrafficAccounts.interval : .day)
       times.append(min(end, occurrence.span.lowerBound + occurrence.event.viewersAfter)..<end)
     }

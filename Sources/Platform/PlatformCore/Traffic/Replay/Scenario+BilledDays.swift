@@ -13,7 +13,7 @@ extension Scenario {
   }
 
   /// The last days of the history that the bill of a shorter run rests on: a third of them, and never the first.
-  var billedDaysOfHistory: Int {
+  package var billedDaysOfHistory: Int {
     guard cdn.history >= .day * 2, billedDaysOfRun == nil else { return 0 }
     return max(1, min(7, Int(cdn.history / .day) / 3))
   }

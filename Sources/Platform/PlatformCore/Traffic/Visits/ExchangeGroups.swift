@@ -20,7 +20,7 @@ struct ExchangeGroups: Sendable, Equatable {
       return
     }
     let sends = leaders.indices.map { site in
-      !steering.outages[site].isEmpty || isBusy(site)
+      !steering.availability.outages[site].isEmpty || isBusy(site)
         || scenario.health(of: .site, site).faults.contains(where: \.effect.isBrownout)
     }
     // Steering by load passes over the neighbours that it has filled.

@@ -55,7 +55,7 @@ struct SiteRisks {
     }
     func excess(at site: Int, _ minute: Int) -> Double {
       guard let settings = steering.settings else { return 0 }
-      let serves = capacity[site][minute] > 0 && !steering.actions.drains(site, at: period(minute).upperBound)
+      let serves = capacity[site][minute] > 0 && !steering.availability.isDrained(site, at: period(minute).upperBound)
       let limit = serves ? (settings.above ?? .infinity) * capacity[site][minute] : 0
       return max(0, demand[site][minute] - limit)
     }
@@ -94,7 +94,7 @@ struct SiteRisks {
     let topology = Topology(scenario)
     // Failures, overflow and routing by title may send a provider more than its share.
     let keepsShares =
-      scenario.failures.isEmpty && scenario.cdn.givenOverflow == nil && scenario.titleRouting == nil
+      !scenario.hasTrouble && scenario.cdn.givenOverflow == nil && scenario.titleRouting == nil
       && scenario.cdn.steering?.above == nil
     for number in topology.vendors {
       let (link, health) = (topology.links[number], scenario.health(ofLink: number, in: topology))

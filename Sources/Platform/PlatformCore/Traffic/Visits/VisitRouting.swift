@@ -38,7 +38,7 @@ package struct VisitRouting {
   func providerRoom(unit: Double, demand: (Int) -> Double = { _ in 0 }) -> ProviderRoom {
     guard followsProviderLoad else { return .unlimited }
     var room = steering.idleProviders.scaled(by: unit)
-    for place in steering.siteCount..<steering.outages.count { room.add(demand(place), at: place) }
+    for place in steering.siteCount..<steering.availability.places.count { room.add(demand(place), at: place) }
     return room
   }
 
@@ -50,7 +50,7 @@ package struct VisitRouting {
   }
 
   /// The sites and providers that do not respond at a time, or are drained.
-  func lostPlaces(at time: SimTime) -> Set<Int> { steering.unavailablePlaces(at: time) }
+  func lostPlaces(at time: SimTime) -> Set<Int> { steering.availability.unavailablePlaces(at: time) }
 
   /// The next moment at which one of them fails or recovers.
   func nextChange(after time: SimTime) -> SimTime { steering.nextChange(after: time) }

@@ -42,6 +42,18 @@ extension Scenario {
     }
   }
 
+  /// The weight that leaves so many visits for each played viewer; `nil` unless that saves visits of every channel.
+  ///
+  /// The few players decide the noise of such a run, so more visits would add no precision.
+  package func liveWeight(visitsPerPlayer: Double) -> Int? {
+    let kept = PlatformScale(scenario: self).keptShare
+    let peaks = live.map { Double($0.audience.viewers) * kept }
+    guard viewers.liveWeight == nil, let rate = viewers.sampleRate, let smallest = peaks.min() else { return nil }
+    let highest = smallest / (Self.keptVisits.atSite * Double(simulatedEdgeSites))
+    let weight = Int(min(Double(rate) / visitsPerPlayer, highest))
+    return visitWeights.allSatisfy { $0 < weight } ? weight : nil
+  }
+
   /// For each channel, the first one that a single viewer would play in the same way.
   package var firstEqualChannels: [Int] {
     let plain = live.enumerated().map { number, channel -> LiveChannelSettings? in

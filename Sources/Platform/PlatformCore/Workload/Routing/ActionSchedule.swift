@@ -17,10 +17,7 @@ struct ActionSchedule: Sendable {
 
   /// - Parameter sites: how many of them are simulated; providers come behind them.
   init(_ scenario: Scenario, sites: Int) {
-    let actions = scenario.actions.map { action in
-      let start = scenario.moment(of: action.span)
-      return (period: start..<start + action.span.duration, action: action)
-    }
+    let actions = scenario.actions.map { (period: scenario.span(of: $0), action: $0) }
     caps = actions.compactMap { period, action in action.maxBitsPerSecond.map { (period, Double($0) / 1_000) } }
     let moves = actions.filter { $0.action.share != nil }.sorted { $0.period.lowerBound < $1.period.lowerBound }
     let times = Set(moves.flatMap { [$0.period.lowerBound, $0.period.upperBound] }).sortedOutOfLine()
@@ -46,8 +43,6 @@ struct ActionSchedule: Sendable {
 
   func phase(at time: SimTime) -> Phase? { phases.first { $0.period.contains(time) } }
 
-  func drains(_ place: Int, at time: SimTime) -> Bool { phase(at: time)?.drained.contains(place) == true }
-
   func nextChange(after time: SimTime) -> SimTime {
     (caps.map(\.period) + phases.map(\.period)).reduce(.distantFuture) { next, period in
       period.upperBound <= time ? next : min(next, period.lowerBound > time ? period.lowerBound : period.upperBound)
@@ -71,7 +66,7 @@ extension Steering {
     if place == shares.provider(ofSite: home, draw: draw(viewer, .always)) ?? home {
       let (before, after) = (shares.all(ofSite: home), phase.shares.all(ofSite: home))
       let gains: [(place: Int, share: Double)] = after.map { ($0.place, $0.share - before.share(of: $0.place)) }
-        .filter { $0.share > 1e-9 && !isDropped($0.place, at: lookup) }
+        .filter { $0.share > 1e-9 && availability.isListed($0.place, at: lookup) }
       if draw(viewer, .share) * before.share(of: place) >= after.share(of: place), let last = gains.last {
         var left = draw(viewer, .gainer) * gains.total
         return gains.first { gain in

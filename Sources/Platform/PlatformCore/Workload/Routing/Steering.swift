@@ -19,8 +19,7 @@ protocol Steerable {
 
 /// Where viewers go whose site is lost or too full: one map for all sites.
 struct Steering {
-  /// When each site, and behind them each provider, does not respond; in time order and without overlaps.
-  let outages: [[Range<SimTime>]]
+  let availability: Availability
   let siteCount: Int
   /// `nil` where no site takes the viewers of another.
   let settings: SteeringSettings?
@@ -49,7 +48,7 @@ struct Steering {
     let points = scenario.providerPoints
     providers = (0..<sites).map { site in scenario.overflowPoint(ofSite: site).map { sites + $0 } }
     providerRoundTrips = points.map(\.provider.extraRoundTrip)
-    outages =
+    let outages =
       (0..<sites).map(scenario.downtimes(ofSite:))
       + points.map { $0.isOrigin ? [] : scenario.health(of: .vendor, $0.number).outages }
     let overflow = scenario.cdn.overflow
@@ -63,6 +62,8 @@ struct Steering {
       (settings != nil || overflow != nil || !shares.isEmpty) && (escapes || outages.contains { !$0.isEmpty })
     let titlesFailOver = titles != nil && outages[sites...].contains { !$0.isEmpty }
     failsOver = sitesFailOver || titlesFailOver || !actions.phases.isEmpty
+    availability = Availability(
+      outages: outages, actions: actions, detection: timing.detection, dropsFailedPlaces: failsOver)
     guard settings?.above != nil || overflow != nil || !SharedLinks(scenario: scenario).isEmpty else {
       board = nil
       return
@@ -142,12 +143,13 @@ struct Steering {
     } else if let provider = shares.provider(ofSite: site, draw: draw(viewer, .always)) {
       place = provider
     } else if let course = board?.course(ofSite: site, at: lookup) {
-      place = course.newcomers.place(draw: draw(viewer, .failoverTarget)) { !isDropped($0, at: lookup) } ?? site
+      place =
+        course.newcomers.place(draw: draw(viewer, .failoverTarget)) { availability.isListed($0, at: lookup) } ?? site
     }
     if let other = diversion(of: viewer, from: place, at: now) {
       (viewer.displacedFrom, place) = (UInt16(place), other)
     }
-    if isDropped(place, at: lookup), let other = failover(for: viewer, from: place, at: now) {
+    if !availability.isListed(place, at: lookup), let other = failover(for: viewer, from: place, at: now) {
       (viewer.displacedFrom, place) = (UInt16(place), other)
     }
     if place >= siteCount, ofTitle == nil, board?.busyPlaces(at: lookup).contains(place) == true {
@@ -159,7 +161,7 @@ struct Steering {
   /// Where a site's viewer goes instead of a busy provider: to another one, or to that site; `nil` if neither has room.
   private func relief(ofSite site: Int, draw: Double, at time: SimTime) -> Int? {
     let busy = board?.busyPlaces(at: time) ?? []
-    func hasRoom(_ place: Int) -> Bool { !busy.contains(place) && !isDropped(place, at: time) }
+    func hasRoom(_ place: Int) -> Bool { !busy.contains(place) && availability.isListed(place, at: time) }
     return shares.provider(ofSite: site, draw: draw * shares.route(ofSite: site).total, where: hasRoom)
       ?? (shares.ownsSites && hasRoom(site) ? site : nil)
   }
@@ -180,7 +182,9 @@ struct Steering {
     let round = asked(by: now + board.interval)
     guard round > asked(by: now), draw(viewer, .moves, UInt64(round)) < course.movingShare else { return nil }
     let (home, target) = (Int(viewer.name.home), draw(viewer, .failoverTarget, UInt64(round)))
-    guard course.newcomers.isEmpty else { return course.newcomers.place(draw: target) { !isDropped($0, at: now) } }
+    guard course.newcomers.isEmpty else {
+      return course.newcomers.place(draw: target) { availability.isListed($0, at: now) }
+    }
     // Only a provider moves viewers without naming their places, which depend on their homes.
     guard titles?.provider(ofTitle: viewer.title, site: home, at: viewer.arrivedAt) == nil else { return nil }
     return relief(ofSite: home, draw: target, at: now)
@@ -191,13 +195,13 @@ struct Steering {
     guard let settings else { return [] }
     let courses = board?.courses(ofSite: site, since: start - settings.timeToLive) ?? []
     var places = courses.flatMap(\.newcomers).map(\.place)
-    if isUnavailable(site, at: start) {
+    if !availability.isAvailable(site, at: start) {
       let planned = courses.last?.afterLoss.map(\.place) ?? []
       places =
         planned.isEmpty
-        ? neighbourhood.nearest(to: site, settings.candidates) { !isUnavailable($0, at: start) } : planned
+        ? neighbourhood.nearest(to: site, settings.candidates) { availability.isAvailable($0, at: start) } : planned
     }
-    return places.filter { $0 < siteCount && !isLost($0, at: start) }
+    return places.filter { $0 < siteCount && !availability.isLost($0, at: start) }
   }
 
   /// Whether viewers ever go from one site to another, or to a provider.

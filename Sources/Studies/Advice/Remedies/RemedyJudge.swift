@@ -1,0 +1,157 @@
+import Findings
+import Runs
+import SimEngine
+
+/// Ranks the ways through some trouble, for `what-if` and for `compare` (docs/reference/ranking.md).
+///
+/// No candidate stands above one that is clearly better in one figure and clearly worse in none. Among the others, hours
+/// decide, then people, then rebuffering, and then the number of actions. Only clear differences count.
+struct RemedyJudge {
+  typealias Criterion = RemedyFigures.Criterion
+
+  struct Candidate {
+    /// Breaks the last tie, so that the order of the candidates does not.
+    let name: String
+    let actionCount: Int
+    let figures: RemedyFigures
+  }
+
+  /// How sure a difference beyond the tolerance has to be.
+  private enum Standard {
+    /// Its 95 % interval excludes zero.
+    case clear
+    /// It counts as it was measured.
+    case apparent
+    /// Its interval at `settledConfidence` excludes zero.
+    case settled
+  }
+
+  let candidates: [Candidate]
+  /// The candidate that changes nothing.
+  let reference: Int
+  private let trouble: ViewingInTrouble
+
+  /// Replications stop at the first order that is settled, so chance needs a stricter test there.
+  private static let settledConfidence = 0.995
+
+  init(_ candidates: [Candidate], reference: Int, trouble: ViewingInTrouble) {
+    self.candidates = candidates
+    self.reference = reference
+    self.trouble = trouble
+  }
+
+  /// The candidates, the best first.
+  var order: [Int] { order(by: .clear) }
+
+  /// Whether more replications could change the order.
+  var isInDoubt: Bool { order(by: .apparent) != order(by: .settled) }
+
+  /// The figures in which one candidate is clearly better than another, in the order in which they decide.
+  func advantages(of one: Int, over other: Int) -> [Criterion] { advantages(of: one, over: other, by: .clear) }
+
+  func differClearly(_ one: Int, _ other: Int) -> Bool {
+    !advantages(of: one, over: other).isEmpty || !advantages(of: other, over: one).isEmpty
+  }
+
+  /// The first figure in which a candidate differs clearly from the reference, and whether it is better in that.
+  func effect(of candidate: Int) -> (criterion: Criterion, helps: Bool)? {
+    let gains = advantages(of: candidate, over: reference)
+    let losses = advantages(of: reference, over: candidate)
+    return Criterion.allCases.first(where: (gains + losses).contains).map { ($0, gains.contains($0)) }
+  }
+
+  private func advantages(of one: Int, over other: Int, by standard: Standard) -> [Criterion] {
+    Criterion.allCases.filter { isBetter(one, than: other, in: $0, by: standard) }
+  }
+
+  private func isBetter(_ one: Int, than other: Int, in criterion: Criterion, by standard: Standard) -> Bool {
+    let own = candidates[one].figures[criterion]
+    let others = candidates[other].figures[criterion]
+    let gain = (criterion == .bitRate ? own - others : others - own).estimate
+    guard gain.mean > tolerance(of: criterion, at: own.mean) else { return false }
+    switch standard {
+    case .clear: return ViewerHarm.isCertain(gain)
+    case .apparent: return true
+    case .settled: return gain.mean > gain.halfWidth(confidence: Self.settledConfidence) ?? .infinity
+    }
+  }
+
+  private func tolerance(of criterion: Criterion, at better: Double) -> Double {
+    func ofLoss(in size: Double) -> Double { size > 0 ? size * Tolerance.lossInTrouble.amount(at: better / size) : 0 }
+    switch criterion {
+    case .hours: return ofLoss(in: trouble.hours)
+    case .people: return ofLoss(in: trouble.people)
+    case .rebuffering: return ofLoss(in: trouble.share)
+    case .bitRate: return Tolerance.bitRate.amount(at: better * trouble.share)
+    }
+  }
+
+  private func order(by standard: Standard) -> [Int] {
+    let all = candidates.indices
+    let advantages = all.map { one in all.map { self.advantages(of: one, over: $0, by: standard) } }
+    var left = Array(all)
+    var ranked: [Int] = []
+    while !left.isEmpty {
+      let best = best(among: left, advantages)
+      ranked.append(best)
+      left.removeAll { $0 == best }
+    }
+    return ranked
+  }
+
+  /// - Parameter advantages: those of each candidate over each other one.
+  private func best(among left: [Int], _ advantages: [[[Criterion]]]) -> Int {
+    let unbeaten = left.filter { one in
+      !left.contains { !advantages[$0][one].isEmpty && advantages[one][$0].isEmpty }
+    }
+    // Differences that are only just clear can form a circle.
+    var pool = unbeaten.isEmpty ? left : unbeaten
+    for criterion in [Criterion.hours, .people, .rebuffering] {
+      let leader = pool.min { rank($0, by: criterion) < rank($1, by: criterion) } ?? pool[0]
+      let leaderHelps = advantages[leader][reference].contains(criterion)
+      pool = pool.filter {
+        !advantages[leader][$0].contains(criterion) && (!leaderHelps || advantages[$0][reference].contains(criterion))
+      }
+    }
+    let fewest = pool.map { candidates[$0].actionCount }.min()
+    let simplest = pool.filter { candidates[$0].actionCount == fewest }
+    return simplest.min { rank($0, by: .hours) < rank($1, by: .hours) } ?? pool[0]
+  }
+
+  private func rank(_ candidate: Int, by criterion: Criterion) -> (Double, String) {
+    (candidates[candidate].figures[criterion].mean, candidates[candidate].name)
+  }
+}
+
+extension RemedyJudge {
+  /// The judge of a comparison; a design's actions are the keys in which it differs from the reference.
+  ///
+  /// - Parameter runs: all replications of each design.
+  init(of results: ComparisonResults, runs: [[Replication]], settings: VariedSettings) {
+    let count = runs.map(\.count).min() ?? 0
+    let usual = Array(runs[results.baseline].prefix(count))
+    let figures = runs.map { RemedyFigures(of: Array($0.prefix(count)), against: usual) }
+    // There is no run without the trouble, so losses count from the design that loses least.
+    let leastHours = figures.map(\.hoursLost.mean).min() ?? 0
+    let leastPeople = figures.map(\.gaveUp.mean).min() ?? 0
+    let candidates = runs.indices.map { design -> Candidate in
+      var own = figures[design]
+      own.hoursLost = own.hoursLost.shifted(by: -leastHours)
+      own.gaveUp = own.gaveUp.shifted(by: -leastPeople)
+      let changes = zip(settings.values[design], settings.values[results.baseline]).count(where: !=)
+      return Candidate(name: results.configurations[design].name, actionCount: changes, figures: own)
+    }
+    self.init(candidates, reference: results.baseline, trouble: ViewingInTrouble(in: results, design: results.baseline))
+  }
+}
+
+extension RemedyFigures.Criterion {
+  var words: String {
+    switch self {
+    case .hours: "viewing hours"
+    case .people: "viewers who give up"
+    case .rebuffering: "rebuffering"
+    case .bitRate: "bit rate"
+    }
+  }
+}

@@ -1,0 +1,155 @@
+import Findings
+package import Platform
+package import Reporting
+import Runs
+import SimEngine
+package import TextFormats
+
+/// Waiting and the operator's actions in some failures, as `RemedyJudge` ranks them.
+package struct RemedyRanking {
+  package struct Remedy {
+    /// As typed; empty for waiting.
+    package let options: String
+    /// `wait`, `drain oak at 21:03`.
+    package let words: String
+    let actionCount: Int
+    /// Its runs beside those without the failures, in each period.
+    package let outcomes: [Outcome]
+
+    package init(options: String, words: String, actionCount: Int, outcomes: [Outcome]) {
+      self.options = options
+      self.words = words
+      self.actionCount = actionCount
+      self.outcomes = outcomes
+    }
+  }
+
+  /// Waiting comes first.
+  package let candidates: [Remedy]
+  /// Their positions, the best first.
+  package let order: [Int]
+  /// Sentences about what was not simulated.
+  package var remarks: [String] = []
+  /// Those of the cache run that the periods come from.
+  package var monthWarnings: [RunWarning] = []
+  let subject: String
+  let judge: RemedyJudge
+
+  package static let schema = TableSchema(
+    "remedies", "what waiting and each action lose in a failure",
+    notes:
+      "Written by what-if, as means over its replications. Hours and people are those of the whole platform, beyond "
+      + "the same periods without the failures.",
+    fields: [
+      .integer("rank", "1 for the best, by the order of remedies in ranking.md."),
+      .text("options", "The options of the actions, as typed; empty for waiting."),
+      .number("hours_lost", "The hours that people meant to watch and did not, also after the simulated time."),
+      .number("people_gave_up", "The people who give up."),
+      .number("people_lost", "Those of them who do not try again."),
+      .number("mean_bitrate_kbps", "The mean bit rate of what is watched in the simulated time."),
+      .number("rebuffer_ratio", "The share of that viewing time in stalls."),
+      .text("effect", "Against waiting: helps, harms, or unclear; empty for waiting."),
+    ]
+      + ["hours_lost", "people_gave_up", "rebuffer_ratio", "mean_bitrate_kbps"].map {
+        .number("\($0)_half_width_95", "Half the width of the 95 % interval of \($0).")
+      })
+
+  /// - Parameters:
+  ///   - subject: the failures, in words that follow "with".
+  ///   - candidates: waiting first; all have the same periods.
+  package init(_ subject: String, _ candidates: [Remedy]) {
+    self.subject = subject
+    self.candidates = candidates
+    let waiting = candidates[0].outcomes
+    // The share of each period in the viewing up to its end.
+    let hours = waiting.map(\.usualHours)
+    let shares = hours.indices.map { hours[$0] > 0 ? hours[$0] / hours[...$0].reduce(0, +) : 0 }
+    let judged = candidates.map { remedy -> RemedyJudge.Candidate in
+      let all = zip(remedy.outcomes, shares).dropFirst().reduce(remedy.outcomes[0].figures) {
+        $0.adding($1.0.figures, share: $1.1)
+      }
+      return RemedyJudge.Candidate(name: remedy.options, actionCount: remedy.actionCount, figures: all)
+    }
+    let worst = waiting.worstPeriod
+    var trouble = waiting[worst].viewingInTrouble
+    if hours[worst] > 0 { trouble.share *= hours[worst] / hours.reduce(0, +) }
+    judge = RemedyJudge(judged, reference: 0, trouble: trouble)
+    order = judge.order
+  }
+
+  /// Whether more replications could change the order.
+  package var isInDoubt: Bool { judge.isInDoubt }
+
+  /// The best first.
+  package var remedies: [Remedy] { order.map { candidates[$0] } }
+
+  package var warnings: [RunWarning] { candidates.flatMap(\.outcomes).flatMap(\.warnings) + monthWarnings }
+
+  /// Chance can make a side lose less than the run without the failures; that is shown as no loss.
+  func value(_ criterion: RemedyJudge.Criterion, of candidate: Int) -> Double {
+    max(0, judge.candidates[candidate].figures[criterion].mean)
+  }
+
+  private func halfWidth(_ criterion: RemedyJudge.Criterion, of candidate: Int) -> Double? {
+    judge.candidates[candidate].figures[criterion].estimate.halfWidth
+  }
+
+  private func effect(of candidate: Int) -> String {
+    candidate == 0 ? "" : judge.effect(of: candidate).map { $0.helps ? "helps" : "harms" } ?? "unclear"
+  }
+
+  package var table: MarkedTable {
+    let periods = candidates[0].outcomes
+    let time = periods.count > 1 ? "\(periods.count) periods" : periods[0].extent.time
+    var table = MarkedTable([
+      .init(time, .text), .init("hours lost"), .init("+-"), .init("gave up"), .init("rebuffering"), .init("bit rate"),
+      .init("", .text),
+    ])
+    table.isNarrow = true
+    for (rank, candidate) in order.enumerated() {
+      let figures = RemedyJudge.Criterion.allCases.map { $0.text(value($0, of: candidate)) }
+      let interval = halfWidth(.hours, of: candidate).map { RemedyJudge.Criterion.hours.text($0) } ?? ""
+      let cells = ["\(rank + 1) \(candidates[candidate].words)", figures[0], interval] + figures.dropFirst()
+      table.append((cells + [effect(of: candidate)]).map { .init($0) })
+    }
+    return table
+  }
+
+  /// Why viewers give up if the operator waits, and why with the best action.
+  package var facts: [Fact] {
+    let causes = [0, order[0]].map { candidates[$0].outcomes.flatMap(\.causesOfFailures).text }
+    let facts = [Fact("Cause", causes[0]), Fact("After acting", causes[1])]
+    return zip(facts, [!causes[0].isEmpty, !causes[1].isEmpty && causes[1] != causes[0]]).filter(\.1).map(\.0)
+  }
+
+  /// One warning of each kind and side; the table has what an overload does.
+  package var shownWarnings: [RunWarning] { warnings.filter { $0.code != "overloaded-link" }.oneOfEachKind }
+
+  package var screen: Screen {
+    var screen = Screen()
+    screen.paragraph(sentence)
+    screen.gap()
+    screen.table(table)
+    screen.gap()
+    screen.facts(facts)
+    for line in remarks + shownWarnings.lines() { screen.paragraph(line, hanging: 2) }
+    return screen
+  }
+
+  package var file: Table {
+    var table = Table(fields: Self.schema.fields)
+    for (rank, candidate) in order.enumerated() {
+      let remedy = candidates[candidate]
+      let gaveUp = value(.people, of: candidate)
+      let lost = min(gaveUp, max(0, remedy.outcomes.reduce(0) { $0 + $1.peopleLost }))
+      let numbers = [
+        value(.hours, of: candidate), gaveUp, lost, value(.bitRate, of: candidate), value(.rebuffering, of: candidate),
+      ]
+      let intervals = RemedyJudge.Criterion.allCases.map { halfWidth($0, of: candidate) }
+      table.append(
+        [.integer(Int64(rank + 1)), .text(remedy.options)] + numbers.map { .known($0) }
+          + [.text(effect(of: candidate))] + intervals.map { .known($0) })
+    }
+    return table
+  }
+}
