@@ -81,6 +81,25 @@ struct DrillTests {
     #expect(try abs(waiting("hours_lost", in: "first") / waiting("hours_lost", in: "alone") - 1) < 0.05)
   }
 
+  @Test(
+    "a side that copies the history of another has the results of its own run",
+    arguments: [
+      "cdn.edge.policy=s3fifo --set cdn.edge.servers=2", "cdn.edge.ttl=2h --set cdn.edge.admission=second-hit",
+      #"cdn.regional={"count":1,"disk":"5GB"} --set cdn.edge.memory=100MB"#, "cdn.edge.policy=hot-title-placement",
+    ])
+  func sharedHistory(settings: String) throws {
+    let small = "--set viewers.memberships=600 --set cdn.edge.disk=2GB --set cdn.history=1d --set \(settings)"
+    try run("what-if films.json \(small) \(Self.slowNorth) -o o")
+    try run("run o/played/changed.json -o plain")
+    func values(_ folder: String, of configuration: String) throws -> [String] {
+      try scratch.rows("\(folder)/summary.csv").filter { $0["configuration"] == configuration }
+        .filter { ["viewers", "player", "cdn"].contains($0["component"]) && $0["metric"]?.contains("month") == false }
+        .map { "\($0["entity"] ?? "") \($0["metric"] ?? "") \($0["value"] ?? "")" }
+    }
+    let shared = try values("o/played", of: "changed")
+    #expect(try shared.count > 50 && Set(shared).subtracting(values("plain", of: "base")) == [])
+  }
+
   @Test("a failure of many hours is ranked whole")
   func longFailure() throws {
     let small = "--set viewers.memberships=500"

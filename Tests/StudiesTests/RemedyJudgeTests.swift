@@ -85,6 +85,12 @@ struct RemedyJudgeTests {
     #expect(ranking.sentence.hasSuffix("It is harmful to cap, which lowers the bit rate from 5 Mbit/s to 2.5 Mbit/s."))
   }
 
+  @Test("a cap gets no credit for the viewers whom it keeps on any day")
+  func beyondCalm() {
+    let ranking = rank(Side(name: "wait"), Side(name: "cap", hours: -400, people: -2_000, kbps: 2_500))
+    #expect(names(ranking) == ["wait", "cap"])
+  }
+
   @Test("a remedy that loses more than waiting is called harmful")
   func harmful() {
     let ranking = rank(Side(name: "wait", hours: 290), Side(name: "cap", hours: 530))

@@ -88,6 +88,7 @@ enum WhatIfVerb {
         paths[1], invocation.isGiven("days") ? invocation : invocation.adding("set", "fidelity=caches"))
       change = ScenarioChange(other, name: paths[1].split(separator: "/").last.map(String.init))
     }
+    change.needsBill = !actionOptions.flatMap(given.texts).contains { $0.contains(timeOfAction) }
     let finished = try StudyOptions.run(.whatIf, named: "\(today.scenario.name)-what-if", invocation) {
       scheduler, writer -> (screen: Screen, warnings: [RunWarning]) in
       // A step may already simulate.
@@ -146,7 +147,7 @@ enum WhatIfVerb {
     for option in questions.dropFirst().map(\.name) where invocation.isGiven(option) {
       // The order of the options must not decide who gets which codec, nor the default times of events.
       var texts = invocation.texts(option).sorted()
-      if ["top-rung", "split"].contains(option) {
+      if actionOptions.contains(option) {
         for text in texts.withoutRepeats where text.contains(timeOfAction) {
           actions.append(
             ("--\(option) \(text)", try action(OptionValue(option: option, text: text, invocation: invocation))))
@@ -160,6 +161,8 @@ enum WhatIfVerb {
     return steps + actions
   }
 
+  /// The options that are actions if they have a time.
+  private static let actionOptions = ["top-rung", "split"]
   private static var timeOfAction: Regex<Substring> { #/: *\w+=/# }
 
   private static func action(_ value: OptionValue) throws -> Step {

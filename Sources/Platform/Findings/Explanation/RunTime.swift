@@ -43,11 +43,14 @@ package struct RunTime {
     static let siteSnapshot = 280e-6
   }
 
-  package init(scenario: Scenario, pattern: SegmentPattern, sample: ViewerSample, purpose: RunPurpose) {
+  /// - Parameter sharesCaches: whether the run whose history it shares has the same caches.
+  package init(
+    scenario: Scenario, pattern: SegmentPattern, sample: ViewerSample, purpose: RunPurpose, sharesCaches: Bool = false
+  ) {
     let run =
       scenario.runsCachesOnly
       ? Self.cacheRun(scenario, pattern: pattern)
-      : Self.playedRun(scenario, pattern: pattern, sample: sample)
+      : Self.playedRun(scenario, pattern: pattern, sample: sample, sharesCaches: sharesCaches)
     let identity = RunIdentity(seed: UInt64(scenario.seed))
     let month = MonthWork(
       scenario: scenario, catalog: Catalog.shared(scenario: scenario, pattern: pattern, identity: identity),
@@ -67,10 +70,9 @@ package struct RunTime {
     // Each world plays its own templates, and channels with equal settings share theirs.
     let channels = Double(Set(scenario.firstEqualChannels).count * (1 + month.cacheRuns.count)) * Cost.channel
     seconds = run.seconds + visits * Cost.drawnVisit + events + channels
-    let history = HistoryWork(scenario: scenario).drawnSessions * Cost.drawnVisit
     // A run that restarts replays its history by itself.
-    let shared = Self.restartShare(of: scenario, sample: sample) > 0 ? 0 : history + channels + Cost.run
-    secondsWhenShared = scenario.runsCachesOnly ? run.cacheSeconds : seconds - shared
+    let shared = Self.restartShare(of: scenario, sample: sample) > 0 ? 0 : run.sharedSeconds + channels + Cost.run
+    secondsWhenShared = scenario.runsCachesOnly ? run.seconds - run.sharedSeconds : seconds - shared
     row = ExplanationRow(
       "run_time", "CPU s", seconds,
       "segments, visits, cache requests, channels, the back end and the runs for the bill, each at its cost on one server core",
@@ -79,14 +81,17 @@ package struct RunTime {
         : "machines differ; failures, and full links with everyone played, run exactly and take several times as long")
   }
 
-  private typealias Parts = (seconds: Double, cacheSeconds: Double)
+  /// The time of a run, and the part of it that another run can do for it.
+  private typealias Parts = (seconds: Double, sharedSeconds: Double)
 
   private static func cacheRun(_ scenario: Scenario, pattern: SegmentPattern) -> Parts {
     let cost = CacheRunCost(scenario: scenario, pattern: pattern)
-    return (cost.seconds, cost.cacheSeconds)
+    return (cost.seconds, cost.seconds - cost.cacheSeconds)
   }
 
-  private static func playedRun(_ scenario: Scenario, pattern: SegmentPattern, sample: ViewerSample) -> Parts {
+  private static func playedRun(_ scenario: Scenario, pattern: SegmentPattern, sample: ViewerSample, sharesCaches: Bool)
+    -> Parts
+  {
     let demand = MediaDemand.shared(scenario: scenario, pattern: pattern)
     var whole = scenario
     whole.warmup = .zero
@@ -125,7 +130,9 @@ package struct RunTime {
     let trouble = scenario.runsFast ? min(1, troubleS / max(1, watchedS)) : 0
     let ofLive = live(in: scenario, playedShare: played) * (1 + trouble * (Cost.liveTrouble - 1))
     let others = ofLive + onFullLink + ingest(in: scenario) + Cost.run
-    return (segments * segment + cacheSeconds + backEnd + others, cacheSeconds)
+    let ofHistory =
+      history.drawnSessions * Cost.drawnVisit + (sharesCaches ? historyRequests * Cost.historyRequest * factor : 0)
+    return (segments * segment + cacheSeconds + backEnd + others, ofHistory)
   }
 
   /// The share of a fast run in which everyone is played behind a failed upstream link, which restarts it.

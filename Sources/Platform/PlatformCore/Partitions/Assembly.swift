@@ -69,16 +69,33 @@ package final class Assembly {
     partitions = sites + providers + middle + [origin] + components
   }
 
-  /// Passes the history through the caches of assemblies that differ in cache settings only.
+  /// Passes the history through the caches of assemblies that differ only in cache settings, failures and actions.
   ///
-  /// Those that would have equal request logs share them, so that each has the result that it would have alone.
+  /// Those that would have equal request logs share them, and those with equal caches copy their content. Each has the
+  /// result that it would have alone.
   package static func warm(_ assemblies: [Assembly], jobs: Int, keepsGoing: () -> Bool) {
     let all = assemblies.compactMap { one in one.history.map { (assembly: one, caches: $0.originals(in: one.caches)) } }
     for first in all where first.assembly.isWarm == nil {
       let batch = all.filter { $0.caches.hasSameHistoryLogs(as: first.caches) }
+      let originals = batch.indices.map { member in
+        batch[..<member].firstIndex { batch[member].assembly.canCopyCaches(of: $0.assembly) } ?? member
+      }
+      let replayed = batch.indices.filter { originals[$0] == $0 }
+      let traffic = replayed.map { original in
+        batch.indices.filter { originals[$0] == original }.compactMap { batch[$0].assembly.historyTraffic }
+      }
       let isWarm = first.assembly.history?.pass(
-        through: batch.map(\.caches), into: batch.map(\.assembly.historyTraffic), jobs: jobs, keepsGoing: keepsGoing)
-      for member in batch { member.assembly.isWarm = isWarm }
+        through: replayed.map { batch[$0].caches }, into: traffic, jobs: jobs, keepsGoing: keepsGoing)
+      for (member, original) in originals.enumerated() {
+        if original != member { batch[member].caches.copyContent(of: batch[original].caches) }
+        batch[member].assembly.isWarm = isWarm
+      }
     }
+  }
+
+  /// A planner of fills and the cache of a provider belong to their own run, and so cannot be copied.
+  private func canCopyCaches(of other: Assembly) -> Bool {
+    scenario.cdn == other.scenario.cdn && !scenario.cdn.edge.placesFiles && caches.isCopyable
+      && caches.shieldedProviders.isEmpty
   }
 }

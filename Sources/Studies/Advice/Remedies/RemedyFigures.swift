@@ -15,6 +15,13 @@ struct RemedyFigures {
   /// Means over the simulated viewing.
   var rebufferRatio: Observations
   var bitRateKbps: Observations
+  /// That of the run without the trouble.
+  var usualRebufferRatio: Double
+
+  /// A remedy gets no credit for what it gains beyond a run without the trouble, such as a cap that helps weak lines.
+  func creditedMean(of criterion: Criterion) -> Double {
+    max(criterion == .rebuffering ? usualRebufferRatio : 0, self[criterion].mean)
+  }
 
   subscript(criterion: Criterion) -> Observations {
     switch criterion {
@@ -34,6 +41,7 @@ struct RemedyFigures {
     gaveUp = excess(Metrics.people.gaveUp)
     rebufferRatio = Observations(of: Metrics.playback.rebufferRatio, in: runs)
     bitRateKbps = Observations(of: Metrics.playback.meanBitrate, in: runs)
+    usualRebufferRatio = reference.mean(Metrics.playback.rebufferRatio)
   }
 
   /// The figures of this period and another one together.
@@ -45,6 +53,7 @@ struct RemedyFigures {
     both.gaveUp = gaveUp + other.gaveUp
     both.rebufferRatio = rebufferRatio.scaled(by: 1 - share) + other.rebufferRatio.scaled(by: share)
     both.bitRateKbps = bitRateKbps.scaled(by: 1 - share) + other.bitRateKbps.scaled(by: share)
+    both.usualRebufferRatio = usualRebufferRatio * (1 - share) + other.usualRebufferRatio * share
     return both
   }
 }

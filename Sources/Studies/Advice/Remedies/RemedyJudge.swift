@@ -65,10 +65,14 @@ struct RemedyJudge {
   }
 
   private func isBetter(_ one: Int, than other: Int, in criterion: Criterion, by standard: Standard) -> Bool {
-    let own = candidates[one].figures[criterion]
-    let others = candidates[other].figures[criterion]
-    let gain = (criterion == .bitRate ? own - others : others - own).estimate
-    guard gain.mean > tolerance(of: criterion, at: own.mean) else { return false }
+    let own = candidates[one].figures
+    let others = candidates[other].figures
+    let sign = criterion == .bitRate ? -1.0 : 1
+    let credited = own.creditedMean(of: criterion)
+    guard sign * (others.creditedMean(of: criterion) - credited) > tolerance(of: criterion, at: credited) else {
+      return false
+    }
+    let gain = (others[criterion] - own[criterion]).scaled(by: sign).estimate
     switch standard {
     case .clear: return ViewerHarm.isCertain(gain)
     case .apparent: return true
@@ -119,7 +123,7 @@ struct RemedyJudge {
   }
 
   private func rank(_ candidate: Int, by criterion: Criterion) -> (Double, String) {
-    (candidates[candidate].figures[criterion].mean, candidates[candidate].name)
+    (candidates[candidate].figures.creditedMean(of: criterion), candidates[candidate].name)
   }
 }
 
@@ -138,6 +142,7 @@ extension RemedyJudge {
       var own = figures[design]
       own.hoursLost = own.hoursLost.shifted(by: -leastHours)
       own.gaveUp = own.gaveUp.shifted(by: -leastPeople)
+      own.usualRebufferRatio = 0
       let changes = zip(settings.values[design], settings.values[results.baseline]).count(where: !=)
       return Candidate(name: results.configurations[design].name, actionCount: changes, figures: own)
     }

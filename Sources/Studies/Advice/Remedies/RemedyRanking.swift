@@ -2,6 +2,7 @@ import Findings
 package import Platform
 package import Reporting
 import Runs
+import ScenarioFiles
 import SimEngine
 package import TextFormats
 
@@ -102,14 +103,19 @@ package struct RemedyRanking {
     let periods = candidates[0].outcomes
     let time = periods.count > 1 ? "\(periods.count) periods" : periods[0].extent.time
     var table = MarkedTable([
-      .init(time, .text), .init("hours lost"), .init("+-"), .init("gave up"), .init("rebuffering"), .init("bit rate"),
+      .init(time, .text), .init("hours lost"), .init("+-"), .init("gave up"), .init("+-"), .init("rebuffering"),
+      .init("bit rate"),
       .init("", .text),
     ])
     table.isNarrow = true
+    table.optionalColumns = [4, 2]
     for (rank, candidate) in order.enumerated() {
-      let figures = RemedyJudge.Criterion.allCases.map { $0.text(value($0, of: candidate)) }
-      let interval = halfWidth(.hours, of: candidate).map { RemedyJudge.Criterion.hours.text($0) } ?? ""
-      let cells = ["\(rank + 1) \(candidates[candidate].words)", figures[0], interval] + figures.dropFirst()
+      var cells = ["\(rank + 1) \(candidates[candidate].words)"]
+      for criterion in RemedyJudge.Criterion.allCases {
+        cells.append(criterion.text(value(criterion, of: candidate)))
+        guard criterion == .hours || criterion == .people else { continue }
+        cells.append(halfWidth(criterion, of: candidate).map { criterion.text($0) } ?? "")
+      }
       table.append((cells + [effect(of: candidate)]).map { .init($0) })
     }
     return table
@@ -122,8 +128,16 @@ package struct RemedyRanking {
     return zip(facts, [!causes[0].isEmpty, !causes[1].isEmpty && causes[1] != causes[0]]).filter(\.1).map(\.0)
   }
 
-  /// One warning of each kind and side; the table has what an overload does.
-  package var shownWarnings: [RunWarning] { warnings.filter { $0.code != "overloaded-link" }.oneOfEachKind }
+  /// A warning that all remedies have names no side; the table has what an overload does.
+  package var shownWarnings: [RunWarning] {
+    let all = warnings.filter { $0.code != "overloaded-link" }.oneOfEachKind
+    return all.map(\.code).withoutRepeats.flatMap { code -> [RunWarning] in
+      let alike = all.filter { $0.code == code }
+      let ofRemedies = alike.filter { warning in candidates.contains { $0.words == warning.configuration } }
+      return [0, candidates.count].contains(ofRemedies.count)
+        ? [RunWarning(code, (ofRemedies + alike)[0].text)] : ofRemedies
+    }
+  }
 
   package var screen: Screen {
     var screen = Screen()

@@ -215,7 +215,7 @@ extension Action {
   package var words: String {
     let names = names.joined(separator: ", ")
     return [
-      share.map { $0 == 0 ? "drain \(names)" : "\(names) to \(DisplayNumber.percent($0))" },
+      share.map { $0 == 0 ? "drain \(names)" : "set \(names) to \(DisplayNumber.percent($0))" },
       maxBitsPerSecond.map { "cap at \(DisplayNumber.amount(Double($0), "bit/s"))" },
     ].compactMap(\.self).joined(separator: " and ")
   }

@@ -55,15 +55,17 @@ extension RunScheduler {
   func work(of request: RunRequest) -> (runs: Int, seconds: Double, files: [ScenarioFile]) {
     var work = (runs: 0, seconds: 0.0, files: [ScenarioFile]())
     let stored = Dictionary(grouping: store?.runs(of: request) ?? [], by: \.source)
-    let leaders = Set(request.groups.map(\.[0]))
+    let groups = request.groups
     for (index, source) in request.sources.enumerated() {
       let runs = request.numbers.count - stored[index, default: []].count
       let played = request.played?.source == index ? request.played?.file : nil
+      let leader = groups.first { $0.contains(index) }?[0] ?? index
       work.runs += runs
       for case let file? in [source.file, played] where runs > 0 && file.scenario.kind == .platform {
         let time = RunTime(
-          scenario: file.scenario, pattern: file.pattern, sample: file.viewerSample, purpose: file.purpose)
-        let isShared = file.scenario.mode == source.file.scenario.mode && !leaders.contains(index)
+          scenario: file.scenario, pattern: file.pattern, sample: file.viewerSample, purpose: file.purpose,
+          sharesCaches: file.scenario.cdn == request.sources[leader].file.scenario.cdn)
+        let isShared = file.scenario.mode == source.file.scenario.mode && leader != index
         work.seconds += Double(runs) * (isShared ? time.secondsWhenShared : time.seconds)
         work.files.append(file)
       }

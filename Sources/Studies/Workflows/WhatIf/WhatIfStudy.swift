@@ -104,7 +104,7 @@ package struct WhatIfStudy {
   /// The typical share of a question's time that its played runs take, if it has any.
   private static let playedShareOfTime = 0.7
 
-  /// The month with the changes so far; without any, that is today's run, which the store keeps for the study.
+  /// The month with the changes so far; without any, a question with a bill gets today's run, which the store keeps for the study.
   static func load(of change: ScenarioChange, beside today: ScenarioFile, on scheduler: RunScheduler) throws
     -> MonthLoad
   {
@@ -112,7 +112,8 @@ package struct WhatIfStudy {
     var changed = sides[1]
     changed.purpose.needsOnlyDemand = true
     let source =
-      change.phrases.isEmpty ? RunSource(name: names[0], file: sides[0]) : RunSource(name: "demand", file: changed)
+      change.phrases.isEmpty && change.needsBill
+      ? RunSource(name: names[0], file: sides[0]) : RunSource(name: "demand", file: changed)
     return MonthLoad(try run([source], on: scheduler)[0])
   }
 

@@ -81,7 +81,11 @@ package struct CacheBatches {
     for (index, original) in zip(copyable, warmed) { all[index].copyContent(of: original) }
     let cold = all.indices.filter { warmed.isEmpty || !copyable.contains($0) }
     let traffic = cold.map { plans[batch.lowerBound + $0].historyTraffic }
-    guard history.pass(through: cold.map { all[$0] }, into: traffic, jobs: jobs, keepsGoing: keepsGoing) else {
+    guard
+      history.pass(
+        through: cold.map { all[$0] }, into: traffic.map { [$0].compactMap(\.self) }, jobs: jobs, keepsGoing: keepsGoing
+      )
+    else {
       return false
     }
     if !batch.allSatisfy({ groups.areAlike(sites, next, in: plans[$0].scenario) }) {

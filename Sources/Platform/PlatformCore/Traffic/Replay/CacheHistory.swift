@@ -61,8 +61,10 @@ package final class CacheHistory: Sendable {
   }
 
   /// Passes the history through hierarchies of the same sites; returns whether all of it passed.
+  ///
+  /// - Parameter traffic: for each hierarchy, the accounts that get its traffic.
   package func pass(
-    through hierarchies: [CacheHierarchy], into traffic: [PlatformTraffic?] = [], jobs: Int, keepsGoing: () -> Bool
+    through hierarchies: [CacheHierarchy], into traffic: [[PlatformTraffic]] = [], jobs: Int, keepsGoing: () -> Bool
   )
     -> Bool
   {
@@ -85,8 +87,8 @@ package final class CacheHistory: Sendable {
       replay.snapshot()
       for cache in caches { cache.markHistory(at: end) }
     }
-    for (traffic, ledgers) in zip(traffic, replay.ledgers) {
-      traffic?.add(sites: hierarchies[0].sites, visits.totals, ledgers)
+    for (accounts, ledgers) in zip(traffic, replay.ledgers) {
+      for one in accounts { one.add(sites: hierarchies[0].sites, visits.totals, ledgers) }
     }
     return true
   }
