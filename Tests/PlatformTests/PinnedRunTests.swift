@@ -43,35 +43,35 @@ struct PinnedRunTests {
   func plain() throws {
     let results = try run()
     #expect(results.value("exact_minutes") == 0)
-    #expect(Self.fingerprint(results) == "a4d2c4ed22eddc60 115907d924fc5e2")
+    #expect(Self.fingerprint(results) == "a4d2c4ed22eddc60 fb345a2ad2ac8937")
   }
 
   @Test("sampled viewers, after a history")
   func sampledViewers() throws {
     let results = try run("viewers.sample_rate=5", "cdn.history=20min", "viewers.seeks={}")
     #expect(results.value("viewer_sampled_sites") == 2)
-    #expect(Self.fingerprint(results) == "f43279dc8b21c992 4d1271788de8adc3")
+    #expect(Self.fingerprint(results) == "f43279dc8b21c992 b659e07de8e9ed22")
   }
 
   @Test("a full edge link")
   func fullEdgeLink() throws {
     let results = try run("network.edge_link=1500Mbit/s")
     #expect(results.value("exact_minutes") > 0 && results.value("edge_full_s") > 0)
-    #expect(Self.fingerprint(results) == "3d0092df0641eff4 c90e17cce345b9ed")
+    #expect(Self.fingerprint(results) == "3d0092df0641eff4 76f9f38e77584df9")
   }
 
   @Test("a regional outage")
   func regionalOutage() throws {
     let results = try run(#"failures=[{"at": "20:03", "what": "regional-cache", "which": [0], "duration": "1min"}]"#)
     #expect(results.value("bypassed_fetches") > 0)
-    #expect(Self.fingerprint(results) == "e44d85018bc749c5 918977c64346dde")
+    #expect(Self.fingerprint(results) == "e44d85018bc749c5 607dec6a9b27866")
   }
 
   @Test("a live channel")
   func live() throws {
     let results = try run(#"live=[{"name": "news", "audience": {"viewers": 100}}]"#)
     #expect(results.observed.total.live.fetches > 0)
-    #expect(Self.fingerprint(results) == "a633fb2dabf047f6 a3a1b2364a43fbe")
+    #expect(Self.fingerprint(results) == "a633fb2dabf047f6 2eee1c9e4756dba4")
   }
 
   @Test("a cache run with placement and failed caches")

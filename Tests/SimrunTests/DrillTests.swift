@@ -10,7 +10,7 @@ struct DrillTests {
       "viewers": { "memberships": 3000, "diurnal": "evening", "access": [{ "share": 1, "rate": "50Mbps" }] },
       "player": { "abr": "media3" },
       "cdn": { "history": "0s", "steering": { "ttl": "30s" },
-        "edge": { "disk": "40GB", "sites": [{ "name": "north" }, { "name": "south" }] } } }
+        "edge": { "disk": "1GB", "sites": [{ "name": "north" }, { "name": "south" }] } } }
     """
   private static let live = """
     { "name": "final", "start": "20:55", "duration": "20min", "weekday": "saturday",

@@ -121,7 +121,8 @@ struct CombinedTroubleTests {
       #"{"at": "\#($0)", "duration": "\#($1)min", "what": "origin", "slow": "1s"}"#
     }
     let settings = [
-      "failures=[\(failures.joined(separator: ","))]", #"actions=[{"at": "\#(start)", "max_rate": "1Mbps"}]"#,
+      "duration=30min", "failures=[\(failures.joined(separator: ","))]",
+      #"actions=[{"at": "\#(start)", "max_rate": "1Mbps"}]"#,
     ]
     let scenario = try ScenarioFile.smoke(settings).scenario
     #expect(scenario.span(of: scenario.actions[0]).upperBound == .seconds(endS))

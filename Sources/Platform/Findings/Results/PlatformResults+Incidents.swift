@@ -105,10 +105,10 @@ extension PlatformResults {
     switch kind.target {
     case .site, .regionalCache: places = incident.affected.map { window.sites[$0] }
     case .vendor:
-      let hit = zip(scenario.providerPoints, window.providers).filter { point, _ in
+      let failing = zip(scenario.providerPoints, window.providers).filter { point, _ in
         !point.isOrigin && scenario.hits(kind, number: point.number)
       }
-      places = hit.map(\.1)
+      places = failing.map(\.1)
     default: return 1
     }
     return places.reduce(0) { $0 + $1.sessionNs } / window.everyone.sessionNs

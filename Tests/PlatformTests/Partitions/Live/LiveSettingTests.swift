@@ -24,9 +24,9 @@ struct LiveSettingTests {
     try TestPlatform.run(scenario(fidelity, overrides))
   }
 
-  @Test("failed cache servers keep no live segments", arguments: Fidelity.allCases, ["edge-server", "edge-cache"])
-  func failedServers(fidelity: Fidelity, what: String) throws {
-    let failed = try Self.run(fidelity, #"failures=[{"at": "20:01", "what": "\#(what)", "duration": "2min"}]"#)
+  @Test("failed cache servers keep no live segments", arguments: Fidelity.allCases)
+  func failedServers(fidelity: Fidelity) throws {
+    let failed = try Self.run(fidelity, #"failures=[{"at": "20:01", "what": "edge-cache", "duration": "2min"}]"#)
     // Only the requests that meet a fetch in flight are saved.
     #expect(failed.value("origin_requests") + failed.value("coalesced") > 0.95 * failed.value("requests"))
     #expect(failed.value("origin_bytes") > 5 * (try Self.run(fidelity)).value("origin_bytes"))

@@ -150,7 +150,7 @@ struct CacheRunTests {
 
   @Test("premieres and failures happen on the last day")
   func lastDay() throws {
-    let failure = #"failures=[{"at": "20:00", "what": "edge-server", "which": [1], "duration": "30min"}]"#
+    let failure = #"failures=[{"at": "20:00", "what": "edge-cache", "which": [1], "duration": "30min"}]"#
     let premiere =
       #"viewers.premiere={"at": "10:00", "sessions": 3000, "rise": "2min", "fall": "8min", "length": "30min"}"#
     let (results, plain) = try (TestWeek.run([failure, premiere]), TestWeek.lru.get())
