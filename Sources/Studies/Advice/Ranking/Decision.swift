@@ -117,7 +117,7 @@ package struct Decision {
     }
     let ranksRemedies =
       criterion.guardsViewers && criterion.metric == Metrics.people.hoursToEnd && candidates.variesRemediesOnly
-    remedyJudge = ranksRemedies ? RemedyJudge(of: candidates, runs: runs, settings: settings) : nil
+    remedyJudge = ranksRemedies ? RemedyJudge(of: candidates, runs: runs) : nil
     // That judge weighs the harms against each other, so none rules a candidate out.
     var criterion = criterion
     if ranksRemedies { criterion.guardsViewers = false }

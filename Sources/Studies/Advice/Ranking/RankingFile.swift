@@ -19,7 +19,9 @@ extension RankedChoices {
     }
     // The outcomes of players and of the month are in compare.csv; here they would move the columns of the settings.
     let elsewhere = fileColumns + results.playerOutcomes + results.playerDetails + Self.ofMonth.map(\.month)
-    let outcomes = columns.filter { !elsewhere.contains($0) }
+    var outcomes = columns.filter { !elsewhere.contains($0) }
+    let withinRun = Metrics.playback.hoursPlayed
+    if outcomes.first == Metrics.people.hoursToEnd, !columns.contains(withinRun) { outcomes.insert(withinRun, at: 0) }
     var fields = TableSchema.ranking.fields + outcomes.map(field)
     fields.insert(
       contentsOf: fileColumns.map(field), at: TableSchema.ranking.names.firstIndex(of: "cure_per_month") ?? 0)
@@ -31,7 +33,10 @@ extension RankedChoices {
       let identity: [Table.Cell] = [.integer(Int64(number)), .text(designs[row.design].name)]
       let verdict: [Table.Cell] = [.text(columns.first?.fullName ?? ""), .text(row.objection?.text ?? "")]
       func cells(_ metrics: [Metric]) -> [Table.Cell] {
-        metrics.map { .known(columns.firstIndex(of: $0).map { row.figures[$0] }) }
+        metrics.map { metric in
+          let figure = columns.firstIndex(of: metric).map { row.figures[$0] }
+          return .known(figure ?? (metric == withinRun ? figures(of: metric)[row.design] : nil))
+        }
       }
       let upgrade: [Table.Cell] = [
         .known(row.upgrade.flatMap { $0.purchase == nil ? nil : $0.monthly }),

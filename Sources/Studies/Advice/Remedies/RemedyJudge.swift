@@ -1,6 +1,8 @@
 import Findings
 import Runs
+import ScenarioFiles
 import SimEngine
+import TextFormats
 
 /// Ranks the ways through some trouble, for `what-if` and for `compare` (docs/reference/ranking.md).
 ///
@@ -128,10 +130,10 @@ struct RemedyJudge {
 }
 
 extension RemedyJudge {
-  /// The judge of a comparison; a design's actions are the keys in which it differs from the reference.
+  /// The judge of a comparison; its designs differ in their number of actions only if the whole list is varied.
   ///
   /// - Parameter runs: all replications of each design.
-  init(of results: ComparisonResults, runs: [[Replication]], settings: VariedSettings) {
+  init(of results: ComparisonResults, runs: [[Replication]]) {
     let count = runs.map(\.count).min() ?? 0
     let usual = Array(runs[results.baseline].prefix(count))
     let figures = runs.map { RemedyFigures(of: Array($0.prefix(count)), against: usual) }
@@ -143,8 +145,12 @@ extension RemedyJudge {
       own.hoursLost = own.hoursLost.shifted(by: -leastHours)
       own.gaveUp = own.gaveUp.shifted(by: -leastPeople)
       own.usualRebufferRatio = 0
-      let changes = zip(settings.values[design], settings.values[results.baseline]).count(where: !=)
-      return Candidate(name: results.configurations[design].name, actionCount: changes, figures: own)
+      let configuration = results.configurations[design]
+      let list = configuration.settings.first { $0.path == "actions" }
+      let actions = list.flatMap { try? JSONText(parsing: $0.value, source: $0.path) }?.root.value.listItems ?? []
+      // Of equal designs, the reference wins.
+      let name = design == results.baseline ? "" : configuration.name
+      return Candidate(name: name, actionCount: actions.count, figures: own)
     }
     self.init(candidates, reference: results.baseline, trouble: ViewingInTrouble(in: results, design: results.baseline))
   }

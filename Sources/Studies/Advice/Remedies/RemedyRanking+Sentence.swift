@@ -8,7 +8,7 @@ extension RemedyRanking {
   package var sentence: String { "With \(subject), \(advice).\(harm)" }
 
   /// The same for the title of a chart.
-  package var finding: String { "Best: \(advice)." }
+  package var finding: String { "It is best to \(advice)." }
 
   private var advice: String {
     let best = order[0]

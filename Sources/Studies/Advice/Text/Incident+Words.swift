@@ -76,7 +76,7 @@ extension Incident.Cause {
     case .slow:
       servesViewers(in: figures)
         ? "shorten the fault; 'what-if --split \(entity)=0:at=TIME' tests a drain" : "shorten the fault"
-    case .capacity: "add \(capacity(hasPurchase: hasPurchase)); 'what-if --top-rung RATE:at=TIME' tests a cap"
+    case .capacity: "add \(capacity(hasPurchase: hasPurchase)); 'what-if --top-rung' tests a cap"
     case .slowFirstByte: "shorten the time to the first byte (\(hop.key)), or cache more"
     case .backEnd:
       "raise the limits of the back end (services)"

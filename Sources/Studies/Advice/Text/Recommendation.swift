@@ -62,7 +62,7 @@ package struct Recommendation {
     var action = steps.isEmpty ? decision.steps(from: reference, to: winner) : steps.joined(separator: ", ")
     if winner == reference { action = "keep \(decision.words(winner))" }
     if decision.remedyJudge != nil {
-      action += decidingFigure.map { ", by \($0.words)" } ?? ", because no design is clearly better"
+      action += decidingFigure.map { ", by \($0.words)" } ?? ", but by no clear difference"
     } else if !decision.isByCost, decision.eligible.count > 1 {
       action += ", by \(ranking.name)"
     }

@@ -57,7 +57,8 @@ struct RemedyReport {
       "The remedies", axis: axis,
       strips: [
         .lanes(LaneChart("", LaneChart(events: spans).lanes)),
-        strip("Missing viewers", height: 200, lines(missingViewers(on:))),
+        strip("Missing viewers", height: 140, lines(missingViewers(on:))),
+        strip("Sessions given up so far", height: 110, lines(sessionsGivenUp(on:))),
         strip("Rebuffering", unit: "%", height: 80, withCalm(Metrics.playback.rebufferRatio, factor: 100)),
         strip("Bit rate", unit: "Mbit/s", height: 80, withCalm(Metrics.playback.meanBitrate, factor: 1e-3)),
       ])
@@ -77,6 +78,22 @@ struct RemedyReport {
       missing.points[index].y = max(0, point.y - missing.points[index].y)
     }
     return missing
+  }
+
+  /// The running total of the sessions that are given up, beyond those without the failures.
+  private func sessionsGivenUp(on side: String) -> LineChart.Series? {
+    let endings = [Metrics.viewers.leftAtStartup, Metrics.viewers.leftInStall, Metrics.viewers.leftAfterJump]
+    let own = endings.compactMap { series(of: $0, on: side) }
+    let usual = endings.compactMap { series(of: $0, on: RemedyStudy.calm) }
+    guard let first = own.first else { return nil }
+    var total = LineChart.Series("", windows: first.points, start: first.start)
+    var sum = 0.0
+    for index in total.points.indices {
+      let counts = [own, usual].map { $0.reduce(0) { $0 + ($1.points.dropFirst(index).first?.y ?? 0) } }
+      sum += counts[0] - counts[1]
+      total.points[index].y = max(0, sum)
+    }
+    return total
   }
 
   /// A line for each remedy; the winner is drawn last, over the lines that coincide with it.
