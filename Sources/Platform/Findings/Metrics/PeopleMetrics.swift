@@ -40,7 +40,8 @@ package struct PeopleMetrics: MetricGroup {
   ) { $0.ofPlatform($0.totals.people.neverPlayed) }
   /// Its difference between two runs with the same viewers does not depend on when the runs end.
   package let hoursToEnd = Measure<PeopleSpan>(
-    "hours_played_to_end", "hours watched on the whole platform, with what viewers have left when the run ends",
+    "hours_played_to_end",
+    "hours watched on the whole platform, with what viewers have left at the end (live: up to 1 h)",
     unit: "h", better: .more, .samplingError
   ) { Double($0.totals.playNs + $0.totals.remainingNs) / 3.6e12 / $0.keptShare }
 }

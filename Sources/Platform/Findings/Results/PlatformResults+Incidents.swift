@@ -99,19 +99,24 @@ extension PlatformResults {
 
   /// The share of the viewers who are at the places that fail, or behind the cache that does, when that begins.
   private func shareOfViewers(in incident: Incident) -> Double {
-    let window = incident.before.last ?? incident.during[0]
-    guard let kind = incident.kind, window.everyone.sessionNs > 0 else { return 1 }
-    let places: [SiteCounters]
+    // Unlike the windows, the steps do not depend on `output.interval`.
+    let before = grid.steps.last { counters.moments[$0.1] <= incident.span.lowerBound }
+    guard let kind = incident.kind, let (start, end) = before ?? grid.steps.first else { return 1 }
+    let watched = played.map { place in
+      place.snapshots[end].totals.sessionNs - (start.map { place.snapshots[$0].totals.sessionNs } ?? 0)
+    }
+    let total = watched.reduce(0, +)
+    let places: [Int]
     switch kind.target {
-    case .site, .regionalCache: places = incident.affected.map { window.sites[$0] }
+    case .site, .regionalCache: places = incident.affected
     case .vendor:
-      let failing = zip(scenario.providerPoints, window.providers).filter { point, _ in
+      let failing = zip(scenario.providerPoints, topology.providers).filter { point, _ in
         !point.isOrigin && scenario.hits(kind, number: point.number)
       }
       places = failing.map(\.1)
     default: return 1
     }
-    return places.reduce(0) { $0 + $1.sessionNs } / window.everyone.sessionNs
+    return total > 0 ? min(1, max(0, places.reduce(0) { $0 + watched[$1] } / total)) : 1
   }
 
   /// The sites that fail, or that lie behind what fails.

@@ -5,6 +5,9 @@ import SimEngine
 // the same viewers therefore differ in that sum by the losses alone, whenever they end.
 
 extension EdgeSiteState {
+  /// A channel may never end, so only this much of it counts beyond the run; by then, those who gave up are back.
+  private static var liveHorizon: SimDuration { .seconds(3_600) }
+
   /// Counts the media time that the viewers who are here, or who will try again, still mean to watch.
   mutating func countRemaining(at end: SimTime) {
     for viewer in audience.viewers.present {
@@ -41,9 +44,7 @@ extension EdgeSiteState {
     return total
   }
 
-  /// The part of a broadcast that has been made by the end of the run, and that a viewer has yet to see.
-  ///
-  /// It is negative for a viewer who comes back so late that they miss what is made after the run.
+  /// The part of a broadcast that a viewer has yet to see, up to the horizon.
   ///
   /// - Parameters:
   ///   - plan: its `watch` is the media time at which the viewer leaves.
@@ -55,6 +56,7 @@ extension EdgeSiteState {
     let stream = programme.stream(ofTitle: plan.title)
     let latency = audience.profile.players[plan.player].live?.target ?? .zero
     let position = playhead ?? stream.media(at: programme.replacements.isWanted(plan, at: time) ? time - latency : time)
-    return min(plan.watch, max(.zero, stream.media(at: end))) - min(plan.watch, max(.zero, position))
+    let last = min(plan.watch, stream.media(at: end + Self.liveHorizon))
+    return max(.zero, last - max(.zero, position))
   }
 }
