@@ -71,7 +71,7 @@ struct PinnedRunTests {
   func live() throws {
     let results = try run(#"live=[{"name": "news", "audience": {"viewers": 100}}]"#)
     #expect(results.observed.total.live.fetches > 0)
-    #expect(Self.fingerprint(results) == "a633fb2dabf047f6 2eee1c9e4756dba4")
+    #expect(Self.fingerprint(results) == "a633fb2dabf047f6 aca21b7487e967d7")
   }
 
   @Test("a cache run with placement and failed caches")
