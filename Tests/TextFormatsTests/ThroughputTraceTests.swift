@@ -30,6 +30,33 @@ struct ThroughputTraceTests {
     #expect(try warnings { _ = try read(text) }.isEmpty)
   }
 
+  /// Two drives of 30 rows, a second apart; the second begins after a gap, with a rate of its own.
+  private func drives(_ header: String, gapS: Int, firstRate: Int) -> String {
+    let rows = (0..<60).map { row in
+      let seconds = row < 30 ? row : row - 1 + gapS
+      let time = [seconds / 3_600, seconds / 60 % 60, seconds % 60].map { $0 < 10 ? "0\($0)" : "\($0)" }
+      return "2026-01-31 \(time.joined(separator: ":")),\(row == 30 ? firstRate : 4_000)\n"
+    }
+    return header + "\n" + rows.joined()
+  }
+
+  @Test(
+    "a pause of a recording is left out with a warning",
+    arguments: [
+      ("time,rate_kbps", 300, 4_000, 59.0), ("time,rate_kbps", 80_000, 0, 59), ("Timestamp,DL_bitrate", 300, 0, 60),
+    ])
+  func pause(header: String, gapS: Int, firstRate: Int, lengthS: Double) throws {
+    let text = drives(header, gapS: gapS, firstRate: firstRate)
+    #expect(try read(text).durationMs == lengthS * 1_000)
+    #expect(try warnings { _ = try read(text) }.contains { $0.contains("a pause of") })
+  }
+
+  @Test("a slow row that spans an outage, and the long step of a schedule, are no pauses")
+  func noPause() throws {
+    #expect(try read(drives("time,rate_kbps", gapS: 300, firstRate: 2)).durationMs == 358_000)
+    #expect(try read("0 5\n1 5\n2 1\n3 5\n600 5\n").durationMs == 600_000)
+  }
+
   @Test("Oboe's two rows a download are read in milliseconds and kbit/s")
   func oboe() throws {
     let text = "40.0 912.0\n3900.0 912.0\n4040.0 640.0\n7900.0 640.0\n"

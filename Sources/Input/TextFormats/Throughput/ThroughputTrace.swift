@@ -45,7 +45,7 @@ package struct ThroughputTrace: Sendable {
   package let periods: [Period]
   /// For `Format.samples`, the rows in seconds and Mbit/s, which Pensieve's arithmetic needs to the last bit.
   ///
-  /// The rate of a row holds since the row before.
+  /// The rate of a row holds since the row before. It is empty if pauses of the recording were left out.
   package internal(set) var samples: [(seconds: Double, megabits: Double)] = []
 
   /// Reads a trace and posts warnings about implausible values to `InputWarnings`.
@@ -123,8 +123,10 @@ package struct ThroughputTrace: Sendable {
 
   // MARK: Plausibility
 
-  private var lengthText: String {
-    durationMs >= 7_200_000 ? "\(Self.short(durationMs / 3_600_000)) h" : "\(Self.short(durationMs / 1000)) s"
+  private var lengthText: String { Self.lengthText(ms: durationMs) }
+
+  static func lengthText(ms: Double) -> String {
+    ms >= 7_200_000 ? "\(short(ms / 3_600_000)) h" : "\(short(ms / 1000)) s"
   }
 
   private var rateText: String {

@@ -70,6 +70,7 @@ extension TraceTable {
     let state = table.header.column("State")
     var periods: [Period] = []
     var (stamp, rates) = (Double?.none, [Period]())
+    var lines: [Int] = []
     var idleRows = 0
     func close(ms: Double) {
       periods += rates.map { Period(durationMs: ms / Double(rates.count), kbps: $0.kbps) }
@@ -86,9 +87,11 @@ extension TraceTable {
       stamp = max(now, stamp ?? now)
       rates.append(
         try period(ms: 0, kbps: try number(row, rate, "a bandwidth", in: unit) * (1000 / unit.perBase), line: row.line))
+      lines.append(row.line)
       if state.map({ row[$0] }) == "I" { idleRows += 1 }
     }
     close(ms: 1000)
+    removePauses(from: &periods, lines: lines)
     if idleRows * 10 > periods.count {
       InputWarnings.post(
         place,

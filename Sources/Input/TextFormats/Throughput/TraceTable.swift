@@ -110,8 +110,10 @@ struct TraceTable {
       periods.append(try period(ms: step, kbps: sample.megabits * 1000, line: row.line))
       if samples.isEmpty || step >= ThroughputTrace.shortestMs { samples.append(sample) }
     }
+    let hadPauses = removePauses(from: &periods, lines: rows.map(\.line))
     var trace = try ThroughputTrace(periods, format: .samples, units: units, at: place)
-    trace.samples = samples
+    // The times of the rows still have the pauses.
+    if !hadPauses { trace.samples = samples }
     return trace
   }
 
