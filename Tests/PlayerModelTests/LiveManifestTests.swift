@@ -42,6 +42,27 @@ struct LiveManifestTests {
     #expect(try follow(both, .dashJs) { $0.targetSeconds = 14 }.live.target == .seconds(14))
   }
 
+  @Test("the window is the manifest's, unless an option asks for a place beyond it")
+  func window() throws {
+    #expect(try follow(playlist("HOLD-BACK=12"), .hlsJs).stream.window == .seconds(36))
+    #expect(try follow(playlist("HOLD-BACK=12\n#EXT-X-PLAYLIST-TYPE:EVENT"), .hlsJs).stream.window > .seconds(150))
+    #expect(try follow(playlist("HOLD-BACK=12"), .hlsJs) { $0.joinsBehindSeconds = 50 }.stream.window > .seconds(50))
+  }
+
+  @Test("Media3 fails when it falls out of the window, and hls.js goes on", arguments: ["media3", "hls.js"])
+  func behindWindow(player: String) throws {
+    let line = "duration_s,bandwidth_mbps\n60,20\n50,0.01\n600,20\n"
+    var options = PlayOptions(abr: try AbrSpecification(parsing: player))
+    options.live = LiveOptions()
+    options.live?.durationSeconds = 300
+    let network = try RecordedNetwork(bytes: Array(line.utf8), source: "line")
+    let report = try PlayReport(title: playlist("HOLD-BACK=12"), network: network, options: options)
+    let quality = try #require(report.quality)
+    guard player == "media3" else { return #expect(quality.outcome == .completed && report.failure == nil) }
+    #expect(quality.outcome == .videoPlaybackFailure && report.failure?.hasSuffix("window of 36 s") == true)
+    #expect((60...80).contains(quality.playTime.seconds) && quality.stallTime < .seconds(50))
+  }
+
   @Test("a short delay selects no chunks, but incomplete segments do")
   func dashChunks() throws {
     let short = #"suggestedPresentationDelay="PT6S""#

@@ -61,7 +61,8 @@ struct OpeningTests {
     let result = try scratch.shell("simrun final.json -o a")
     try #require(result.status == 0, "\(result.errors)")
     let page = try scratch.files("a")["report.html"]
-    let size = try #require(try lead(page).firstMatch(of: #/([\d,]+) viewers gave up \((?:\+-|±) (\d+) %\)/#))
+    let size = try #require(
+      try lead(page).firstMatch(of: #/([\d,]+) viewers (?:gave up|had a fatal error) \((?:\+-|±) (\d+) %\)/#))
     let played = number(size.1) / 100
     #expect(abs(number(size.2) - 196 / played.squareRoot()) < 1.5)
     #expect(page?.contains("Shorten the failover") == true)
@@ -72,7 +73,9 @@ struct OpeningTests {
     let scratch = try Scratch()
     _ = try scratch.shell(
       "simrun run \(Tool.path("scenarios/vendors.json")) --days 2 --set viewers.memberships=500 -o a")
-    #expect(try lead(scratch.files("a")["report.html"]).starts(with: #/Delivery costs \$[\d,.]+ a month; /#))
+    #expect(
+      try lead(scratch.files("a")["report.html"]).starts(
+        with: #/Delivery costs \$[\d,.]+ a month at [a-z' ]+ prices; /#))
   }
 
   @Test("fit writes a page with the plays of each day, the titles as text, and what it dropped")

@@ -17,7 +17,7 @@ struct PlayerComparisonTests {
     let lines = OneScreenTests.check(output)
     try #require(lines.count >= 5)
     #expect(lines[0].contains("2 designs ranked by quality"), "\(output)")
-    for heading in ["MOS", "rebuffering", "start-up", "bit rate", "switches", "traffic"] {
+    for heading in ["MOS", "rebuffering", "mean start-up", "bit rate", "switches", "traffic"] {
       #expect(output.contains("  \(heading)"), "\(heading)")
     }
     #expect(lines.contains { $0.hasPrefix("1  \(winner) ") }, "\(output)")
@@ -40,6 +40,15 @@ struct PlayerComparisonTests {
         "media3: minBufferMs=50000, maxBufferMs=50000, bufferForPlaybackMs=1000, bufferForPlaybackAfterRebufferMs=12000"
       ), "\(steps)")
     #expect(steps.contains("hls.js@1.6: it has no setting for player.resume_buffer"), "\(steps)")
+  }
+
+  @Test("dash.js has a setting for the time to the first byte")
+  func deadTime() throws {
+    let scratch = try Scratch()
+    _ = try scratch.shell(
+      "simrun compare \(Self.small) --set player.throughput_over=request --vary player.abr=dash.js,dash.js:buffer=20s")
+    let steps = try #require(try scratch.files("o")["deploy.csv"])
+    #expect(steps.contains("streaming.abr.throughput.useDeadTimeLatency=false") && !steps.contains("no setting"))
   }
 
   @Test("a stored design whose real player never starts runs with a warning, and does not win")

@@ -313,7 +313,7 @@ struct WhatIfTests {
         .filter { $0.contains("20:00 to") }.joined()
     }
     let first = try answer("-j 1 -o a")
-    #expect(first.contains("Live latency, 20:00 to 21:25"))
+    #expect(first.contains("Median live latency, 20:00 to 21:25"))
     #expect(try answer("-j 1 -o a") == first)
     #expect(try answer("-j 2 -o b") == first)
   }

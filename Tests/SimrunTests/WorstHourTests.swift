@@ -159,13 +159,13 @@ struct WorstHourTests {
     #expect(bytes[0] == bytes[1] && abs(bytes[0][1] / bytes[0][0] - 0.5) < 0.03)
   }
 
-  @Test("a higher top rung brings none back, a split moves all titles, and a list is named by its items", .long)
+  @Test("a higher top rung brings none back, a split moves all titles, and a change is shown as typed", .long)
   func slowTierChanges() throws {
     try run("what-if sites.json --set catalog.max_rate=1Mbps --top-rung 5Mbps")
     #expect(try Set(values("month_traffic_bytes")).count == 1)
     let answer = try run(
       #"what-if sites.json --set cdn.hot_titles.share=0.1 --change cdn.providers=[{"name":"oak"}] --split oak=50%"#)
-    #expect(answer.hasPrefix("With the vendor oak and 50 %"), "\(answer)")
+    #expect(answer.hasPrefix(#"With cdn.providers=[{"name":"oak"}] and 50 %"#), "\(answer)")
     #expect(try abs(values("provider_gbps", of: "oak")[0] / values("edge_gbps")[1] - 1) < 0.2)
   }
 }

@@ -155,7 +155,7 @@ struct ChoiceTests {
     }
     let players = choices("player.abr=bola", "player.abr=throughput")
     let text = players.screen(name: "x", width: width).text
-    #expect(text.contains(#/MOS +rebuffering +start-up\n.* 1\.50* s\n/#), "\(text)")
+    #expect(text.contains(#/MOS +rebuffering +mean start-up\n.* 1\.50* s\n/#), "\(text)")
     #expect(!players.file.columns.map(\.name).contains("startup_mean_s"))
     let mixed = choices("player.abr=bola cdn.edge.disk=1TB", "player.abr=throughput cdn.edge.disk=2TB")
     #expect(!mixed.columns.contains(Metrics.startupDelays.mean))

@@ -50,6 +50,19 @@ struct IncidentRecordTests {
     run.timeseries.filter { $0.metric == metric && $0.entity == "all" }.map(\.value)
   }
 
+  @Test(
+    "advice covers every link that was full",
+    arguments: [(1, "the link of e0"), (3, "the links of e0, e1 and e2"), (13, "all 13 full links")])
+  func allLinks(count: Int, expected: String) throws {
+    let causes = (0..<count).map { number in
+      var cause = Incident.Cause(.capacity, entity: "e\(number)", gaveUp: number == 0 ? 10 : 0)
+      cause.link = Incident.Link(kind: .edge, name: cause.entity, fullS: 60, peakUse: 1)
+      return cause
+    }
+    let advice = try #require(causes.named.first).advice(MetricSummary([]))
+    #expect(advice.hasPrefix("add capacity to \(expected) ("), "\(advice)")
+  }
+
   @Test("viewers who leave minutes after an outage count for it, and idle links need no capacity")
   func longBuffer() throws {
     let (run, effects) = try run(["player.abr=dash.js:buffer=3min", "cdn.edge.disk=1GB", failure("origin", for: "20s")])

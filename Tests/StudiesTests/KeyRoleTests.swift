@@ -40,6 +40,19 @@ struct KeyRoleTests {
     ])
   func words(path: String, value: String, expected: String) { #expect(SettingWords.setting(path, value) == expected) }
 
+  @Test(
+    "groups and lists are labelled by their names, or by the keys that differ",
+    arguments: [
+      ([#"[{"name":"oak"}]"#, #"[{"name":"oak"},{"name":"elm"}]"#, "[]"], ["oak", "oak, elm", "none"]),
+      (
+        [#"{"percentile":95,"commitment":"1PB"}"#, #"{"percentile":95,"commitment":"2PB"}"#, "null"],
+        ["commitment 1PB", "commitment 2PB", "null"]
+      ),
+      ([#"[{"name":"oak","share":1}]"#, #"[{"name":"oak","share":0.5}]"#], ["oak share 1", "oak share 0.5"]),
+      ([#"["1Mbps","3Mbps"]"#, #"["1Mbps"]"#], ["1Mbps, 3Mbps", "1Mbps"]),
+    ])
+  func names(values: [String], expected: [String]) { #expect(ValueNames.names(of: values) == expected) }
+
   @Test("money has three digits, with cents, commas or millions")
   func money() {
     let texts = [0, 0.004, 4.5, -21_649, 999_900, 1_312_000].map { Currency.dollar.text($0) }

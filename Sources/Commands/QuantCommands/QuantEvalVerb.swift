@@ -13,8 +13,7 @@ enum QuantEvalVerb {
       embedding tables, sums, pooled and joined tensors and the output are quantized too, as runtimes require. The limit holds \
       for every output. Where one class has over 80 % of the answers, it also holds for the other, rare answers.
 
-      A pipe or --format gets one row per configuration, the float model first. Its scores are those with only the \
-      weights and inputs of convolutions and dense layers quantized; size_bytes and export_loss are those of its export. \
+      A pipe or --format gets one row per configuration, the float model first, with the same scores. \
       The row of a written file comes last ("exported"), with milliseconds per row where python3 has onnxruntime. \
       By default, a transformer is also tried with dynamic ranges, and at 4 bits with blocks. Divergence rules \
       (kl-...) leave tensors with few distinct values on min-max and say so; kl-...:unguarded applies them as the \
@@ -132,7 +131,7 @@ enum QuantEvalVerb {
         complain("warning: \(export.path) is not within \(choice.limitWords) (--max-drop), nor is any other variant")
       }
     }
-    var scored = outcomes.map { (name: $0.configuration.name, score: $0.score) }
+    var scored = choice.variants.map { (name: $0.outcome.configuration.name, score: $0.score) }
     if export != nil, let score = choice.chosen.deployedScore {
       scored.append(("\(choice.chosen.outcome.configuration.name) (exported)", score))
     }

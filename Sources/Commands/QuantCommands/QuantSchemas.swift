@@ -65,7 +65,7 @@ package enum QuantSchemas {
   ]
 
   static let grid = TableSchema(
-    "eval", "the accuracy of each configuration, after that of the original",
+    "eval", "the accuracy of the export of each configuration, after that of the original",
     fields: gridNames + scores + parts + verdict + rare + [worstOutput])
 
   static let exports = TableSchema(

@@ -48,7 +48,7 @@ enum QuantTables {
       milliseconds: export?.floatMilliseconds)
     guard let choice else { return table }
     for (index, variant) in choice.variants.enumerated() {
-      append(names(variant.outcome.configuration), variant.outcome.score, variant: index)
+      append(names(variant.outcome.configuration), variant.score, variant: index)
     }
     if let export, let score = choice.chosen.deployedScore {
       var names = names(choice.chosen.outcome.configuration)

@@ -154,6 +154,7 @@ struct HLSMediaPlaylist: Sendable {
       var playlist = playlist
       playlist.liveHints.finish(
         isLive: playlist.isLive, targetDuration: playlist.targetDuration, seconds: start.seconds)
+      playlist.liveHints.isEvent = playlist.playlistType == "EVENT"
       return playlist
     }
 

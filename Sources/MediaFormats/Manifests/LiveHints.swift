@@ -16,6 +16,8 @@ package struct LiveHints: Sendable {
   package var targetDurationSeconds: Double?
   /// `timeShiftBufferDepth`, or the duration of a playlist, in seconds and up to the longest delay.
   package var windowSeconds: Double?
+  /// Whether it is an `EVENT` playlist, from which no segment is removed.
+  var isEvent = false
   /// The `TIME-OFFSET` of `EXT-X-START` in the media and in the master playlist; a negative one counts from the end.
   package var startSeconds: Double?
   package var masterStartSeconds: Double?
@@ -31,6 +33,13 @@ package struct LiveHints: Sendable {
   package init() {}
 
   package static let delays = 0.1...3_600.0
+
+  /// For how long a live stream keeps its segments, in seconds; `infinity` without a limit, and `nil` on demand.
+  package var keptSeconds: Double? {
+    guard isLive else { return nil }
+    guard let windowSeconds, windowSeconds < Self.delays.upperBound, !isEvent else { return .infinity }
+    return windowSeconds
+  }
 
   /// The delay that most players take; a service description precedes the suggested delay, as in dash.js and Media3.
   package func statedDelaySeconds(isLowLatency: Bool) -> Double? {

@@ -202,11 +202,16 @@ public struct Scenario: SettingsGroup, Equatable {
       guard let reason = inherited.reasonForNoEffect, let factor = inherited.factor else { continue }
       object(inherited.key, "has no effect: \(reason)", suggestion: "'\(factor)' scales all of them")
     }
+    let hasViewersOnDemand = viewers.memberships > 0 || !viewers.sessions.isEmpty || !viewers.like.isEmpty
+    let isLiveOnly = !live.isEmpty && !hasViewersOnDemand && catalog.releases == nil
+    let hasLengths = !catalog.lengths.isEmpty || !catalog.titleTable.isEmpty || !catalog.manifests.isEmpty
+    let lengths = #""lengths": [{"share": 1, "mean": "42min"}]"#
     // The rules of a group are not checked where the whole group is omitted.
     if kind == .platform, !places.has("catalog") {
-      object(
-        "catalog", "the key 'catalog' is missing",
-        suggestion: #""catalog": {"lengths": [{"share": 1, "mean": "42min"}]}"#)
+      let members = isLiveOnly ? #""manifest": "none", "rungs": ["1Mbit/s", "3Mbit/s", "6Mbit/s"]"# : lengths
+      object("catalog", "the key 'catalog' is missing", suggestion: #""catalog": {\#(members)}"#)
+    } else if kind == .platform, !hasLengths, !isLiveOnly {
+      object("catalog.lengths", "the key 'lengths' is missing", suggestion: lengths)
     }
     if kind == .platform, !places.has("viewers") {
       object(

@@ -31,7 +31,8 @@ package struct LiveOptions: Sendable, Equatable {
   /// Playing time of a chunk unless told otherwise, in seconds.
   package static let standardChunk = 0.5
 
-  /// Segments that the time-shift window has beyond the delay.
+  /// Without a live manifest, the time-shift window has at least so many seconds, and so many segments beyond the delay.
+  private static let standardWindow = 60.0
   private static let spareSegments = 3.0
 
   /// The stream that a title makes for a player.
@@ -78,9 +79,18 @@ package struct LiveOptions: Sendable, Equatable {
         suggestion: "--on-air \(Int(delay.rounded(.up)) + 60)s")
     }
     let shifted = (joinsBehindSeconds ?? 0).isFinite ? (joinsBehindSeconds ?? 0) + 10 * segment : onAir + 60
-    let window = max(60, shifted, reach)
+    let wholeStream = onAir + duration.seconds + segment
+    let window = statedWindow(of: title).map { min($0, wholeStream) } ?? max(Self.standardWindow, shifted, reach)
     return LiveStream(
       begins: .zero - .seconds(onAir), segmentDuration: segmentTime, chunkDuration: chunkTime, window: .seconds(window))
+  }
+
+  /// The time-shift window of a live manifest in seconds; `nil` on demand, and if the viewer is meant to be further back.
+  private func statedWindow(of title: PlayTitle) -> Double? {
+    let join = joinsBehindSeconds.flatMap { $0.isFinite ? $0 : nil }
+    let delay = targetSeconds ?? title.liveHints.statedDelaySeconds(isLowLatency: false)
+    let asked = max(delay ?? 0, join ?? 0)
+    return title.liveHints.keptSeconds.flatMap { asked <= $0 ? $0 : nil }
   }
 
   /// The chunk duration nearest to the manifest's that divides a segment evenly.
@@ -124,6 +134,12 @@ package struct LiveOptions: Sendable, Equatable {
       InputWarnings.post(fault.place, "\(fault.message), so it is ignored", suggestion: "--target sets the delay")
     }
     let hints = title.liveHints
+    if let kept = hints.keptSeconds, statedWindow(of: title) == nil {
+      InputWarnings.post(
+        InputPlace(source: title.source),
+        "its live window of \(NumberText.shortest(kept)) s is shorter than the target latency or --join, so a longer one is assumed"
+      )
+    }
     if targetSeconds == nil, hints.startSeconds ?? hints.masterStartSeconds != nil,
       format(of: title, for: player) == nil || LiveDelay.startDelay(of: player, hints) == nil
     {

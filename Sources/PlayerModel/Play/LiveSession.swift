@@ -46,14 +46,20 @@ struct LiveSession<Network: NetworkSource> {
   private var now: SimTime { session.now }
   var levels: [PlayedTimeline.Level] { session.levels }
 
-  /// Plays until the viewer leaves.
+  /// Plays until the viewer leaves, or the player fails.
   mutating func run() -> (player: SegmentPlayer, follower: LiveFollower, log: [SessionRecord]) {
-    while now < end {
+    var hasFailed = false
+    while now < end, !hasFailed {
       let playhead = session.player.buffer.playhead(at: now)
       let action = follower.nextRequest(of: &session.player, at: now, settings: settings, title: title)
       if session.player.buffer.playhead(at: now) != playhead { jumped() }
       switch action {
-      case .nothing: pass(until: end)
+      case .nothing:
+        // The player reports a fatal error once it has played what is buffered.
+        let failure = follower.failureTime(of: session.player, at: now, settings: settings, title: title)
+        let stop = failure.map { max($0, session.player.buffer.dryTime ?? $0) } ?? end
+        hasFailed = stop < end
+        pass(until: min(stop, end))
       case .wait(let until): pass(until: min(until, end))
       case .request(let segment, let quality, let sendAt):
         pass(until: min(sendAt, end))
@@ -63,7 +69,8 @@ struct LiveSession<Network: NetworkSource> {
     }
     settle()
     session.player.leave(at: now, title: title.view)
-    return (session.player, follower, session.log + [SessionRecord(.ended, at: now)])
+    if hasFailed, session.log.last == SessionRecord(.stallBegan, at: now) { session.log.removeLast() }
+    return (session.player, follower, session.log + [SessionRecord(hasFailed ? .failed : .ended, at: now)])
   }
 
   /// Lets time pass, of which the viewer notices every look of the player.

@@ -20,6 +20,8 @@ package struct PlayReport: Sendable {
   package private(set) var notes: [String] = []
   /// What the viewer saw; `nil` in the profiles of other simulators.
   package let quality: SessionQoE?
+  /// Why the player stopped with a fatal error; `nil` if it did not.
+  package private(set) var failure: String?
   /// The measured over the declared rate of the renditions that were played; `nil` in the profiles of other simulators.
   package private(set) var measuredShare: Double?
   /// `nil` in the profiles of other simulators.
@@ -73,6 +75,10 @@ package struct PlayReport: Sendable {
         }
       }
       quality = session.qoe
+      if let live = session.live, session.events.last?.event == .failed {
+        let window = NumberText.shortest(live.window.milliseconds.rounded() / 1000)
+        failure = "the next segment had left the live window of \(window) s"
+      }
       makeTimeline = { PlayedTimeline(session) }
       let played = zip(session.requests, session.outcomes).filter { $1 == .played }.map(\.0.quality)
       let measuredKbps = title.measuredKbps

@@ -13,6 +13,8 @@ struct LivePlaces {
   let fastest: Double
   /// Latency in seconds and playback rate at each request.
   let atRequests: [(latency: Double, rate: Double)]
+  /// The time-shift window of the stream.
+  let window: SimDuration
 
   static let columns = ["latency_start_s", "latency_median_s", "latency_end_s", "jumps", "rate_max"]
   static let requestColumns = ["latency_s", "rate"]
@@ -54,11 +56,11 @@ extension PlayedSession {
       return PlayedSession(
         abr: settings.label, qoe: SessionQoE(folding: log, lowestKbps: sizes.segments.lowestKbps),
         requests: session.requests.map(\.request), receivedBytes: player.statistics.receivedBytes,
-        end: .zero + options.duration,
+        end: log.last?.time ?? .zero,
         live: LivePlaces(
           start: samples.seconds.first, median: samples.median(), end: samples.median(last: .seconds(20)),
           jumps: Int(follower.jumps), fastest: samples.fastest,
-          atRequests: session.requests.map { ($0.latency.seconds, $0.rate) }),
+          atRequests: session.requests.map { ($0.latency.seconds, $0.rate) }, window: stream.window),
         events: log, levels: session.levels)
     }
   }

@@ -24,6 +24,7 @@ package struct RealSettings {
   package var resumeBuffer: SimDuration?
   package var requestTimeout: SimDuration?
   package var requestRetries: Int?
+  package var throughputOver = ThroughputSpan.transfer
 
   package init(_ parameters: PlayerParameters) { stated = parameters }
 
@@ -61,6 +62,7 @@ package struct RealSettings {
     [
       ("streaming.abr.initialBitrate.video", number(stated.firstEstimateKbps)),
       ("streaming.abr.throughput.bandwidthSafetyFactor", number(stated.safetyFactor)),
+      ("streaming.abr.throughput.useDeadTimeLatency", throughputOver == .request ? "false" : nil),
       ("streaming.buffer.bufferTimeDefault", number(stated.buffer?.seconds)),
       ("streaming.buffer.bufferTimeAtTopQuality", number(stated.buffer?.seconds)),
       ("streaming.buffer.bufferTimeAtTopQualityLongForm", number(stated.buffer?.seconds)),

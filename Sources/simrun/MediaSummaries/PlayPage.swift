@@ -15,12 +15,13 @@ enum PlayPage {
     TableSchema.sessionTrace.name, "the session over time", fields: TableSchema.ofTrace)
 
   static func write(
-    _ timeline: PlayedTimeline, title: PlayTitle, network: NetworkTrace, options: PlayOptions,
+    _ timeline: PlayedTimeline, failure: String?, title: PlayTitle, network: NetworkTrace, options: PlayOptions,
     to folder: OutputDirectory
   ) throws {
     let trace = trace(timeline, title: title, network: network.scaled(by: options.networkMultiplier))
     let player = options.abr.label
-    let pictures = SessionPicture(trace)?.pictures(named: "session", subject: "The session") ?? []
+    let note = failure.map { "It ended with a fatal error: \($0)." } ?? ""
+    let pictures = SessionPicture(trace)?.pictures(named: "session", subject: "The session", note: note) ?? []
     let page = ReportPage(
       title: "One session with \(player)", subtitle: "\(title.source) over \(network.source)",
       sections: [

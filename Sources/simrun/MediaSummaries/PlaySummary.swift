@@ -23,7 +23,7 @@ struct PlaySummary {
 
   private static func screen(of report: PlayReport, title: PlayTitle, options: PlayOptions) -> Screen {
     let summary = PlaySummary(columns: report.columns, row: report.row)
-    let player = options.abr.label
+    let player = options.abr.label + (report.failure.map { " failed with a fatal error, because \($0)" } ?? "")
     if let quality = report.quality, quality.startup == nil {
       return screen("\(player): playback did not start", facts: summary.details)
     }

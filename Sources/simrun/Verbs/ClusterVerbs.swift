@@ -132,7 +132,8 @@ enum ClusterVerbs {
     }
     if plan.moves.contains(where: { rule.weights[$0.source] == 0 && $0.source != plan.moves.last?.source }) {
       complain(
-        "simrun: warning: redis-cli stops after each drained master, unless cluster-allow-replica-migration is no")
+        "simrun: warning: redis-cli stops after each drained master, unless cluster-allow-replica-migration is no; "
+          + "this concerns key-by-key migration, which it uses before 8.10 or with a node older than 8.4")
     }
     try SlotPlanOutput(plan: plan, state: state).show(invocation, ifEmpty: "No slot moves: the cluster is balanced")
     return .success

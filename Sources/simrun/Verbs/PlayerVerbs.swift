@@ -29,7 +29,7 @@ enum PlayVerb {
       log in a browser.
 
       With --live the title loops as a live stream. The viewer joins at the manifest's delay or --target behind the \
-      live edge, and the table reports the latency. A low-latency manifest, or a --target below three segments, selects \
+      live edge, and the table reports the latency. A live manifest also sets the time-shift window. A low-latency manifest, or a --target below three segments, selects \
       chunked delivery. docs/models/live.md \
       explains what each player does.
       """,
@@ -139,11 +139,13 @@ enum PlayVerb {
       let folder = invocation.text("out")
       if let folder, let timeline = report.timeline {
         try PlayPage.write(
-          timeline, title: title, network: network.trace, options: options, to: OutputDirectory(folder))
+          timeline, failure: report.failure, title: title, network: network.trace, options: options,
+          to: OutputDirectory(folder))
       }
       if TerminalSummary.isWanted(invocation) {
         TerminalSummary.show(PlaySummary.screen(of: report, title: title, options: options, folder: folder))
       } else {
+        if let failure = report.failure { complain("simrun: playback ended with a fatal error: \(failure)") }
         try OutputFormat.show(Table(report.columns, texts: [report.row], named: ["qualities"]), invocation)
       }
     }

@@ -9,7 +9,7 @@ struct BilledMedia: Sendable {
   let releasedHoursPerMonth: Double
   /// The files of the titles at the start of the run; a release replaces an older title.
   ///
-  /// It is 0 if storage has no price.
+  /// It is 0 if storage has no price, and for a live service without titles.
   let originGB: Double
 
   init(_ scenario: Scenario, catalog: @autoclosure () -> Catalog) {
@@ -25,7 +25,7 @@ struct BilledMedia: Sendable {
     let inUse = codecs.filter { ($0.titles * Double(settings.titles)).rounded() > 0 }
     let releases = 30 * (settings.releases?.perDay ?? 0)
     releasedHoursPerMonth = meanHours * releases * inUse.reduce(0) { $0 + factor($1) }
-    guard prices.originStoragePerGBMonth > 0 else {
+    guard prices.originStoragePerGBMonth > 0, meanHours > 0 else {
       originGB = 0
       return
     }

@@ -80,7 +80,7 @@ package struct CostMetrics: MetricGroup {
   package let earlierFillBytes = Measure<DeliveryBill>(
     "earlier_fill_bytes", "bytes of the last night's fill that a run of less than a day pays for", unit: "bytes",
     better: .less,
-    .line(.placement, "billed with {} of the last night's fill"), .quietAtZero
+    .line(.placement, "and the bill also has {} of the night before the run"), .quietAtZero
   ) { Double($0.earlierFillBytes) }
   package let diskWrittenBytes = Measure<DeliveryBill>(
     "disk_written_bytes", "bytes written to disk", unit: "bytes", better: .less

@@ -83,7 +83,7 @@ package struct EdgeMetrics: MetricGroup {
   ) { Double($0.totals.cache[.fetchedBytes]) * 8e-9 / $0.seconds }
   package let takenOver = Measure<SiteSpan>(
     "viewers_taken_over", "viewers steered in from another site", in: [.summary, .eachSummary],
-    .line(.steering, "{} viewers were steered to another site, most to {where}"), .quietAtZero
+    .line(.steering, "{} viewers were steered to another site; {where} took the most"), .quietAtZero
   ) { Double($0.totals.steeredHere - $0.totals.returnedHere) }
   package let evictions = Measure<SiteSpan>("evictions", "edge evictions", .cacheRuns) {
     Double(max(0, $0.totals.cache[.evictions]))

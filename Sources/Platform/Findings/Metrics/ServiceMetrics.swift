@@ -36,12 +36,15 @@ package struct StationMetrics: MetricGroup {
     in: [.summary, .series],
     .chart(.serviceFailed, as: "{component}")
   ) { Double($0.calls.failed) / Double($0.calls.finished) }
-  package let failures = CallOutcome.allCases.filter { $0 != .served }.map { outcome in
+  package let failures = CallOutcome.allCases.filter { $0 != .served && $0 != .circuitOpen }.map { outcome in
     let words = outcome.name.replacing("_", with: " ")
     return Measure<StationSpan>(
       outcome.name, "{component} requests that ended as \(words)", .backEnd(.byViewers)
-    ) { Double(outcome == .circuitOpen ? $0.refused : $0.calls[outcome]) }
+    ) { Double($0.calls[outcome]) }
   }
+  package let refusedByBreaker = Measure<StationSpan>(
+    CallOutcome.circuitOpen.name, "{component} requests that ended as circuit open", .backEnd(.byViewers)
+  ) { Double($0.refused) }
   package let use = Measure<StationSpan>(
     "utilisation", "{component} utilisation", in: [.summary, .series],
     .chart(.serviceUtilisation, as: "{component}")

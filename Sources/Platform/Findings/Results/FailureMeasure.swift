@@ -68,7 +68,7 @@ package struct FailureMeasure: Sendable {
   package static let all = [
     traffic, fullLink, fullOriginLink, byteHits, originShare, rebuffering, bitrate, startup, backEndWait, exits,
     abandonment, unservedShare, unservedTraffic, lateTitles, titleDelay, unpublishedTitles, missedDeadlines,
-    unsavedPositions, missedPositions, finalLosses, firstLosses, arrivalPeak, originPeak,
+    unsavedPositions, missedPositions, finalLosses, firstLosses, arrivalPeak, originPeak, fatalErrors,
   ]
 
   /// The counts that add up to the attempts that were given up.
@@ -137,7 +137,7 @@ package struct FailureMeasure: Sendable {
     kind: .overViewers { 0.5 * $0 }, least: Tolerance.bitRate.bounds
   ) { Sample(sum: $0.totals.playedKbit, base: Double($0.totals.playNs) / 1e9, units: $0.playedViewers) }
   package static let startup = FailureMeasure(
-    name: "startup_mean_s", unit: "s", words: "start-up time", concernsViewers: true, better: .less,
+    name: "startup_mean_s", unit: "s", words: "mean start-up time", concernsViewers: true, better: .less,
     kind: .overSessions { $0 }, least: (0.05, 0.05)
   ) {
     let starts = Double($0.totals.starts)
@@ -165,6 +165,14 @@ package struct FailureMeasure: Sendable {
   ) {
     let lost = Double($0.totals.lostInStall + $0.totals.lostAfterJump)
     return Sample(sum: lost, base: $0.totals.sessionNs / 1e9, units: lost / $0.weight)
+  }
+
+  package static let fatalErrors = FailureMeasure(
+    name: "fatal_errors", unit: "", words: "fatal errors", concernsViewers: true, better: .less, kind: .count,
+    least: (0, 0.25)
+  ) {
+    let errors = Double($0.totals.fatalErrors)
+    return Sample(sum: errors, base: $0.totals.sessionNs / 1e9, units: errors / $0.weight)
   }
 
   package static let finalLosses = people("left_for_good", "viewers left for good") { $0.all.lost }
@@ -214,9 +222,9 @@ package struct FailureMeasure: Sendable {
 
   /// What a kind of failure can change at the sites that it hits.
   static func of(_ failure: any FailureKind) -> [FailureMeasure] {
-    let playback = [rebuffering, bitrate, startup, exits, abandonment]
+    let playback = [rebuffering, bitrate, startup, exits, abandonment, fatalErrors]
     return switch failure.target {
-    case .site where failure.stopsResponses: [traffic, rebuffering, exits, abandonment]
+    case .site where failure.stopsResponses: [traffic, rebuffering, exits, abandonment, fatalErrors]
     case .site: (failure.has(.fewerServers) || failure.stopsServers ? [byteHits] : [fullLink]) + playback
     case .vendor: [traffic, fullLink] + playback
     case .regionalCache, .shield: [originShare, fullOriginLink] + playback

@@ -40,7 +40,10 @@ extension PlatformResults {
         Int64(exactly: record.number).map { .integer($0) } ?? .text("\(record.number)"),
         .number(record.arrivedAt.seconds), .text(session.player.rawValue),
       ]
-      return SessionTrace(session, steps: session.steps(at: played)).focused.rows.map { key + $0 }
+      let playback: [ComponentTable.Field] = [
+        .text(record.device), .text(record.codec), .number(session.topKbps.rounded()), .text(record.ending.rawValue),
+      ]
+      return SessionTrace(session, steps: session.steps(at: played)).focused.rows.map { key + $0 + playback }
     }
   }
 

@@ -26,11 +26,18 @@ extension TableSchema {
     .text("player", "The ABR algorithm or player preset."),
   ]
 
+  private static let ofTracedPlayback: [Field] = [
+    .text("device", "The viewer's device class."),
+    .text("codec", "The codec of the video."),
+    .number("top_rendition_kbps", "The highest rendition of the title that this device and player may request."),
+    .text("ending", "How the session ended, as in sessions.csv."),
+  ]
+
   package static let sessionTrace = TableSchema(
     "session_trace", "a typical and a bad session over time",
     notes: "Both are chosen from a random sample of those in sessions.csv. Of a session over ten minutes it has all "
       + "playback, and the other rows for the minutes that the page shows.",
-    fields: Array([ofTracedSession, sessionKey, ofTracedViewer, ofTrace].joined()))
+    fields: Array([ofTracedSession, sessionKey, ofTracedViewer, ofTrace, ofTracedPlayback].joined()))
 
   package static let incidentSeries = TableSchema(
     "incident_series", "the viewers of each failure over time, on a large platform",

@@ -51,6 +51,9 @@ public import TextFormats
     }
   }
 
+  /// The mixture from which lengths are drawn; the titles of a live service, which nobody watches, have the default one.
+  package var drawnLengths: [TitleLengthSettings] { lengths.isEmpty ? [TitleLengthSettings()] : lengths }
+
   /// Whether a file gives the segment sizes.
   package var hasManifest: Bool { manifest != "none" || !manifests.isEmpty }
 
@@ -67,7 +70,6 @@ public import TextFormats
   package static var single: CatalogSettings {
     var settings = CatalogSettings()
     settings.titles = 1
-    settings.lengths = [TitleLengthSettings()]
     return settings
   }
 
@@ -97,8 +99,8 @@ public import TextFormats
       .list(
         "lengths", \.lengths, 0...16,
         """
-        Mixture of title lengths; required unless a table or packaged titles give them. If whole segments would change \
-        a length by over 2 %, the title's segments are shortened instead.
+        Mixture of title lengths; required unless a table or packaged titles give them, or all viewers watch live. If \
+        whole segments would change a length by over 2 %, the title's segments are shortened instead.
         """
       )
       .value(
@@ -152,13 +154,6 @@ public import TextFormats
           places.finding(
             "manifest", "without a manifest, 'rungs' must give the bit rates",
             suggestion: #""rungs": ["1Mbit/s", "3Mbit/s", "6Mbit/s"]"#)
-        ]
-      }
-      .check { catalog, places in
-        guard catalog.lengths.isEmpty, catalog.titleTable.isEmpty, catalog.manifests.isEmpty else { return [] }
-        return [
-          places.finding(
-            "lengths", "the key 'lengths' is missing", suggestion: "\"lengths\": [{\"share\": 1, \"mean\": \"42min\"}]")
         ]
       }
   }

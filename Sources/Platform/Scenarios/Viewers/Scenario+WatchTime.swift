@@ -34,7 +34,7 @@ extension CatalogSettings {
   package var meanLengthS: Double {
     let lengths =
       listed.isEmpty
-      ? self.lengths.map { (share: $0.share, seconds: $0.mean.seconds) }
+      ? drawnLengths.map { (share: $0.share, seconds: $0.mean.seconds) }
       : listed.map { (share: $0.weight, seconds: $0.lengthS) }
     let total = lengths.reduce(0) { $0 + $1.share }
     return lengths.reduce(0) { $0 + $1.share / total * $1.seconds }

@@ -17,6 +17,11 @@ struct ViewerChange {
     (Metrics.live.median, "live latency", .delay, 0.2),
   ]
 
+  /// What stands before the words of a measure beside its figures: `mean `, `median `, or nothing.
+  static func statistic(of metric: Metric) -> String {
+    [Metrics.startupDelays.mean: "mean ", Metrics.live.median: "median "][metric] ?? ""
+  }
+
   /// In multiples of the tolerance, which compares changes of different units.
   var size: Double { abs(design - today) / tolerance.amount(at: today) }
   var isWorse: Bool { (design > today) == (metric.better == .less) }

@@ -28,10 +28,11 @@ enum PlayerSetup {
     var real = RealSettings(stated)
     (real.resumeBuffer, real.requestTimeout) = (time(settings.resumeBuffer), time(settings.requestTimeout))
     real.requestRetries = settings.requestRetries
+    real.throughputOver = settings.throughputOver
     let lacking = [
       ("startup_buffer", stated.startupBuffer != nil && !player.abr.parameterNames.contains(.startupBuffer)),
       ("resume_buffer", !real.coversResumeBuffer(of: player.abr)), ("watched_level", settings.watchedLevel != nil),
-      ("throughput_over", settings.throughputOver != .transfer),
+      ("throughput_over", settings.throughputOver != .transfer && player.abr != .dashJs),
     ].filter(\.1).map { "player.\($0.0)" }
     var parts = real.list(for: player.abr)
     if !lacking.isEmpty {

@@ -37,7 +37,7 @@ extension RankedChoices {
     var table = MarkedTable(
       [Table.Column("")] + names + metrics.map { Table.Column(heading($0)) } + [Table.Column("", .text)])
     for (index, row) in rows.enumerated() {
-      var values = settings.values[row.design]
+      var values = settings.names[row.design]
       if row.isReference, !values.isEmpty { values[values.count - 1] += " (\(referenceName))" }
       let figures = cells.enumerated().map {
         MarkedTable.Cell($1[index], isMarked: $0 == 0 && hasMarks && row.isContender)

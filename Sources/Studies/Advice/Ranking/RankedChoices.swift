@@ -17,7 +17,7 @@ package struct RankedChoices {
     /// A value for each column.
     package let figures: [Double]
     /// What decides on the order: the first figure, with the upgrade if that is the monthly cost.
-    let score: Double
+    package let score: Double
     /// The score of the reference.
     package let reference: Double
     let isReference: Bool

@@ -6,6 +6,8 @@ package struct VariedSettings: Sendable {
   package let keys: [String]
   /// For each configuration the value of each key; empty where it has none.
   package let values: [[String]]
+  /// The same for labels, in which a group or a list has a short name.
+  package let names: [[String]]
   /// The keys in full.
   package let paths: [String]
 
@@ -19,23 +21,28 @@ package struct VariedSettings: Sendable {
     self.paths = varied
     if !varied.isEmpty { paths = varied }
     keys = paths.map { Self.short($0, among: paths) }
-    values = settings.map { settings in paths.map { value(settings, $0) } }
+    let values = settings.map { settings in paths.map { value(settings, $0) } }
+    let byKey = paths.indices.map { key in ValueNames.names(of: values.map { $0[key] }) }
+    self.values = values
+    names = values.indices.map { configuration in byKey.map { $0[configuration] } }
   }
 
   /// A configuration in a sentence: `edge.disk=20GB edge.policy=lru`.
   package func label(_ configuration: Int) -> String {
-    zip(keys, values[configuration]).compactMap { key, value in
+    zip(keys, names[configuration]).compactMap { key, value in
       value.isEmpty ? nil : key.isEmpty ? value : "\(key)=\(value)"
     }.joined(separator: " ")
   }
 
   /// A configuration beside others in a chart: values that speak for themselves stand alone, `20GB lru`, but
   /// `pipeline=10`.
-  package func brief(_ configuration: Int) -> String {
+  ///
+  /// - Parameter shown: the keys that it has; all by default.
+  package func brief(_ configuration: Int, keys shown: [Int]? = nil) -> String {
     let words = keys.map { $0.split(separator: ".").last.map(String.init) ?? "" }
-    return zip(keys, values[configuration]).enumerated().compactMap { index, setting in
+    return zip(keys, names[configuration]).enumerated().compactMap { index, setting in
       let (key, value) = setting
-      if value.isEmpty { return nil }
+      if value.isEmpty || shown?.contains(index) == false { return nil }
       let speaks = value.contains(where: \.isLetter) && !["true", "false", "null"].contains(value)
       if key.isEmpty || (speaks && words.filter { $0 == words[index] }.count == 1) { return value }
       return "\(words.filter { $0 == words[index] }.count == 1 ? words[index] : key)=\(value)"

@@ -40,6 +40,21 @@ package enum BillText {
     return text
   }
 
+  /// A smaller share of the bill does not change what is said about its prices.
+  private static let leastPriceShare = 0.05
+
+  /// Whose prices the monthly cost has, as words that follow it; empty for a bill of nothing, or without its prices.
+  package static func prices(_ figures: MetricSummary) -> String {
+    let prices = PriceShares(figures).prices.filter { $0.share > 0 }
+    guard !prices.isEmpty else { return "" }
+    let listed = prices.filter(\.isDefault).reduce(0) { $0 + $1.share }
+    if listed > 1 - leastPriceShare { return " at a cloud's list prices" }
+    if listed > leastPriceShare {
+      return ", \(DisplayNumber.percent(listed, decimals: 0)) of it at a cloud's list prices"
+    }
+    return prices.contains { $0.isAssumed && !$0.isDefault } ? " at assumed prices" : " at the stated prices"
+  }
+
   /// Says that a live event was played for the bill; `nil` if none was.
   package static func playedEvent(_ figures: MetricSummary) -> String? {
     let peak = Metrics.monthlyCost.playedProviderPeak

@@ -2,19 +2,26 @@ import Findings
 import Platform
 import Reporting
 package import Runs
+import ScenarioFiles
 
 extension [Incident.Cause] {
   /// A smaller share of the people is not named.
   private static let leastShare = 0.05
 
-  /// One for each kind, the largest first; the links that filled are one cause, under the name of the worst.
-  package var named: [Incident.Cause] {
+  /// One for each kind, which stands for all its parts; the largest first.
+  package var byKind: [Incident.Cause] {
     let kinds = sorted { $0.gaveUp > $1.gaveUp }.reduce(into: [Incident.Cause]()) { kinds, cause in
       guard let known = kinds.firstIndex(where: { $0.kind == cause.kind }) else { return kinds.append(cause) }
       kinds[known].gaveUp += cause.gaveUp
+      kinds[known].others.append(cause)
     }
+    return kinds.sorted { $0.gaveUp > $1.gaveUp }
+  }
+
+  /// The kinds that are worth naming.
+  package var named: [Incident.Cause] {
     let total = reduce(0) { $0 + $1.gaveUp }
-    return kinds.filter { $0.gaveUp >= Self.leastShare * total }.sorted { $0.gaveUp > $1.gaveUp }
+    return byKind.filter { $0.gaveUp >= Self.leastShare * total }
   }
 
   /// `failover 79 %, capacity at elm 21 %`.
@@ -32,14 +39,28 @@ extension Incident.Cause {
     case .stranded, .outage: "the outage"
     case .errors: "errors of \(part)"
     case .slow: "slow first bytes from \(part)"
-    case .capacity: link?.kind == .provider ? "capacity at \(entity)" : "capacity of \(link?.words ?? "a link")"
+    case .capacity: areVendors ? "capacity at \(part)" : "capacity of \(links)"
     case .slowFirstByte: "slow first bytes \(hop.words)"
     case .backEnd: "back end"
     case .other: "slow or failed downloads"
     }
   }
 
-  private var part: String { ["origin", "shield"].contains(entity) ? "the \(entity)" : entity }
+  /// More links than these are counted.
+  private static let mostNamedLinks = 3
+
+  private var all: [Incident.Cause] { [self] + others }
+  private var areVendors: Bool { all.allSatisfy { $0.link?.kind == .provider } }
+
+  private var part: String {
+    Purchase.list(all.map(\.entity).withoutRepeats.map { ["origin", "shield"].contains($0) ? "the \($0)" : $0 })
+  }
+
+  private var links: String {
+    guard all.count <= Self.mostNamedLinks else { return "all \(all.count) full links" }
+    let areOfSites = all.count > 1 && all.allSatisfy { $0.link?.kind == .edge }
+    return areOfSites ? "the links of \(part)" : Purchase.list(all.map { $0.link?.words ?? "a full link" })
+  }
 
   private var hop: (words: String, key: String) {
     switch entity {
@@ -58,7 +79,7 @@ extension Incident.Cause {
 
   private func capacity(hasPurchase: Bool) -> String {
     guard !hasPurchase else { return "the capacity below" }
-    let place = link?.kind == .provider ? "at \(entity)" : "to \(link?.words ?? "the full link")"
+    let place = areVendors ? "at \(part)" : "to \(links)"
     return "capacity \(place) ('simrun headroom' gives the sizes)"
   }
 

@@ -19,7 +19,7 @@ extension RankedChoices {
     let bounds = results.boundRows
     var headings = [Table.Column("")] + settings.keys.map { Table.Column($0.isEmpty ? "scenario" : $0, .text) }
     var fields = rows.map { row in
-      ([row.number.map { "\($0)" } ?? ""] + settings.values[row.design]).map { MarkedTable.Cell($0) }
+      ([row.number.map { "\($0)" } ?? ""] + settings.names[row.design]).map { MarkedTable.Cell($0) }
     }
     fields += bounds.map { ["", .init($0.name)] + settings.keys.dropFirst().map { _ in "" } }
     func add(_ heading: Table.Column, _ cells: [MarkedTable.Cell], bounds ofBounds: [String]? = nil) {
@@ -127,8 +127,8 @@ extension RankedChoices {
       Metrics.regional.byteHitRatio: "regional hits", Metrics.bounds.closedShare: "gap closed",
       Metrics.origin.bytes: "origin", Metrics.upstream.bytes: "upstream", Metrics.playback.opinion: "MOS",
       Metrics.playback.rebufferRatio: "rebuffering", Metrics.playback.pictureQuality: "est. quality",
-      Metrics.startupDelays.mean: "start-up", Metrics.playback.meanBitrate: "bit rate",
-      Metrics.player.switches: "switches", Metrics.live.median: "latency",
+      Metrics.startupDelays.mean: "mean start-up", Metrics.playback.meanBitrate: "bit rate",
+      Metrics.player.switches: "switches", Metrics.live.median: "median latency",
     ]
     let measured = results.values(of: Metrics.cost.hours).joined().first(where: \.isFinite).map {
       DisplayNumber.duration($0 * 3_600)

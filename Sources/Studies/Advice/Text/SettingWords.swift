@@ -7,7 +7,7 @@ import SimEngine
 import TextFormats
 
 /// Settings in words, for readers who do not know the scenario keys.
-package enum SettingWords {
+enum SettingWords {
   private static let values = [
     "lru": "LRU", "s3fifo": "S3-FIFO", "hot-title-placement": "hot-title placement", "null": "none", "true": "on",
     "false": "off",
@@ -16,10 +16,7 @@ package enum SettingWords {
   static func value(_ text: String) -> String {
     if let known = values[text] { return known }
     if let quantity = text.wholeMatch(of: #/([0-9.]+)([A-Za-z/]+)/#) { return "\(quantity.1) \(quantity.2)" }
-    guard text.hasPrefix("{") || text.hasPrefix("[") else { return text }
-    let items = text.filter { !"{}[]".contains($0) }.replacing("\":", with: " ").replacing("\"", with: "")
-      .split(separator: ",").map { $0.split(separator: " ").joined(separator: " ") }
-    return items.isEmpty ? (text.hasPrefix("[") ? "none" : "with defaults") : "[\(items.joined(separator: ", "))]"
+    return ValueNames.name(of: text)
   }
 
   /// `edge disk 16 TB`, `no origin shield`, `share of titles in codec 2 at 0.1`.
@@ -29,23 +26,6 @@ package enum SettingWords {
     if text == "null" { return "no \(key)" }
     let endsInItem = key.last?.isNumber == true || key.contains(#/ (of|in) (vendor|codec) /#)
     return key + (endsInItem && text.first?.isNumber == true ? " at " : " ") + value(text)
-  }
-
-  /// A setting for a headline, in which a group or a list has only its names: `the added origin shield`.
-  ///
-  /// - Parameter isNew: whether the scenario had no such key.
-  package static func change(_ path: String, to text: String, isNew: Bool) -> String {
-    guard text.contains(#/^\s*[\[{]/#), let json = try? JSONText(parsing: text, source: path).root.value else {
-      return setting(path, text)
-    }
-    let key = ScenarioKey(path).words.replacing("provider", with: "vendor").replacing(#/^live$/#, with: "live channels")
-    guard json != [] else { return "no \(key)" }
-    let names = (json.listItems + [json]).compactMap { $0["name"]?.plainText }
-    let noun = key.replacing(#/ [0-9]+$/#, with: "")
-    guard (1...3).contains(names.count), !noun.hasSuffix(" \(names[0])") else {
-      return "the \(isNew ? "added" : "changed") \(noun)"
-    }
-    return "the \(names.count == 1 ? noun.replacing(#/s$/#, with: "") : noun) \(Purchase.list(names))"
   }
 
   static func list(_ settings: [ExperimentDesign.Setting]) -> String {
@@ -64,13 +44,13 @@ extension Decision {
     if candidate == reference, isAgainstScenario, !settings.paths.contains("") { return "today's design" }
     let keys = keys(thatDiffer: candidate, other ?? (candidate == winner ? reference : winner ?? reference))
     let shown = keys.isEmpty ? Array(settings.paths.indices) : keys
-    return SettingWords.list(shown.map { (namedPath($0), settings.values[candidate][$0]) })
+    return SettingWords.list(shown.map { (namedPath($0), settings.names[candidate][$0]) })
   }
 
   /// What changes from one candidate to another: `edge disk 32 TB (now 8 TB)`.
   package func steps(from start: Int, to end: Int) -> String {
     keys(thatDiffer: start, end).map { key in
-      let (path, old, new) = (namedPath(key), settings.values[start][key], settings.values[end][key])
+      let (path, old, new) = (namedPath(key), settings.names[start][key], settings.names[end][key])
       let words = SettingWords.setting(path, new)
       guard old != UnchangedScenario.placeholder, new != "null" else { return words }
       return "\(words) (\(isAgainstScenario ? "now" : "instead of") \(path.isEmpty ? old : SettingWords.value(old)))"

@@ -160,7 +160,8 @@ extension DifferenceAnswer {
 
   private func words(for change: ViewerChange) -> String {
     let text = month.row(change.words, change.metric).text
-    return "\(direction(of: change)) from \(text(change.today)) to \(text(change.design))"
+    let statistic = ViewerChange.statistic(of: change.metric)
+    return "\(statistic)\(direction(of: change)) from \(text(change.today)) to \(text(change.design))"
   }
 
   /// Follows the money.

@@ -120,7 +120,8 @@ package struct Outcome {
   var rows: [RunDifference.Row] {
     let changed = changes.map(\.metric)
     return ViewerChange.measures.compactMap { measure in
-      let row = runs.row("\(measure.words.capitalisedFirst), \(extent.time)", measure.metric, .essential)
+      let words = ViewerChange.statistic(of: measure.metric) + measure.words
+      let row = runs.row("\(words.capitalisedFirst), \(extent.time)", measure.metric, .essential)
       guard !extent.hasLikeAudiences else { return changed.contains(measure.metric) ? row : nil }
       return .init(label: row.label, today: .nan, changed: row.changed, importance: .detail, text: row.text)
     }.filter { $0.differs() }

@@ -45,7 +45,9 @@ struct ViewerLoss {
     let counted = min(more, ofCauses.other[0] - ofCauses.best[0])
     let rest = Incident.Cause(.other, gaveUp: counted - known.reduce(0) { $0 + $1.gaveUp })
     let found = (known + [rest]).filter { $0.gaveUp > 0 }
-    causes = found.isEmpty ? [Incident.Cause(.other, gaveUp: more)] : found
+    // A link that the change fills needs capacity even if none of its viewers gave up.
+    let filled = known.filter { $0.kind == .capacity && $0.gaveUp == 0 && !usual.contains(where: $0.isSame) }
+    causes = found.isEmpty ? [Incident.Cause(.other, gaveUp: more)] : found + filled
     self.played = played
   }
 

@@ -13,6 +13,8 @@ package struct Incident {
     package let entity: String
     package var link: Link?
     package var gaveUp: Double
+    /// The further parts with this kind of cause, where it stands for them too.
+    package var others: [Cause] = []
 
     package init(_ kind: IncidentCause, entity: String = "", gaveUp: Double) {
       (self.kind, self.entity, self.gaveUp) = (kind, entity, gaveUp)

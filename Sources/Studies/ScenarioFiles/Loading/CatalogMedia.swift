@@ -23,7 +23,7 @@ struct CatalogMedia {
     settings = catalog
     self.document = document
     self.inputs = inputs
-    let arePackaged = catalog.listed.isEmpty && catalog.lengths.isEmpty
+    let arePackaged = catalog.listed.isEmpty && catalog.lengths.isEmpty && !catalog.manifests.isEmpty
     if !catalog.listed.isEmpty, catalog.listed.allSatisfy({ !$0.manifest.isEmpty }) {
       if catalog.manifest != CatalogSettings().manifest || !catalog.manifests.isEmpty {
         InputWarnings.post(place(of: "manifest"), "has no effect, because every title of the table names its own")

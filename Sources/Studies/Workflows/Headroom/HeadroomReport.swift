@@ -71,7 +71,8 @@ package struct HeadroomReport {
 
   private func facts(isBrief: Bool = false) -> [Fact] {
     let facts = [
-      ("Servers", hotSpots), ("Outage", study.fallback?.text(in: currency)), ("Today", effects),
+      ("Fits", study.audienceLimit?.text), ("Servers", hotSpots), ("Outage", study.fallback?.text(in: currency)),
+      ("Today", effects),
       ("Vendors", unlimitedVendors),
       ("Incident", incident), ("Steering", noSteering),
     ]
@@ -299,6 +300,7 @@ package struct HeadroomReport {
     chart.target = 100 * study.target
     var figures = [(purchase?.items() ?? "nothing", "to add")]
     if let purchase, purchase.monthly > 0 { figures.append((currency.text(purchase.monthly), "a month for it")) }
+    if let limit = study.audienceLimit { figures.append(limit.keyFigure) }
     if let amount = study.failures.compactMap({ $0.failed.flatMap { study.fallback?.cost(of: $0)?.amount } }).max() {
       figures.append((currency.text(amount), "at vendors for an hour's outage of a site"))
     }

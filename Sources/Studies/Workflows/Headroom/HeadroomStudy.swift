@@ -14,6 +14,7 @@ package final class HeadroomStudy {
   let plan: CapacityPlan
   package let headroom: Headroom
   let fallback: VendorFallback?
+  let audienceLimit: AudienceLimit?
   /// The cache run that the failures start from.
   package let simulated: Scenario
   /// `nil` unless a growth rate was given.
@@ -48,6 +49,8 @@ package final class HeadroomStudy {
     headroom = today.headroom
     plan = CapacityPlan(loads.worst, of: file.scenario)
     fallback = VendorFallback(today.results, headroom: headroom, plan: plan, of: file.scenario)
+    audienceLimit = AudienceLimit(
+      loads, headroom: headroom, viewers: today.results.monthUsage.peakViewers, of: file.scenario)
     run = ResultFiles.Configuration(file, replications: [Replication(today.results)])
     // Overloaded links are the result here, and the bills of growth come from runs with enlarged links.
     warnings = run.warnings.filter { $0.code != "overloaded-link" }

@@ -61,8 +61,8 @@ package struct EndSummary: Sendable {
     // A failure that viewers noticed already says how many of them were lost.
     let limit = PlatformLimit(figures, namesLosses: isVerbose || !effects.isNoticed, defaults: defaults).summary
     // A brief summary leaves the times of a failover to the page.
-    let log = isBrief ? nil : ClusterLog(replications[0], timeline: timeline)
-    let failover = log?.sentence.map {
+    let log = ClusterLog(replications[0], timeline: timeline)
+    let failover = (isBrief ? log?.lostMajority : log?.sentence).map {
       (replications.count > 1 ? "In the first run: " : "") + $0
     }
     let facts = [Fact("Failover", failover ?? ""), Fact("Failures", harmless), Fact("Limit", limit ?? "")]

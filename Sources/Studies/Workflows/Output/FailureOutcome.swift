@@ -65,6 +65,8 @@ struct FailureOutcome {
   /// The viewers who gave up and are not lost, and the peaks of the recovery if there were any.
   private let notLost: Double
   private let recovery: [Effect]
+  /// The sessions that ended with a fatal error, beyond the usual ones.
+  private let fatalErrors: Double
   /// `nil` if the run can show what viewers notice.
   let obstacle: Obstacle?
   /// The sites that it hit, and those that took their viewers.
@@ -100,8 +102,9 @@ struct FailureOutcome {
     start = timeline.text(ends[0])
     let measured = Self.effects(in: rows)
     func rowsOf(_ measures: [FailureMeasure]) -> [Effect] { measured.filter { $0.measure.isOne(of: measures) } }
-    effects = Self.significant(
-      among: measured.filter { !$0.measure.isOne(of: FailureMeasure.ofPeople + FailureMeasure.ofRecovery) })
+    let separate = FailureMeasure.ofPeople + FailureMeasure.ofRecovery + [.fatalErrors]
+    effects = Self.significant(among: measured.filter { !$0.measure.isOne(of: separate) })
+    fatalErrors = rowsOf([.fatalErrors]).reduce(0) { $0 + $1.excess }
     let finalLosses = rowsOf([.finalLosses])
     let attempts = measured.filter(\.measure.isLoss)
     // The results of earlier releases count people only where viewers come back.
@@ -125,7 +128,7 @@ struct FailureOutcome {
   /// The default windows of a minute show a shorter failure, because stalls and departures outlast it.
   private static func obstacle(in rows: [TableRecord], _ period: ClosedRange<Double>) -> Obstacle? {
     let names = FailureMeasure.all.filter {
-      $0.concernsViewers && !$0.isExact && !$0.isOne(of: FailureMeasure.ofPeople)
+      $0.concernsViewers && !$0.isExact && !$0.isOne(of: FailureMeasure.ofPeople + [.fatalErrors])
     }.map(\.name)
     let tested = rows.filter { names.contains($0["metric"]) }
     if tested.isEmpty { return .noReference }
@@ -218,44 +221,69 @@ struct FailureOutcome {
   /// `6,650 viewers were lost, and 104,000 were affected`; `nil` if viewers did not notice it.
   var size: String? {
     guard isNoticed else { return nil }
-    func count(_ number: Double, _ noun: String = "") -> String {
-      let text = DisplayNumber.count(number.rounded(toDigits: 3))
-      return text + (noun.isEmpty ? "" : " \(noun)\(text == "1" ? "" : "s")") + (text == "1" ? " was" : " were")
+    let lostPlays = losses.isEmpty && !effects.contains(where: \.measure.concernsViewers)
+    if lostPlays, notLost < 0.5 { return "\(Self.were(lost, "play")) lost to late publication" }
+    let positions = effects.filter { $0.measure.isCount && !$0.measure.isLoss }.enumerated().map {
+      "\(Self.were($1.excess, $0 == 0 ? "resume position" : "")) \($1.measure.words)"
     }
-    func number(_ value: Double) -> String { DisplayNumber.count(value.rounded(toDigits: 3)) }
-    // The table of the causes has whole people.
-    let away = notLost - returned >= 1 ? notLost - returned : 0
-    let outcomes = [
-      returned >= 0.5 ? "\(number(returned)) returned" : nil, away > 0 ? "\(count(away)) still away at the end" : nil,
-    ].compactMap(\.self)
-    func interval(of counts: [Effect], at total: Double) -> String {
-      let percent = (100 * counts.reduce(0) { $0 + $1.halfWidth * $1.halfWidth }.squareRoot() / total).rounded()
-      return percent >= 1 ? " (+- \(DisplayNumber.count(percent)) %)" : ""
+    if let people {
+      let rest = positions.isEmpty ? affected.map { ["\(Self.were($0)) affected"] } ?? [] : positions
+      return ([people] + rest).joined(separator: people.contains(" and ") ? "; " : ", and ")
     }
-    if lost < 0.5, !outcomes.isEmpty {
-      let rest =
-        away == 0
-        ? " but returned"
-        : returned < 0.5
-          ? " and did not return before the run ended" : ", of whom \(number(returned)) returned before the run ended"
-      return
-        "\(number(notLost)) viewer\(number(notLost) == "1" ? "" : "s") gave up\(interval(of: firstLosses, at: notLost))\(rest)"
-        + (affected.map { ", and \(count($0)) affected" } ?? "")
-    }
-    if losses.isEmpty, !effects.contains(where: \.measure.concernsViewers) {
-      return "\(count(lost, "play")) lost to late publication"
-    }
-    if lost < 0.5, let unserved {
+    if let unserved {
       return "\(unserved.share.values[1]) of the demand went unserved, or \(unserved.traffic.values[1])"
     }
-    let positions = effects.filter { $0.measure.isCount && !$0.measure.isLoss }.enumerated().map {
-      "\(count($1.excess, $0 == 0 ? "resume position" : "")) \($1.measure.words)"
+    let uncounted = gaveUp >= 0.5 ? ["too few simulated players gave up for a count"] : []
+    let noticed = affected.map { "\(Self.were($0, "viewer")) affected" } ?? "viewers noticed it"
+    return ([positions.isEmpty ? noticed : positions.joined(separator: ", and ")] + uncounted).joined(separator: "; ")
+  }
+
+  /// From this many fatal errors for each viewer who gave up, the headline names them as the reason.
+  private static let fatalShare = 0.9
+
+  /// Those who gave up and what became of them, the largest harm first; `nil` if no count is known.
+  private var people: String? {
+    // The table of the causes has whole people.
+    let away = notLost - returned >= 1 ? notLost - returned : 0
+    let fates = [
+      isCountable(returned) ? "\(Self.number(returned)) returned" : nil,
+      isCountable(away) ? "\(Self.were(away)) still away at the end" : nil,
+    ].compactMap(\.self)
+    if lost >= notLost, isCountable(lost) {
+      let lead = "\(Self.were(lost, "viewer")) lost\(Self.interval(of: losses, at: lost))"
+      return ([lead] + fates).joined(separator: ", ")
     }
-    if lost < 0.5, !positions.isEmpty { return positions.joined(separator: ", and ") }
-    guard lost >= 0.5 else { return affected.map { "\(count($0, "viewer")) affected" } ?? "viewers noticed it" }
-    let rest = positions.isEmpty ? affected.map { ["\(count($0)) affected"] } ?? [] : positions
-    let people = "\(count(lost, "viewer")) lost\(interval(of: losses, at: lost))" + outcomes.map { ", \($0)" }.joined()
-    return ([people] + rest).joined(separator: ", and ")
+    guard isCountable(gaveUp) else { return nil }
+    let count = Self.number(gaveUp)
+    let verb = fatalErrors >= Self.fatalShare * gaveUp ? "had a fatal error" : "gave up"
+    let lead = "\(count) viewer\(count == "1" ? "" : "s") \(verb)\(Self.interval(of: firstLosses, at: gaveUp))"
+    if Self.number(returned) == count { return lead + " but returned" }
+    if Self.number(away) == count { return lead + " and did not return before the run ended" }
+    let all = fates + (isCountable(lost) ? ["\(Self.were(lost)) lost"] : [])
+    return all.isEmpty ? lead : "\(lead), of whom \(Purchase.list(all))"
+  }
+
+  /// Whether the interval of some of the people excludes zero; its variance is in proportion to their number.
+  private func isCountable(_ count: Double) -> Bool {
+    let halfWidth = Self.halfWidth(of: firstLosses.isEmpty ? losses : firstLosses)
+    return count >= 0.5 && count * gaveUp > halfWidth * halfWidth
+  }
+
+  private static func halfWidth(of counts: [Effect]) -> Double {
+    counts.reduce(0) { $0 + $1.halfWidth * $1.halfWidth }.squareRoot()
+  }
+
+  private static func interval(of counts: [Effect], at total: Double) -> String {
+    let percent = (100 * halfWidth(of: counts) / total).rounded()
+    return percent >= 1 ? " (+- \(DisplayNumber.count(percent)) %)" : ""
+  }
+
+  private static func number(_ value: Double) -> String { DisplayNumber.count(value.rounded(toDigits: 3)) }
+
+  /// `1 viewer was`, `12 were`.
+  private static func were(_ value: Double, _ noun: String = "") -> String {
+    let text = number(value)
+    return text + (noun.isEmpty ? "" : " \(noun)\(text == "1" ? "" : "s")") + (text == "1" ? " was" : " were")
   }
 
   /// `96 titles were late by 41 min on average, 34 fewer were published`; `nil` unless workers delayed titles.
@@ -277,10 +305,9 @@ struct FailureOutcome {
     guard isNoticed, let harm else { return [] }
     // A full link also harms those who stay, and a cache run counts no people.
     let silent = harm.causes.filter { $0.kind == .capacity || $0.kind == .stranded && unserved != nil }
-    let causes = harm.causes.filter { $0.gaveUp > 0 }.named + silent
-    return causes.map(\.kind).withoutRepeats.prefix(Self.mostAdvice).compactMap { kind in
-      causes.first { $0.kind == kind }.map { $0.advice(figures).capitalisedFirst + "." }
-    }
+    let named = harm.causes.named.filter { $0.gaveUp > 0 }
+    let causes = named + silent.byKind.filter { cause in !named.contains { $0.kind == cause.kind } }
+    return causes.prefix(Self.mostAdvice).map { $0.advice(figures).capitalisedFirst + "." }
   }
 
   private static let mostAdvice = 2

@@ -90,7 +90,7 @@ struct RunSummary {
 
   private var playback: String? {
     let startup = phrases(
-      [("start-up {}", Metrics.startupDelays.median), ("(p95 {})", Metrics.startupDelays.late)], separator: " ")
+      [("median start-up {}", Metrics.startupDelays.median), ("(p95 {})", Metrics.startupDelays.late)], separator: " ")
     let playback = Metrics.playback
     let bitRate = media?.reportsPeakRates == true ? "{} (declared peak)" : "{}"
     let others = phrases([
@@ -112,8 +112,14 @@ struct RunSummary {
     guard playback != nil, let people = People(figures), people.lost + people.returned > 0 else { return nil }
     return "\(DisplayNumber.percent(people.neverPlayedShare, digits: 2)) never played, "
       + "\(DisplayNumber.percent(people.leftShare, digits: 2)) left while waiting"
-      + (people.returned > 0
+      + (people.returned > leastCount
         ? "; \(DisplayNumber.count(people.returned.rounded(toDigits: 3))) returned after giving up" : "")
+  }
+
+  /// Up to this count among sampled viewers, its 95 % interval includes zero.
+  private var leastCount: Double {
+    let weight = figures.mean(Metrics.viewerSample.rate) ?? 1
+    return MetricSummary.studentOfSubsamples * MetricSummary.studentOfSubsamples * max(0, weight - 1)
   }
 
   /// The live viewers whom failures and full links kept away.
@@ -135,7 +141,7 @@ struct RunSummary {
           )
           : ("byte hit ratio {} at the shield", Metrics.shield.byteHitRatio)
       ]
-        + (wasFull ? [] : [("links at most {} full", Metrics.edgeLinks.peakUse)])
+        + (wasFull ? [] : [("edge links at most {} full", Metrics.edgeLinks.peakUse)])
         + [("origin at most {}", Metrics.origin.peakTraffic)], separator: "; ")
   }
 
@@ -170,18 +176,22 @@ struct RunSummary {
   /// The start of a session as viewers see it, and any data that was lost.
   private var backEnd: String? {
     let services = Metrics.serviceUse
-    let starts = figures.failedStartShare.map { "\(DisplayNumber.percent($0)) of start attempts failed" }
+    let wait = phrases([("mean wait {}", services.wait)])
+    let failed = figures.failedStartShare.flatMap {
+      $0 > 0 ? "\(DisplayNumber.percent($0)) of start attempts failed" : nil
+    }
     let lost = figures.mean(services.lostViewers) == nil ? services.lost : services.lostViewers
-    let data = [
+    // Live viewers try again.
+    let areLost = figures.mean(Metrics.liveAudience.mostMissing) ?? 0 == 0
+    let troubles = [
+      ("{} viewer{s} \(areLost ? "lost" : "turned away")", lost),
       ("{} acknowledged commit{s} lost", Metrics.relational.lostCommits),
       ("{} object{s} lost", Metrics.objectStore.objectsLost),
       ("{} unsaved position{s}", Metrics.viewers.failedOffsetWrites),
+      ("a circuit breaker refused {} request{s}", Metrics.gatewayCalls.refusedByBreaker),
     ].filter { figures.mean($0.1) ?? 0 > 0 }
-    // Live viewers try again.
-    let areLost = figures.mean(Metrics.liveAudience.mostMissing) ?? 0 == 0 || figures.mean(lost) == 0
-    let rest = phrases(
-      [("{} viewer{s} \(areLost ? "lost" : "turned away")", lost), ("mean wait {}", services.wait)] + data)
-    return rest.map { [starts, $0].compactMap(\.self).joined(separator: ", ") }
+    let parts = [failed, phrases(troubles), wait].compactMap(\.self)
+    return parts.isEmpty ? nil : parts.joined(separator: ", ")
   }
 
   private var ingest: String? {
@@ -197,7 +207,7 @@ struct RunSummary {
   private var cost: String? {
     let isPart = figures.mean(Metrics.monthlyCost.simulatedShare) ?? 1 < 0.9999
     return phrases([("{} a month" + (isPart ? " for the whole platform" : ""), Metrics.monthlyCost.total)]).map {
-      $0 + (BillText.split(figures, limit: 3).map { ": \($0)" } ?? "")
+      $0 + BillText.prices(figures) + (BillText.split(figures, limit: 3).map { ": \($0)" } ?? "")
         + (BillText.playedEvent(figures).map { "; \($0)" } ?? "")
     }
   }

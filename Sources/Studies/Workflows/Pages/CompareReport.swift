@@ -73,6 +73,8 @@ package struct CompareReport {
     let pictures = try ComparisonPictures(choices, folder: folder, timeline: timeline)?.pictures() ?? clusterPictures()
     charts += pictures.map(ReportFiles.NamedChart.init)
     let hasSavings = Savings(choices) != nil
+    // The savings of a single decision have a picture of their own.
+    let grid = hasSavings ? nil : choices.gridPicture
     if choices.decisions.count > 1, !recommendations.isEmpty {
       title = "The decision under each assumption"
       opening = [.markedTable(DecisionSections.overview(recommendations))]
@@ -89,6 +91,10 @@ package struct CompareReport {
       opening = decision?.keyFigures ?? []
       opening += pictures.map(ReportPage.Item.picture) + (decision?.terms ?? [.facts(advice.facts)])
       details = decision?.sections { figure($0, "stress", data: AdviceFiles.stress) } ?? []
+    }
+    if let grid {
+      charts.append(.init(grid))
+      opening.insert(.picture(grid), at: 0)
     }
     if choices.decisions.count > 1 || recommendations.isEmpty { opening += pictures.map(ReportPage.Item.picture) }
     var deployment = (try? Deployment.facts(storedIn: folder)) ?? []

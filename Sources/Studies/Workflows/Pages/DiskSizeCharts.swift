@@ -20,7 +20,7 @@ struct DiskSizeCharts {
     let sizes = settings.values.map { Double((try? Quantity.bytes($0[disk])) ?? 0) }
     let (unit, unitBytes) = (sizes.max() ?? 0) >= 1e12 ? ("TB", 1e12) : ("GB", 1e9)
     // A line is all that is varied besides the disk.
-    let names = settings.values.map {
+    let names = settings.names.map {
       $0.enumerated().filter { $0.offset != disk }.map(\.element).joined(separator: " ")
     }
     let lines = names.enumerated().filter { names.firstIndex(of: $1) == $0 }.map(\.element)

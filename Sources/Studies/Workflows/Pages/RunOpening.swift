@@ -17,8 +17,9 @@ struct RunOpening {
   let isOverlay: Bool
 
   private static let incidentKey =
-    "Lost viewers quit or never played, and are among the affected. Red marks failures that viewers noticed, and grey "
-    + "the events that they did not."
+    "Lost viewers quit or never played, and are among the affected, like those at sites that took over. A fatal error "
+    + "ends a session, so it is no rebuffering. Red marks failures that viewers noticed, and grey the events that they "
+    + "did not."
 
   /// The pictures of the session cluster in the first run.
   let cluster: [Picture]
@@ -104,7 +105,8 @@ struct RunOpening {
     let label = effects.worst == nil ? "Failures" : "Other failures"
     let facts =
       effects.others().enumerated().map { Fact($0 == 0 ? label : "", $1) }
-      + (PlatformLimit(summary.figures).bottlenecks.map { [Fact("Bottleneck", $0)] } ?? [])
+      + (PlatformLimit(summary.figures, namesLosses: !effects.isNoticed).bottlenecks.map { [Fact("Bottleneck", $0)] }
+        ?? [])
       + summary.topicsOfPage
     return items + (facts.isEmpty ? [] : [.facts(facts)])
   }

@@ -78,7 +78,13 @@ package struct RunReport {
     if case .chart(let chart, _)? = try plotter.drawing(ReportSections.monthlyCost) {
       bytesAndCost.append(Self.figure(chart, ReportSections.monthlyCost.file, "summary.csv", &charts))
     }
-    bytesAndCost += try BillText.table(in: folder, of: configuration).map { [.markedTable($0)] } ?? []
+    if let bill = try BillText.table(in: folder, of: configuration) {
+      bytesAndCost.append(.markedTable(bill))
+      if bill.rows.joined().contains(where: { $0.text.contains("per Mbit/s") }) {
+        bytesAndCost.append(
+          .remark("Traffic priced per Mbit/s is billed at a percentile of the month, below its peaks."))
+      }
+    }
     if !summary.doubts.isEmpty { bytesAndCost.append(.remark(summary.doubts.joined(separator: " "))) }
     if !bytesAndCost.isEmpty { sections.append(.init("Where the bytes came from, and what they cost", bytesAndCost)) }
     if let sides = popularity.sides { sections.append(sides) }

@@ -47,7 +47,7 @@ struct RunVerdict {
       return nil
     }
     return figures.split(Metrics.monthlyCost.total, hasSamplingError: false).map { value, _, unit in
-      "delivery costs \(value)\(unit) a month"
+      "delivery costs \(value)\(unit) a month" + BillText.prices(figures)
     }
   }
 
@@ -56,7 +56,8 @@ struct RunVerdict {
     let tiles = Self.tiles.filter { !areVendorsIdle || !Metrics.providers.all.contains($0.0) }
     let all = tiles.compactMap { metric, words in
       figures.split(metric, hasSamplingError: false).map { value, halfWidth, unit in
-        (value + unit, figures.placed(words, metric) + (halfWidth.map { ", ± \($0)\(unit)" } ?? ""))
+        let basis = metric == Metrics.monthlyCost.total ? BillText.prices(figures) : ""
+        return (value + unit, figures.placed(words, metric) + basis + (halfWidth.map { ", ± \($0)\(unit)" } ?? ""))
       }
     }
     return Array(all.prefix(Self.mostTiles))

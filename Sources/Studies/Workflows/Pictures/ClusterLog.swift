@@ -64,8 +64,13 @@ package struct ClusterLog {
     try self.init(timeline, end: end) { try folder.records($0.fileName, of: run) }
   }
 
-  /// The times of the longest failover; `nil` if no master failed.
-  package var sentence: String? { failovers.first?.sentence(on: axis) }
+  /// The times of the longest failover, and whether it lacked a majority; `nil` if no master failed.
+  package var sentence: String? {
+    failovers.first.map { [$0.sentence(on: axis), lostMajority].compactMap(\.self).joined(separator: " ") }
+  }
+
+  /// `nil` unless that failover lacked the votes of a majority.
+  var lostMajority: String? { failovers.first?.lostMajority(in: self) }
 
   /// The masters that have slots just before a time, whether they serve them or not.
   func masters(before time: Double) -> [Int] {

@@ -78,6 +78,23 @@ struct Failover {
     }
   }
 
+  /// Says that too few masters were left to vote; `nil` if enough were.
+  func lostMajority(in log: ClusterLog) -> String? {
+    let faults = log.faults.filter { $0.kind != .partitioned }
+    // An election that follows FAIL has had its majority.
+    let votes = [suspected, elected == nil ? declared : nil].compactMap { $0?.time }
+    for time in votes {
+      let down = side + faults.filter { $0.start <= time && time < $0.end ?? .infinity }.flatMap(\.nodes)
+      let voters = log.masters(before: time)
+      let up = voters.count { !down.contains($0) }
+      let needed = voters.count / 2 + 1
+      guard up < needed else { continue }
+      return "The majority was lost: a failover needs \(needed) of the \(voters.count) masters, and \(up) could vote. "
+        + "Without it, only CLUSTER FAILOVER TAKEOVER promotes a replica."
+    }
+    return nil
+  }
+
   /// When the master failed, and how long it took to suspect it, to declare it failed and to replace it.
   func sentence(on axis: ChartAxis) -> String {
     func after(_ time: Double) -> String { "after \(ClusterLog.text(seconds: time - start))" }

@@ -68,7 +68,9 @@ struct FailoverPicture {
   private var caption: String {
     var sentences: [String] = []
     let suspecting = count { failover.masters.contains($0) }
-    if let reached = suspecting.first(where: { $0.y >= Double(failover.majority) }) {
+    if let lost = log.lostMajority {
+      sentences.append(lost)
+    } else if let reached = suspecting.first(where: { $0.y >= Double(failover.majority) }) {
       sentences.append("A majority of the masters suspected it after \(ClusterLog.text(seconds: reached.x)).")
     } else if failover.declared == nil, failover.suspected != nil {
       let most = DisplayNumber.count(suspecting.map(\.y).max() ?? 0)

@@ -73,6 +73,8 @@ struct IncidentPicture {
     let concerned = (failure.sites?.names ?? []) + (failure.receivers?.names ?? [])
     if !windows.isEmpty {
       notes = ["Only the \(concerned.count) sites that were hit or took over viewers are counted."]
+    } else if !concerned.isEmpty {
+      notes = ["All sites are counted."]
     }
     incident = failure.harm
     links = Self.links(of: failure.harm, in: folder, runs: runs)
@@ -239,7 +241,7 @@ struct IncidentPicture {
       return total >= 0.5 ? named(series, "\(series.name): \(DisplayNumber.count(total.rounded(toDigits: 3)))") : nil
     }
     if !causes.isEmpty {
-      var left = strip("Sessions given up per minute", causes)
+      var left = strip("Sessions given up per minute, including normal departures", causes)
       (left.isStacked, left.legend) = (true, causes.map { .init($0.name, $0.tone ?? .red) })
       charts.append(left)
     }
@@ -296,7 +298,12 @@ struct IncidentPicture {
     }
     let rest = full + linkClauses(areFull: false) + [rebufferingClause(windows)].compactMap(\.self)
     let sentences = rest.filter { !title.contains($0.lowercased()) }.map { $0.capitalisedFirst + "." }
-    return (sentences + [recoverySentence(end: end)].compactMap(\.self) + notes).joined(separator: " ")
+    return (sentences + [otherLinks, recoverySentence(end: end)].compactMap(\.self) + notes).joined(separator: " ")
+  }
+
+  private var otherLinks: String? {
+    let full = incident?.links.count { $0.fullS > 0 } ?? 0
+    return full > Self.mostLinks ? "In all, \(full) links were full; only \(links.count) are drawn." : nil
   }
 
   private func audienceClause(_ windows: [Int]) -> String? {
@@ -307,7 +314,7 @@ struct IncidentPicture {
     // The audience may have shrunk for other reasons, so those below an earlier level are not called missing.
     let length = DisplayNumber.duration(viewers.extent(windows[0]).length)
     return reference == Self.levelBefore
-      ? "there were up to \(percent) fewer viewers than before"
+      ? "there were up to \(percent) fewer viewers than before, on average over \(length)"
       : "\(percent) of the viewers were missing in the worst \(length)"
   }
 
@@ -335,15 +342,18 @@ struct IncidentPicture {
 
   private func recoverySentence(end: Double) -> String? {
     guard end > period.upperBound else { return "The run ends during the \(noun), so the recovery is not shown." }
-    guard incident != nil else { return nil }
+    guard let incident else { return nil }
     guard let recovery else {
       return
         "The run ends \(DisplayNumber.duration(end - period.upperBound)) after the \(noun), before the recovery is over."
     }
     let wait = recovery - period.upperBound
-    return wait > 0
-      ? "After the \(noun), the recovery took another \(DisplayNumber.duration(wait))."
-      : "The harm ended with the \(noun)."
+    let isStillLow = viewers.points.indices.first { middle($0) > recovery }.map(isLow) ?? false
+    let hasLosses = incident.gaveUp - incident.returned >= 1
+    let isExplained = isStillLow && hasLosses && reference != Self.levelBefore
+    let gap = isExplained ? " The gap that remains is those who have not returned." : ""
+    guard wait > 0 else { return "No further viewers left once the \(noun) was over." + gap }
+    return "After the \(noun), the recovery took another \(DisplayNumber.duration(wait))." + gap
   }
 }
 

@@ -34,6 +34,7 @@ package struct SessionPicture {
       let who =
         "Session \(first["session"]) (\(first["process"]))\(place) began at "
         + "\(timeline.text((first.number("arrived_s") ?? 0).rounded(.down))), with \(first["player"])."
+        + device(of: first) + ending(of: rows)
       return SessionPicture(SessionTrace(rows))?.pictures(
         named: "session-\(role)", subject: "A \(role) session", note: who) ?? []
     }
@@ -73,6 +74,22 @@ package struct SessionPicture {
   // MARK: - Words
 
   private static func rate(_ kbps: Double) -> String { DisplayNumber.amount(kbps, "kbit/s") }
+
+  /// What limits the bit rate besides the line; empty for the results of earlier releases.
+  private static func device(of row: TableRecord) -> String {
+    guard let top = row.number("top_rendition_kbps") else { return "" }
+    let device = ["", "any"].contains(row["device"]) ? "" : " for its device (\(row["device"]))"
+    return " The title's top rendition\(device) is \(rate(top)) in \(row["codec"])."
+  }
+
+  /// After a fatal error, a session ends within so many seconds of running dry.
+  private static let fatalStallS = 0.002
+
+  private static func ending(of rows: [TableRecord]) -> String {
+    guard rows[0]["ending"] == "left_in_stall" else { return "" }
+    let lastStallS = SessionTrace(rows)[.stall].last?.length ?? .infinity
+    return lastStallS < fatalStallS ? " It ended with a fatal error." : " The viewer gave up in the last stall."
+  }
 
   private var finding: String {
     let playing = trace[.playing]

@@ -22,6 +22,8 @@ package struct ScenarioChange {
   /// The option that is being applied, for messages.
   package var origin = ""
 
+  /// The characters of a setting that a sentence quotes.
+  private static let longestSetting = 100
   /// Typical bit rates at the quality of H.264.
   private static let codecRates = ["av1": 0.65, "h265": 0.7, "hevc": 0.7, "vp9": 0.75]
 
@@ -35,16 +37,8 @@ package struct ScenarioChange {
 
   package mutating func set(_ overrides: [ScenarioOverride]) throws {
     guard !overrides.isEmpty else { return }
-    let before = file.document.root.value
     file = try file.with(overrides)
-    phrases += overrides.map { override in
-      let old = override.path.split { ".[]".contains($0) }.reduce(before as JSONValue?) { group, key in
-        let items = (group?.listItems ?? []).enumerated()
-        return group?[String(key)] ?? items.first { "\($0)" == key || $1["name"] == .text(String(key)) }?.element
-      }
-      let path = ResultFiles.Configuration(file).named(override.path)
-      return SettingWords.change(path, to: override.value, isNew: [nil, .null, []].contains(old)).shortened(to: 80)
-    }
+    phrases += overrides.map { "\($0.path)=\($0.value)".shortened(to: Self.longestSetting) }
   }
 
   package mutating func grow(by growth: Double) throws {

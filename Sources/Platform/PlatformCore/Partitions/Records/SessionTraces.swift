@@ -32,6 +32,8 @@ package struct TracedSession: Sendable {
   /// Its row of sessions.csv.
   package let record: SessionRecord
   package let player: AbrName
+  /// The highest rendition that its device and player may take of its title.
+  package let topKbps: Double
   package let end: SimTime
   /// The rate of the viewer's line from each time on, in bit/s.
   package let line: [(from: SimTime, rate: Double)]
@@ -103,9 +105,10 @@ package struct SessionTraces: Sendable {
     var line: [(from: SimTime, rate: Double)] = []
     profile.lines.rate(ofClass: Int(viewer.choice.accessClass), viewer.streams, from: viewer.arrivedAt)
       .forEachPeriod(from: viewer.arrivedAt, to: viewer.counted.at) { rate, from, _ in line.append((from, rate)) }
+    let ladder = profile.title(of: viewer.choice).ladder
     sessions.append(
       TracedSession(
         name: viewer.name, record: record, player: profile.settings(of: viewer.choice).pointee.abr,
-        end: viewer.counted.at, line: line))
+        topKbps: ladder.bitrateKbps(ladder.top), end: viewer.counted.at, line: line))
   }
 }

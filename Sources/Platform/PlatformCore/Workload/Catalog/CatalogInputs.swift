@@ -61,7 +61,6 @@ extension Catalog {
     var one = settings
     one.titles = 1
     one.listed = []
-    if one.lengths.isEmpty { one.lengths = [TitleLengthSettings()] }
     return shared(CatalogInputs(settings: one, media: pattern, seed: 0))
   }
 }

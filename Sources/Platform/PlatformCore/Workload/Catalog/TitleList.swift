@@ -80,17 +80,18 @@ struct TitleList {
 
   private mutating func draw(upTo count: Int, _ settings: CatalogSettings, _ stream: inout RandomStream) {
     nextEpisodes = Array(repeating: nil, count: settings.titles)
-    let shares = settings.lengths.reduce(0) { $0 + $1.share }
+    let lengths = settings.drawnLengths
+    let shares = lengths.reduce(0) { $0 + $1.share }
     // For each component of the lengths: its latest title, and how many it has had.
-    var series = settings.lengths.map { _ in (last: 0, count: 0) }
+    var series = lengths.map { _ in (last: 0, count: 0) }
     for title in titles.count..<count {
       var pick = stream.uniform() * shares
       var index = 0
-      while index + 1 < settings.lengths.count, pick >= settings.lengths[index].share {
-        pick -= settings.lengths[index].share
+      while index + 1 < lengths.count, pick >= lengths[index].share {
+        pick -= lengths[index].share
         index += 1
       }
-      let component = settings.lengths[index]
+      let component = lengths[index]
       if title < settings.titles, series[index].count % component.episodes > 0 {
         nextEpisodes[series[index].last] = title
       }
