@@ -138,6 +138,7 @@ struct LiveManifestTests {
   func start(offset: String, seconds: Double) throws {
     var title = try shortSegments("#EXT-X-SERVER-CONTROL:HOLD-BACK=8\n#EXT-X-START:TIME-OFFSET=\(offset)")
     #expect(try [AbrName.hlsJs, .media3, .bola].map { try delay(title, $0) } == [seconds, seconds, 8])
+    #expect(try delay(title, .shaka) == seconds)
     title.liveHints.masterStartSeconds = -10
     #expect(try [AbrName.hlsJs, .media3].map { try delay(title, $0) } == [10, seconds])
     #expect(try shortSegments("#EXT-X-START:TIME-OFFSET=soon").liveHints.faults.count == 1)

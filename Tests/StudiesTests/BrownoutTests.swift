@@ -70,6 +70,19 @@ struct BrownoutTests {
     #expect(rows.count == 32 && misses.count <= 2, "\(misses)")
   }
 
+  /// Behind nginx 1.22.1, a client with the rules of hls.js had the segment after 30 s, or failed after 50 s.
+  @Test("a retry does not find a fetch that nginx does not store", arguments: [(1, 2.0), (3, 1.0)])
+  func minUses(uses: Int, started: Double) throws {
+    let settings = [
+      "player.abr": "hls.js", "cdn.edge.lock_timeout": "5s", "cdn.edge.policy": "nginx:min-uses=\(uses),inactive=30d",
+      "failures": #"[{"at": "20:00:30", "duration": "10min", "what": "origin", "slow": "25s"}]"#,
+    ]
+    let overrides = settings.map { ScenarioOverride(path: $0.key, value: $0.value, origin: "test") }
+    let run = try run(ScenarioFile(path: Reference.path("real/brownout/one.json"), overrides: overrides))
+    // Another viewer has started before the brownout.
+    #expect(run.value(Metrics.viewers.sessionsStarted) == started)
+  }
+
   @Test("a part that is 0 s slower is not down")
   func nothingStated() throws {
     let calm = try run(Self.live)

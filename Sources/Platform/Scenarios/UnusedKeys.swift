@@ -143,10 +143,15 @@ package struct UnusedKeys {
     let used = Set(sites.flatMap(scenario.usedProviderPoints).map { points[$0].number })
     let measuresLoad = cdn.overflow != nil || !scenario.network.sharedLinks.isEmpty
     let (isAlone, hasThreshold) = (scenario.simulatedEdgeSites < 2 || !cdn.edge.ownsSites, cdn.steering?.above != nil)
+    let method = cdn.steering?.by ?? .dns
+    let brownouts = scenario.failures.map(\.kind).filter { $0.isBrownout && $0.target.servesViewers }
+    let statesChecks = cdn.steering.map { $0.maxDelay != nil || $0.maxErrors != SteeringSettings().maxErrors } ?? false
+    // The errors of several failures add up.
+    let served = scenario.faults.filter { $0.effect == .errors && $0.target.servesViewers }.map(\.course.remaining)
+    let failsDefaultCheck = HealthChecks(SteeringSettings()).fails(delay: .zero, errors: 1 - served.reduce(1, *))
     let movesViewers =
       hasDowntime || scenario.actions.contains { $0.share != nil }
-      || cdn.steering?.by == .manifest
-        && scenario.failures.contains { $0.kind.isBrownout && $0.kind.target.servesViewers }
+      || !brownouts.isEmpty && (method.namesBackups || statesChecks || failsDefaultCheck)
     let relievesProviders = hasThreshold && scenario.limitsProviders
     add(
       [group], "there is no second site to steer to",
@@ -157,7 +162,12 @@ package struct UnusedKeys {
       ["above"], in: group, "there is no second site, and no vendor has a capacity", if: isAlone && !relievesProviders
     )
     add(["candidates"], in: group, "there is only one other site", if: scenario.simulatedEdgeSites == 2)
-    add(["detection"], in: group, "no site or vendor fails", if: !hasDowntime)
+    add(
+      ["detection", "max_delay", "max_errors", "hold"], in: group, "a list has no health checks", if: method == .list)
+    add(["ttl"], in: group, "the place is chosen only when a session starts", if: !method.reachesPlayingSessions)
+    add(["max_delay"], in: group, "no site or vendor is slow", if: !brownouts.contains { $0.delay > .zero })
+    add(["max_errors"], in: group, "no site or vendor returns errors", if: !brownouts.contains { $0.has(.errors) })
+    add(["detection", "hold"], in: group, "no site or vendor fails", if: !hasDowntime && brownouts.isEmpty)
     add(["interval"], in: group, "nothing is steered by load", if: !hasThreshold && !measuresLoad)
     add(["prefer"], in: group, "it needs both 'above' and cdn.overflow", if: !hasThreshold || cdn.overflow == nil)
     add(
@@ -326,6 +336,13 @@ package struct UnusedKeys {
     add(["player.inference"], "no player has a learned ABR algorithm", if: !isLearned)
     add(["player.request_timeout"], "nothing fails or is slow", if: !mayTimeOut)
     add(["player.request_retries"], "no request fails", if: !mayTimeOut && !hasOriginFailure && !hasRefusedSegments)
+    let isOnlyLowLatency = !scenario.has(.onDemand) && scenario.live.allSatisfy(\.isLowLatency)
+    let livePlayers = scenario.player.used(scenario.player.liveModels)
+    let hasNoTimeout = isOnlyLowLatency && livePlayers.allSatisfy { $0.retries.product == .dashJs }
+    add(["player.request_timeout"], "dash.js has no timeout at low latency", if: hasNoTimeout)
+    add(
+      ["player.request_retries"], "the retries of dash.js do not run out at low latency",
+      if: hasNoTimeout && scenario.player.requestRetries != 0)
     add(["viewers.services"], "there are no 'services'", if: scenario.services == nil)
     add(
       ["viewers.patience.return_delay"], "'viewers.patience.return_share' is 0, and nobody watches live",

@@ -33,4 +33,7 @@ struct CorrectedAverage<Value: BinaryFloatingPoint & BitwiseCopyable & Sendable>
 
   /// The average; `nil` before the first sample.
   var value: Double? { rest < 1 ? Double(sum / (1 - rest)) : nil }
+
+  /// The share of the average that comes from samples; for light ones, their weight in half lives times ln 2.
+  var sampledShare: Double { Double(1 - rest) }
 }

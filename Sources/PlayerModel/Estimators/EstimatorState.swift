@@ -1,3 +1,5 @@
+internal import SimEngine
+
 /// The throughput estimator of a session in 56 bytes, changed in place.
 ///
 /// `ThroughputEstimator` is its public form.
@@ -36,7 +38,9 @@ package struct EstimatorState: BitwiseCopyable, Sendable {
     case .dashJs: state.update(DashJsThroughput.self) { $0.record(sample) }
     case .hlsJs: state.update(HlsJsThroughput.self) { $0.record(sample) }
     case .wholeRequests:
-      let ms = sample.waitMs + sample.transferMs
+      let isLongWait = sample.waitMs >= SegmentPlayer.longWait.milliseconds
+      if isLongWait { record(longWaitMs: sample.waitMs) }
+      let ms = (isLongWait ? 0 : sample.waitMs) + sample.transferMs
       guard sample.bytes > 0, ms > 0 else { return }
       state.update(DualEwma.self) {
         $0.record(kbps: Double(sample.bytes) * 8 / ms, transferMs: ms, latencyMs: sample.waitMs)
@@ -45,6 +49,22 @@ package struct EstimatorState: BitwiseCopyable, Sendable {
       guard sample.insteadKbps == nil else { return }
       record(bits: Double(sample.bytes) * 8, transferMs: sample.transferMs, latencyMs: sample.waitMs)
     }
+  }
+
+  /// Shaka Player samples the progress of a request, so a wait for the first byte is a sample of no throughput.
+  @inline(never)
+  private mutating func record(longWaitMs: Double) {
+    guard state.kind == .wholeRequests else { return }
+    state.update(DualEwma.self) { $0.record(kbps: 0, transferMs: longWaitMs, latencyMs: longWaitMs) }
+  }
+
+  /// The estimate in kbit/s when the first byte of a request arrives; `nil` after a short wait.
+  @inline(always)
+  func throughputKbps(afterWait wait: SimDuration) -> Double? {
+    guard wait >= SegmentPlayer.longWait else { return nil }
+    var later = self
+    later.record(longWaitMs: wait.milliseconds)
+    return later.throughputKbps
   }
 
   /// See `ThroughputEstimator.record(bits:transferMs:latencyMs:)`.

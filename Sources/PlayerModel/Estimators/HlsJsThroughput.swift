@@ -58,5 +58,5 @@ package struct HlsJsThroughput: BitwiseCopyable, Sendable {
   }
 
   /// Estimated time to the first byte in milliseconds.
-  var latencyMs: Double { wait.value ?? HlsJs.initialWaitMs }
+  var latencyMs: Double { (wait.sampledShare >= HlsJs.leastWaitShare ? wait.value : nil) ?? HlsJs.initialWaitMs }
 }

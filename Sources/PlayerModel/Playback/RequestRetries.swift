@@ -1,147 +1,126 @@
 package import SimEngine
 
-/// What a player does about a segment request that gets no response; `errors` has its handling of HTTP errors.
+/// The timeouts, retries and pathway changes of a player.
+///
+/// Every driver of a player reports its failed requests to `react`. Products/RetryPresets.swift has the rules of each
+/// product.
 package struct RequestRetries: Sendable, Equatable {
-  /// What follows the last retry.
-  package enum Exhaustion: Sendable {
-    case fails
-    /// The player goes on retrying, and fails when its buffer is empty.
-    case failsWhenStarved
-    /// The player tries each of its other renditions once.
-    case triesOtherRenditions
-    /// The player begins a new round of attempts.
-    case startsOver
+  package enum Product: Sendable {
+    case plain, dashJs, hlsJs, shaka, media3
   }
 
-  /// When a player with content steering leaves a silent pathway by itself.
-  package enum PathwayChange: Sendable {
-    case afterTimeout, afterLastAttempt, never
+  package enum Stream: Sendable {
+    case onDemand, live, lowLatency
   }
 
-  /// Time until the player gives an attempt up.
-  package private(set) var timeout = SimDuration.seconds(10)
-  /// The same for a download that had begun, where the player watches its progress.
-  package private(set) var stallTimeout: SimDuration?
-  /// The longest time from a request to its last byte, where `timeout` ends with the first byte.
-  package private(set) var loadTimeout: SimDuration?
-  /// The longest time from a request to its last byte; `nil` for any.
-  package private(set) var wholeTimeout: SimDuration?
-  /// Whether timeouts and errors use up the same attempts.
-  package private(set) var sharesAttempts = false
-  /// Retries of one request; `nil` for as many as the viewer has patience for.
-  private(set) var limit: Int?
-  /// The delay before the first retry, and how much longer each further one is.
-  var delay = SimDuration.zero
-  var delayStep = SimDuration.zero
-  package private(set) var exhaustion = Exhaustion.fails
-  package private(set) var pathwayChange = PathwayChange.afterTimeout
-  /// Whether a retry has the URL of the first attempt, even if the steering manifest has changed.
-  package private(set) var repeatsURL = false
-  /// How long the player avoids a pathway that it has left by itself.
-  package private(set) var pathwayPenalty = SimDuration.zero
-  /// Whether the scenario has set the limit.
-  private(set) var isLimitFixed = false
-  package private(set) var errors = HTTPErrorPolicy()
-  /// Replaces `errors` if the playlist of a rendition fails before its segment, for a player that loads playlists.
-  package private(set) var playlistErrors: HTTPErrorPolicy?
-
-  private static let longestDelay = SimDuration.seconds(5)
-  /// Shaka Player waits `baseDelay` before it reports the failure (streaming_engine.js), and 0.1 s more until it retries.
-  private static let delayOfNewRound = SimDuration.milliseconds(1_100)
-
-  /// Replaces all timeouts.
-  package mutating func fix(timeout: SimDuration) {
-    wholeTimeout = wholeTimeout == self.timeout ? timeout : nil
-    self.timeout = timeout
-    stallTimeout = nil
-    loadTimeout = nil
+  /// How a player knows of other CDNs.
+  package enum Pathways: Sendable {
+    /// The manifest has backup URLs.
+    case list
+    /// Content steering.
+    case steering
   }
 
-  /// Makes the player give up after exactly so many retries, on any stream.
-  package mutating func fix(limit: Int) {
-    self.limit = limit
-    exhaustion = .fails
-    isLimitFixed = true
-    errors = HTTPErrorPolicy(retries: limit, backoff: errors.backoff)
-    playlistErrors = nil
-  }
+  /// A request that has failed.
+  package struct Attempt {
+    package var request: RequestKind
+    package var failure: RequestFailure
+    package var rendition: Int
+    /// Whether the video has arrived, so that only its separate audio has failed.
+    package var hasVideo = false
+    /// Consecutive errors of that audio, including this attempt.
+    package var audioErrors = 0
+    /// `nil` if the player has no other CDN to turn to.
+    package var pathways: Pathways?
 
-  /// Whether so many failures in a row have used up the player's attempts.
-  package func isExhausted(afterFailures failures: Int, renditions: Int) -> Bool {
-    guard let limit, exhaustion != .startsOver else { return false }
-    return failures > limit + (exhaustion == .triesOtherRenditions ? renditions - 1 : 0)
-  }
-
-  /// The delay before whatever follows so many failed attempts.
-  package func delay(afterFailures failures: Int) -> SimDuration {
-    if let limit {
-      if exhaustion == .fails, failures > limit { return .zero }
-      if exhaustion == .startsOver, failures.isMultiple(of: limit + 1) { return Self.delayOfNewRound }
+    package init(_ failure: RequestFailure, of request: RequestKind, rendition: Int) {
+      self.request = request
+      self.failure = failure
+      self.rendition = rendition
     }
-    return min(Self.longestDelay, delay + delayStep * Int64(failures - 1))
   }
 
-  /// Decides on an attempt that has ended with an HTTP error, and counts that error.
-  ///
-  /// - Parameters:
-  ///   - failed: the request that the error is for, in the rendition of the video.
-  ///   - audioErrors: consecutive errors of the separate audio, including this attempt.
+  package struct Reaction: Sendable {
+    package var action: RetryAction
+    package var delay: SimDuration
+  }
+
+  package var product = Product.plain
+  package internal(set) var stream = Stream.onDemand
+  /// The values of the real settings that `RealSettings` prints; `nil` for the defaults.
+  package var statedTimeout: SimDuration?
+  package var statedRetries: Int?
+
+  /// Manifests rarely list more than three CDNs, so a request fails at a third.
+  private static let mostPathwayChanges = 2
+
+  package init(_ product: Product = .plain) { self.product = product }
+
+  /// Counts a failed attempt, adds its rendition to `excluded` if the player leaves it, and decides what follows.
   package func react(
-    to failed: HTTPErrorCounts.Request, audioErrors: Int, rendition: Int, counts: inout HTTPErrorCounts,
-    excluded: inout ExcludedRenditions, at now: SimTime
-  ) -> HTTPErrorPolicy.Reaction {
-    if failed == .playlist, let playlistErrors {
-      let count = Int(counts.playlist) + 1
-      let reaction = playlistErrors.react(toErrors: count, rendition: rendition, excluded: &excluded, at: now)
-      counts.playlist = reaction.resetsRetries ? 0 : UInt8(clamping: count)
-      return reaction
-    }
-    let count = failed == .audioOnly ? 0 : Int(counts.video) + 1
-    let reaction = errors.react(
-      videoErrors: count, audioErrors: audioErrors, rendition: rendition, excluded: &excluded, at: now)
-    counts.video = reaction.resetsRetries ? 0 : UInt8(clamping: count)
-    return reaction
+    to attempt: Attempt, counts: inout RetryCounts, excluded: inout ExcludedRenditions, at now: SimTime
+  ) -> Reaction {
+    guard attempt.audioErrors > 0 else { return reactToTrack(attempt, counts: &counts, excluded: &excluded, at: now) }
+    // The audio has no other rendition to turn to, and a video rendition is never excluded for it.
+    var single = ExcludedRenditions(renditions: 1)
+    var audioCounts = RetryCounts()
+    let videoErrors = addsUpFailures && !attempt.hasVideo ? counts[.segment] + 1 : 0
+    audioCounts[.segment] = attempt.audioErrors - 1 + videoErrors
+    let ofAudio = Attempt(.error, of: .segment, rendition: 0)
+    let audio = reactToTrack(ofAudio, counts: &audioCounts, excluded: &single, at: now)
+    if attempt.hasVideo { counts.segmentArrives() }
+    if attempt.hasVideo || audio.action == .fail && attempt.request == .segment { return audio }
+    let video = reactToTrack(attempt, counts: &counts, excluded: &excluded, at: now)
+    guard video.action == .retry, attempt.request == .segment else { return video }
+    return Reaction(action: audio.action, delay: max(video.delay, audio.delay))
   }
 
-  /// The behaviour of a player on a live stream.
-  func live(for abr: AbrName, isLowLatency: Bool) -> RequestRetries {
-    var live = self
-    // Shaka Player: `defaultStreamingFailureCallback_` in player.js.
-    if abr == .shaka, !isLimitFixed {
-      live.exhaustion = .startsOver
-      live.errors.lastResort = .retry
+  private func reactToTrack(
+    _ attempt: Attempt, counts: inout RetryCounts, excluded: inout ExcludedRenditions, at now: SimTime
+  ) -> Reaction {
+    let rule = rule(for: attempt)
+    counts[attempt.request] += 1
+    let failures = counts[attempt.request]
+    let delay = rule.backoff.delay(afterFailures: failures)
+    let isExhausted = rule.retries.map { failures > $0 } ?? false
+    let leavesRendition = isExhausted || rule.exclusion?.isImmediate == true
+    let mayMove = attempt.pathways != nil && counts.pathwayChanges < Self.mostPathwayChanges
+    if mayMove, rule.pathwayChange == .withRetry, !isExhausted {
+      counts.pathwayChanges += 1
+      return Reaction(action: .changePathway, delay: delay)
     }
-    // hls.js: `onFragmentOrKeyLoadError` in base-stream-controller.ts treats the segment as a gap.
-    if abr == .hlsJs, !isLimitFixed { live.errors.lastResort = .skipSegment }
-    guard [.dashJs, .lolPlus, .l2a].contains(abr) else { return live }
-    // dash.js reports the error, but seeks and plays on once the window has passed its position.
-    if !isLimitFixed { live.errors.lastResort = .awaitWindow }
-    // dash.js: `lowLatencyMultiplyFactor` and `lowLatencyReductionFactor` in core/Settings.js.
-    if isLowLatency {
-      if !isLimitFixed { live.limit = limit.map { $0 * 5 } }
-      live.delay = SimDuration(nanoseconds: delay.nanoseconds / 10)
-      live.errors.retries = live.limit
-      live.errors.backoff = .constant(live.delay)
+    if mayMove, rule.pathwayChange == .atOnce { return changePathway(&counts) }
+    let reportedAt = now + rule.reportDelay
+    if let exclusion = rule.exclusion, leavesRendition, excluded.hasAlternative(to: attempt.rendition, at: reportedAt) {
+      excluded.exclude(attempt.rendition, until: exclusion.duration.map { reportedAt + $0 } ?? .distantFuture)
+      counts.excluded = addsUpFailures ? counts.segment : 0
+      counts.segment = counts.excluded
+      counts.smallFile = 0
+      return Reaction(action: .retry, delay: rule.reportDelay)
     }
-    return live
+    if mayMove, rule.pathwayChange == .atLast, leavesRendition { return changePathway(&counts) }
+    guard isExhausted else { return Reaction(action: .retry, delay: delay) }
+    if rule.lastResort == .retry || rule.lastResort == .awaitWindow { counts = RetryCounts() }
+    let lastDelay = rule.lastResort == .failIfStarved ? delay : rule.reportDelay + rule.roundDelay
+    return Reaction(action: rule.lastResort, delay: lastDelay)
   }
 
-  /// dash.js: `fragmentRequestTimeout`, `retryAttempts` and `retryIntervals` in core/Settings.js, and net/HTTPLoader.js.
-  static let dashJs = RequestRetries(
-    timeout: .seconds(20), wholeTimeout: .seconds(20), sharesAttempts: true, limit: 3, delay: .seconds(1),
-    pathwayChange: .afterLastAttempt, repeatsURL: true,
-    errors: .dashJs)
-  /// hls.js: `fragLoadPolicy` in config.ts, error-controller.ts and content-steering-controller.ts.
-  static let hlsJs = RequestRetries(
-    timeout: .seconds(10), loadTimeout: .seconds(120), wholeTimeout: .seconds(120), limit: 4,
-    exhaustion: .triesOtherRenditions,
-    pathwayChange: .afterLastAttempt, pathwayPenalty: .seconds(300), errors: .hlsJs, playlistErrors: .hlsJsPlaylists)
-  /// Shaka Player: `timeout`, `connectionTimeout`, `stallTimeout`, `maxAttempts` and `baseDelay` in net/backoff.js.
-  static let shaka = RequestRetries(
-    timeout: .seconds(10), stallTimeout: .seconds(5), wholeTimeout: .seconds(30), limit: 1, delay: .seconds(1),
-    errors: .shaka)
-  /// Media3: the timeouts of DefaultHttpDataSource, Loader, and DefaultLoadErrorHandlingPolicy.
-  static let media3 = RequestRetries(
-    timeout: .seconds(8), limit: 3, delayStep: .seconds(1), exhaustion: .failsWhenStarved, pathwayChange: .never,
-    repeatsURL: true, errors: .media3)
+  private func changePathway(_ counts: inout RetryCounts) -> Reaction {
+    let changes = counts.pathwayChanges + 1
+    counts = RetryCounts()
+    counts.pathwayChanges = changes
+    return Reaction(action: .changePathway, delay: .zero)
+  }
+
+  /// The ABR algorithm has given up a request; hls.js keeps the errors of its rendition, and therefore avoids it.
+  package func abandons(rendition: Int, counts: inout RetryCounts, excluded: inout ExcludedRenditions) {
+    guard addsUpFailures, counts.segment > counts.excluded else { return }
+    excluded.exclude(rendition, until: .distantFuture)
+    counts.excluded = counts.segment
+  }
+
+  /// An initialisation segment has arrived, so the segment after it has its own attempts.
+  package func initialisationArrives(counts: inout RetryCounts) {
+    if !addsUpFailures { counts.segment = 0 }
+  }
 }

@@ -275,12 +275,39 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   /// The same for a download of `bytes`, with a ladder of pieces as long as that.
   @inline(always)
   func considerAbandon(_ transfer: SegmentTransfer, of bytes: Int64, at now: SimTime, ladder: LadderView) -> Int? {
-    rule.considerAbandon(
-      DownloadProgress(
-        quality: transfer.quality, sizeBits: Double(bytes) * 8, receivedBits: Double(transfer.receivedBytes) * 8,
-        elapsedMs: (now - transfer.requestedAt).milliseconds,
-        firstByteMs: (transfer.firstByteAt - transfer.requestedAt).milliseconds,
-        levelMs: buffer.level(at: now).milliseconds, latencyMs: estimate.latencyMs, ladder: ladder))
+    rule.considerAbandon(progress(of: transfer, bytes: bytes, at: now, ladder: ladder))
+  }
+
+  @inline(always)
+  private func progress(of transfer: SegmentTransfer, bytes: Int64, at now: SimTime, ladder: LadderView)
+    -> DownloadProgress
+  {
+    let wait = transfer.firstByteAt - transfer.requestedAt
+    return DownloadProgress(
+      quality: transfer.quality, sizeBits: Double(bytes) * 8, receivedBits: Double(transfer.receivedBytes) * 8,
+      elapsedMs: (now - transfer.requestedAt).milliseconds, firstByteMs: wait.milliseconds,
+      levelMs: buffer.level(at: now).milliseconds, latencyMs: estimate.latencyMs, ladder: ladder,
+      kbpsAfterWait: estimate.throughputKbps(afterWait: wait))
+  }
+
+  /// Whether the player may give up a request before its first byte.
+  package var watchesWaits: Bool { rule.watcherOfWaits != nil }
+
+  /// When the player gives up a request for the lowest quality, if it has no response in a period; `nil` if it waits.
+  @inline(never)
+  package func timeOfAbandoning(quality: Int, sentAt: SimTime, in period: Range<SimTime>, title: TitleView) -> SimTime?
+  {
+    guard let watcher = rule.watcherOfWaits else { return nil }
+    let bytes = title.bytes(segment: segment, quality: quality)
+    let checksBefore = max(1, ((period.lowerBound - sentAt) / Self.progressInterval).rounded(.up))
+    var check = sentAt + Self.progressInterval * Int64(checksBefore)
+    while check < period.upperBound {
+      let wait = SegmentTransfer(
+        segment: segment, quality: quality, requestedAt: sentAt, firstByteAt: check, receivedBytes: 0)
+      if watcher.abandonsWait(progress(of: wait, bytes: bytes, at: check, ladder: title.ladder)) { return check }
+      check += Self.progressInterval
+    }
+    return nil
   }
 
   /// When a running download is looked at next, `nil` if never: every `progressInterval` from `now` on, but not as long as
@@ -288,8 +315,11 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   ///
   /// It changes nothing, but a reading call would copy the player.
   package mutating func nextLook(at transfer: SegmentTransfer, after now: SimTime, title: TitleView) -> SimTime? {
-    if statistics.receivedBytes == 0, rule.choosesDuringFirstRequest, transfer.receivedBytes < Shaka.trustedAfterBytes {
-      return now + Shaka.progressInterval
+    if rule.choosesOnProgress {
+      if statistics.receivedBytes == 0, transfer.receivedBytes < Shaka.trustedAfterBytes {
+        return now + Shaka.progressInterval
+      }
+      if now <= transfer.firstByteAt, transfer.hasWaitedLong { return now + .milliseconds(1) }
     }
     let sure =
       transfer.receivedBytes == 0
@@ -347,6 +377,7 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   private mutating func takeSegment(
     _ transfer: SegmentTransfer, at now: SimTime, settings: PlayerSettings, title: TitleView
   ) -> PlaybackBuffer.Transition {
+    let kbpsAfterWait = estimate.throughputKbps(afterWait: transfer.firstByteAt - transfer.requestedAt)
     learn(transfer, at: now, over: settings.throughputOver)
     let end = title.start(ofSegment: transfer.segment) + title.duration(ofSegment: transfer.segment)
     let growth = end - buffer.downloaded
@@ -370,7 +401,9 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
     sinceLastSegment = if case .resumed = transition { Self.resumed } else { 0 }
     nextSegment = Int32(transfer.segment + 1)
     if rule.learnsFromSegments {
-      rule.downloaded(outcome(transfer, .completed, isReplacement: growth <= .zero, at: now, title))
+      var outcome = outcome(transfer, .completed, isReplacement: growth <= .zero, at: now, title)
+      outcome.kbpsAfterWait = kbpsAfterWait
+      rule.downloaded(outcome)
     }
     return transition
   }
@@ -383,8 +416,10 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
     _ transfer: SegmentTransfer, target: Int, at now: SimTime, settings: PlayerSettings, title: TitleView
   ) -> SimTime {
     settle(at: now, title)
+    var outcome = outcome(transfer, .abandoned(target: target), at: now, title)
+    outcome.kbpsAfterWait = estimate.throughputKbps(afterWait: transfer.firstByteAt - transfer.requestedAt)
     learn(transfer, at: now, over: settings.throughputOver, insteadKbps: title.ladder.bitrateKbps(target))
-    rule.downloaded(outcome(transfer, .abandoned(target: target), at: now, title))
+    rule.downloaded(outcome)
     return now + open(target, settings)
   }
 
@@ -457,6 +492,9 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   /// How often a watched download is looked at.
   @inlinable package static var progressInterval: SimDuration { .nanoseconds(500_000_000) }
 
+  /// A shorter wait for a first byte falls between two such checks, and counts as part of the download.
+  @inlinable package static var longWait: SimDuration { progressInterval }
+
   @inline(always)
   private mutating func learn(
     _ transfer: SegmentTransfer, at now: SimTime, over span: ThroughputSpan, insteadKbps: Double? = nil
@@ -510,6 +548,8 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   /// Whether the estimator must not learn from it, for example because it came from a cache so near that it says nothing
   /// about the way to the next segment.
   public var isExcludedFromEstimate: Bool
+
+  @inlinable package var hasWaitedLong: Bool { firstByteAt - requestedAt >= SegmentPlayer.longWait }
 
   /// A request; units as in the properties.
   @inlinable public init(

@@ -28,6 +28,8 @@ enum HlsJs {
   static let leastWaitMs = 5.0
   /// Half life of the average wait, in its own unit of weight.
   static let waitHalfLife = 9.0
+  /// The average wait is believed from a weight of 0.001 on (`minWeight_`), which waits of 4 s or more hardly reach.
+  static let leastWaitShare = 0.001 / waitHalfLife * 0.693
   /// Time from the last byte of a segment to the end of parsing, in milliseconds; measured, not a setting.
   static let parsingMs = 5.0
   /// The same for the first segment, which waits for a worker to start: 50 to 300 ms were measured.
@@ -61,4 +63,6 @@ enum HlsJs {
 
   /// A lower quality is taken only if its segment comes within this many playing times.
   static let abandonMultiplier = 10.0
+  /// A request is cut at once if the lower quality comes this many times as fast; otherwise after that quality's own time.
+  static let urgentFactor = 2.0
 }

@@ -26,23 +26,24 @@ struct LiveDelay {
       seconds = max(seconds ?? fallback, hints.minBufferSeconds ?? 0)
     case (.shaka, .dash):
       // Shaka 5.2 takes no delay from a service description (dash/dash_parser.js), and counts its own from the newest
-      // media that is complete (media/presentation_timeline.js, `getLiveEdge_`).
+      // media that is complete (media/presentation_timeline.js, `getLiveEdge_`). `following` adds a whole segment.
       let usual = hints.minBufferSeconds.map { min(Shaka.delayPerMinBufferTime * $0, hints.windowSeconds ?? .infinity) }
       guard let presentationDelay = hints.suggestedDelaySeconds ?? usual else { return }
-      seconds = presentationDelay + chunk
+      seconds = presentationDelay + (isLowLatency ? chunk : 0)
       // It measures its latency from the end of its seek range, which lies that delay behind (player.js, `onTimeUpdate_`).
       beyondSeconds = hints.targetSeconds ?? 0
+    case (.shaka, .hls): seconds = Self.startDelay(of: abr, hints) ?? seconds
     default: break
     }
   }
 
   /// The delay that `EXT-X-START` gives a player; `nil` if there is none, or the preset ignores it.
   ///
-  /// hls.js 1.6.15 prefers the tag of the master playlist (base-stream-controller.ts, `setStartPosition`). Media3 1.11 reads
-  /// only that of the media playlist (HlsMediaSource.java).
+  /// hls.js 1.6.15 (base-stream-controller.ts, `setStartPosition`) and Shaka 5.2.4 (hls/hls_parser.js) prefer the tag of
+  /// the master playlist. Media3 1.11 reads only that of the media playlist (HlsMediaSource.java).
   static func startDelay(of abr: AbrName, _ hints: LiveHints) -> Double? {
-    guard abr == .hlsJs || abr == .media3, let window = hints.windowSeconds,
-      let offset = (abr == .hlsJs ? hints.masterStartSeconds : nil) ?? hints.startSeconds
+    guard [.hlsJs, .shaka, .media3].contains(abr), let window = hints.windowSeconds,
+      let offset = (abr == .media3 ? nil : hints.masterStartSeconds) ?? hints.startSeconds
     else { return nil }
     return max(LiveHints.delays.lowerBound, offset < 0 ? min(-offset, window) : window - offset)
   }

@@ -46,8 +46,10 @@ extension PlayerSettings {
       // A target duration is a whole number of seconds (RFC 8216, 4.3.3.1).
       live.stuckAfter = .seconds(Media3.stuckTargetDurations * max(1, stream.segmentDuration.seconds.rounded()))
     }
+    // Shaka 5.2 counts a suggested delay from the end of the newest whole segment (media/presentation_timeline.js).
+    if abr == .shaka, !live.readsPlaylists, !stream.isLowLatency { live.target += stream.segmentDuration }
     settings.live = live
-    settings.retries = retries.live(for: abr, isLowLatency: stream.isLowLatency)
+    settings.retries.stream = stream.isLowLatency ? .lowLatency : .live
     settings.options.live = live.delivery
     settings.options.liveTarget = live.target
     // A new rendition needs its playlist, which the preset of hls.js counts already.
@@ -62,6 +64,12 @@ extension PlayerSettings {
 
   /// Whether the player reloads playlists on a live stream of a protocol; `nil` for a stream that states none.
   package func readsPlaylists(on format: CMCD.Format?) -> Bool { format == .hls || abr == .hlsJs }
+
+  /// Whether the player loads a playlist for each rendition, on demand or live.
+  package var loadsPlaylists: Bool { live?.readsPlaylists ?? (abr == .hlsJs) }
+
+  /// Whether it waits for an initialisation segment before the first segment of a rendition.
+  package var awaitsInitialisation: Bool { openingRequests > (loadsPlaylists ? 1 : 0) }
 
   /// The protocol that the player reports; `nil` if neither the stream nor the player determines it.
   package var format: CMCD.Format? { live?.format ?? abr.onlyFormat }

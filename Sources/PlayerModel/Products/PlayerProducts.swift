@@ -22,7 +22,7 @@ extension PlayerSettings {
       settings.pageTime = DashJs.pageTime
       settings.requestDelay = DashJs.requestDelay
       settings.switchDelay = DashJs.switchDelay
-      settings.retries = .dashJs
+      settings.retries = RequestRetries(.dashJs)
       settings.openingRequests = 1
     case .hlsJs:
       settings.bufferCapacity = HlsJs.leastBufferTarget
@@ -35,7 +35,7 @@ extension PlayerSettings {
       settings.pageTime = HlsJs.pageTime
       settings.setupRoundTrips = 5
       settings.openingRequests = 2
-      settings.retries = .hlsJs
+      settings.retries = RequestRetries(.hlsJs)
     case .shaka:
       settings.bufferCapacity = Shaka.bufferTarget
       settings.takesAnyRoom = true
@@ -45,7 +45,7 @@ extension PlayerSettings {
         fastSeconds: Shaka.halfLives.fastSeconds, slowSeconds: Shaka.halfLives.slowSeconds)
       settings.initialThroughputKbps = Shaka.initialKbps
       settings.trustedAfterBytes = Shaka.trustedAfterBytes
-      settings.retries = .shaka
+      settings.retries = RequestRetries(.shaka)
       // An initialisation segment loads beside the first segment of its quality (media/segment_prefetch.js).
       settings.openingRequests = 0
     case .media3:
@@ -59,7 +59,7 @@ extension PlayerSettings {
       settings.estimator = .recent(.weightedMedian, window: RecentSamples.largestWindow)
       settings.trustedAfterBytes = 512 * 1024
       settings.trustedAfterTransferMs = 2000
-      settings.retries = .media3
+      settings.retries = RequestRetries(.media3)
     case .stagefright:
       settings.bufferCapacity = .seconds(30)
       settings.startThreshold = .milliseconds(1500)

@@ -52,6 +52,13 @@ package struct RealSettings {
   private func bits(_ kbps: Double?) -> String? { kbps.map { "\(Int64(($0 * 1000).rounded()))" } }
   private func milliseconds(_ time: SimDuration?) -> String? { time.map { "\(Int64($0.milliseconds.rounded()))" } }
 
+  private func retries(of product: RequestRetries.Product) -> RequestRetries {
+    var retries = RequestRetries(product)
+    retries.statedTimeout = requestTimeout
+    retries.statedRetries = requestRetries
+    return retries
+  }
+
   /// The safety factor, if it is below the player's own share for switching up, which must then follow it.
   private func safetyFactor(below share: Double) -> String? {
     number(stated.safetyFactor.flatMap { $0 < share ? $0 : nil })
@@ -95,19 +102,25 @@ package struct RealSettings {
   /// Without `maxLoadTimeMs`, every download times out at once.
   private var hlsJsLoadPolicy: String? {
     guard requestTimeout != nil || requestRetries != nil else { return nil }
-    let defaults = RequestRetries.hlsJs
+    let rules = retries(of: .hlsJs)
+    func count(after failure: RequestFailure) -> Int {
+      rules.rule(for: RequestRetries.Attempt(failure, of: .segment, rendition: 0)).retries ?? 0
+    }
     let members = [
-      "maxTimeToFirstByteMs: \(milliseconds(requestTimeout ?? defaults.timeout) ?? "")",
-      "maxLoadTimeMs: \(milliseconds(defaults.loadTimeout.map { max($0, requestTimeout ?? .zero) }) ?? "")",
-      "timeoutRetry: {maxNumRetry: \(requestRetries ?? defaults.limit ?? 0), retryDelayMs: 0, maxRetryDelayMs: 0}",
-      "errorRetry: {maxNumRetry: \(requestRetries ?? defaults.errors.retries ?? 0), retryDelayMs: 1000, maxRetryDelayMs: 8000}",
+      "maxTimeToFirstByteMs: \(milliseconds(rules.timeout(of: .segment)) ?? "")",
+      "maxLoadTimeMs: \(milliseconds(rules.wholeTimeout) ?? "")",
+      "timeoutRetry: {maxNumRetry: \(count(after: .timeout)), retryDelayMs: 0, maxRetryDelayMs: 0}",
+      "errorRetry: {maxNumRetry: \(count(after: .error)), retryDelayMs: 1000, maxRetryDelayMs: 8000}",
     ]
     return "{default: {\(members.joined(separator: ", "))}}"
   }
 
   /// Shaka 5.2.4: util/player_configuration.js and net/backoff.js; `mergeConfigObjects` keeps all other defaults.
   private var ofShaka: Table {
-    [
+    // The timeout of the whole request has to rise with a longer one for the first byte.
+    let wholeTimeout = retries(of: .shaka).wholeTimeout
+    let raisedTimeout = wholeTimeout == RequestRetries(.shaka).wholeTimeout ? nil : wholeTimeout
+    return [
       ("abr.defaultBandwidthEstimate", bits(stated.firstEstimateKbps)),
       ("abr.useNetworkInformation", stated.firstEstimateKbps.map { _ in "false" }),
       ("abr.bandwidthDowngradeTarget", number(stated.safetyFactor)),
@@ -116,7 +129,7 @@ package struct RealSettings {
       ("streaming.rebufferingGoal", number(stated.startupBuffer?.seconds)),
       ("abr.restrictions.maxBandwidth", bits(stated.maxRateKbps)),
       ("streaming.retryParameters.connectionTimeout", milliseconds(requestTimeout)),
-      ("streaming.retryParameters.stallTimeout", milliseconds(requestTimeout)),
+      ("streaming.retryParameters.timeout", milliseconds(raisedTimeout)),
       ("streaming.retryParameters.maxAttempts", requestRetries.map { "\($0 + 1)" }),
     ]
   }

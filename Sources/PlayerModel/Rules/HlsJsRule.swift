@@ -65,15 +65,32 @@ package struct HlsJsRule: AdaptationRule {
   /// The emergency switch: once half a segment has passed, a request that outlasts the buffer is given up for the highest
   /// lower quality that does not, at this request's own rate, or for the lowest.
   func considerAbandon(_ progress: DownloadProgress) -> Int? {
-    let ladder = progress.ladder
     let transferMs = progress.elapsedMs - progress.firstByteMs
-    // Before the first segment there is nothing on the screen to keep going.
-    guard last >= 0, progress.quality > 0, progress.elapsedMs > ladder.segmentMs / 2, transferMs > 0,
-      progress.receivedBits > 0
-    else { return nil }
+    guard mayAbandon(progress), transferMs > 0, progress.receivedBits > 0 else { return nil }
     let kbps = progress.receivedBits / transferMs
     let leftMs = (progress.sizeBits - progress.receivedBits) / kbps
+    return replacement(of: progress, leftMs: leftMs, kbps: kbps)?.quality
+  }
+
+  /// The same before the first byte, by the estimated rate; the player then falls to the lowest quality.
+  func abandonsWait(_ progress: DownloadProgress) -> Bool {
+    guard delivery != .parts, mayAbandon(progress), progress.elapsedMs > progress.latencyMs,
+      let kbps = progress.kbpsAfterWait
+    else { return false }
+    let leftMs = progress.latencyMs + progress.sizeBits / kbps
+    guard let lower = replacement(of: progress, leftMs: leftMs, kbps: kbps) else { return false }
+    return leftMs > HlsJs.urgentFactor * lower.ms || leftMs - progress.levelMs > lower.ms
+  }
+
+  /// Before the first segment there is nothing on the screen to keep going.
+  private func mayAbandon(_ progress: DownloadProgress) -> Bool {
+    last >= 0 && progress.quality > 0 && progress.elapsedMs > progress.ladder.segmentMs / 2
+  }
+
+  /// The quality that replaces a request which outlasts the buffer, and the time that it takes.
+  private func replacement(of progress: DownloadProgress, leftMs: Double, kbps: Double) -> (quality: Int, ms: Double)? {
     guard leftMs > progress.levelMs else { return nil }
+    let ladder = progress.ladder
     let limitMs = min(progress.levelMs, ladder.segmentMs + progress.latencyMs)
     var target = progress.quality
     var targetMs = Double.infinity
@@ -82,7 +99,7 @@ package struct HlsJsRule: AdaptationRule {
       let waits = playlists & 1 << UInt32(target) == 0 ? 2.0 : 1.0
       targetMs = waits * progress.latencyMs + (ladder.bitrateKbps(target) + ladder.audioKbps) * ladder.segmentMs / kbps
     }
-    return targetMs < leftMs && targetMs <= HlsJs.abandonMultiplier * ladder.segmentMs ? target : nil
+    return targetMs < leftMs && targetMs <= HlsJs.abandonMultiplier * ladder.segmentMs ? (target, targetMs) : nil
   }
 
   /// Takes in how a request ended.

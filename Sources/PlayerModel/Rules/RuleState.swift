@@ -126,8 +126,11 @@ package struct RuleState: AdaptationRule {
     }
   }
 
-  /// Whether the rule chooses again as soon as the first download gives it an estimate.
-  var choosesDuringFirstRequest: Bool { state.kind == .shaka }
+  /// Whether the rule chooses again as soon as the first download gives it an estimate, and at a late first byte.
+  var choosesOnProgress: Bool { state.kind == .shaka }
+
+  /// The rule, if it may give up a request before its first byte.
+  var watcherOfWaits: HlsJsRule? { state.kind == .hlsJs ? state.value(HlsJsRule.self) : nil }
 
   /// Whether `downloaded` of a segment that arrived whole changes anything.
   @inline(__always)

@@ -32,7 +32,8 @@ enum WhatIfVerb {
       "outage", "NAME[:...]",
       "A failure of a site, a vendor, a regional cache, the shield or the origin, such as south:at=20:30,for=30min; "
         + "1 h by default. With south:server=0, only that server fails. The name all stands for every own site, so "
-        + "all:for=10s is a restart with empty caches. With slow=5s, errors=10% or remaining=30%, the part stays up."),
+        + "all:for=10s is a restart with empty caches. With slow=5s, errors=10% or remaining=30%, the part stays up. "
+        + "With refuses=true, a site or vendor refuses connections instead of staying silent."),
   ]
 
   static let verb = Verb(
@@ -207,7 +208,9 @@ enum WhatIfVerb {
       }
       return { try $0.addEvent(viewers: viewers, time, today: $1) }
     default:
-      let (name, parameters) = try value.parameters(["at", "for", "on", "server", "slow", "errors", "remaining"])
+      let (name, parameters) = try value.parameters([
+        "at", "for", "on", "server", "slow", "errors", "remaining", "refuses",
+      ])
       let time = try time(parameters, hours: 1)
       let server = try parameters["server"].map { server in
         guard let number = Int(server.text) else {
@@ -219,7 +222,15 @@ enum WhatIfVerb {
       brownout.slowNs = try parameters["slow"]?.quantity(.duration)
       brownout.errors = try parameters["errors"]?.share(in: 0...1)
       brownout.remaining = try parameters["remaining"]?.share(in: 0...1)
-      return { [brownout] in try $0.addOutage(of: name, server: server, brownout: brownout, time, today: $1) }
+      let refuses = try parameters["refuses"].map { refuses in
+        guard let flag = Bool(refuses.text) else {
+          throw value.error("'\(refuses.text)' is neither true nor false", "refuses=true")
+        }
+        return flag
+      }
+      return { [brownout] in
+        try $0.addOutage(of: name, server: server, brownout: brownout, refuses: refuses ?? false, time, today: $1)
+      }
     }
   }
 

@@ -83,6 +83,15 @@ extension IncidentHarm.People {
 }
 
 extension TableSchema {
+  package static let healthChecks = TableSchema(
+    "health_checks", "when the health checks of steering drained a site or a vendor",
+    notes: "A place that is only dropped while it is down has no row.",
+    fields: [
+      .text("entity", "The name of the site or the vendor."),
+      .number("start_s", "When it was dropped, since the start of the run."),
+      .number("end_s", "When it was listed again; that may be after the end of the run."),
+    ])
+
   package static let causes = TableSchema(
     "causes", "who gave up in each incident and why, the links that filled, and the end of the recovery",
     notes: "People are those of the whole platform. The rows without a failure are of the whole measured period of a "

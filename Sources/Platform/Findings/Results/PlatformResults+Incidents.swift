@@ -45,7 +45,8 @@ extension PlatformResults {
     return failures + scenario.clusterFaults.compactMap { incident($0.number, $0.action.failureName, nil, $0.during) }
   }
 
-  /// incidents.csv, with the affected sites and the others before, during and after each failure; effects.csv; and causes.csv.
+  /// incidents.csv, with the affected sites and the others before, during and after each failure; effects.csv; causes.csv;
+  /// and health_checks.csv.
   var incidentTables: [ComponentTable] {
     let incidents = incidents
     let rows = incidents.flatMap { incident -> [[ComponentTable.Field]] in
@@ -75,9 +76,12 @@ extension PlatformResults {
       $1.rows(failure: $0.number, factor: scenario.platformFactor(of: $0.kind), in: topology)
     }
     let ofRun = judge.harmOfRun()?.rows(failure: nil, factor: scenario.platformFactor(of: nil), in: topology) ?? []
+    let drains = scenario.checkDrains.map { drain -> [ComponentTable.Field] in
+      [.text(drain.name), .number(drain.period.lowerBound.seconds), .number(drain.period.upperBound.seconds)]
+    }
     let tables = [
       ComponentTable(.incidents, rows: rows), effectTable(incidents, harms: harms),
-      ComponentTable(.causes, rows: ofFailures + ofRun),
+      ComponentTable(.causes, rows: ofFailures + ofRun), ComponentTable(.healthChecks, rows: drains),
     ]
     return tables.filter { !$0.rows.isEmpty }
   }

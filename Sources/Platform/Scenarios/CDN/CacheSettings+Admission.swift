@@ -17,7 +17,10 @@ extension CacheSettings {
   package var inactiveTime: SimDuration? { nginxArguments.map { .nanoseconds($0.nanoseconds("inactive")) } }
 
   /// Whether it stores only some of its misses.
-  package var filtersMisses: Bool { admission != "none" || nginxArguments?.integer("min-uses") ?? 1 > 1 }
+  package var filtersMisses: Bool { admission != "none" || hasMinUses }
+
+  /// Whether it is an nginx that stores an object only after several requests.
+  package var hasMinUses: Bool { nginxArguments?.integer("min-uses") ?? 1 > 1 }
 
   /// Whether its admission rule may refuse even a popular object for good, so that a prefill would never wear off.
   package func refusesPopularObjects(segmentBytes: Double) -> Bool {

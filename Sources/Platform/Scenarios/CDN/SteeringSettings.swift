@@ -9,6 +9,15 @@ package struct SteeringSettings: SettingsGroup, Equatable {
     case dns
     /// Players load a steering manifest again and again (HLS and DASH content steering), and move while they watch.
     case manifest
+    /// The manifest has backup URLs, and there is no steering server: nothing is checked, and players fail over alone.
+    case list
+    /// A selector chooses the place when a session starts, and never again.
+    case session
+
+    /// Whether players know further places, which they may try by themselves.
+    package var namesBackups: Bool { self == .manifest || self == .list }
+    /// Whether a session that is playing ever learns of a new choice.
+    package var reachesPlayingSessions: Bool { self == .dns || self == .manifest }
   }
 
   /// What makes one place better than another.
@@ -21,6 +30,12 @@ package struct SteeringSettings: SettingsGroup, Equatable {
 
   /// Time until the steering service knows that a site has failed or recovered.
   package var detection = SimDuration.seconds(3)
+  /// A place whose first byte is later than this, in nanoseconds, fails the health check; `nil` for any delay.
+  package var maxDelay: Int64?
+  /// The same for the share of the requests that get an error.
+  package var maxErrors = 0.8
+  /// How long a dropped place stays out whatever its state, in nanoseconds; `nil` while it fails the check.
+  package var hold: Int64?
   /// How much longer the round trip to the other site is, where sites have no place.
   package var extraRoundTrip = SimDuration.milliseconds(20)
   /// Nearest working sites over which the viewers are spread.
@@ -46,6 +61,16 @@ package struct SteeringSettings: SettingsGroup, Equatable {
         "detection", \.detection.nanoseconds, 0...600_000_000_000,
         "Time until health checks notice that a site or vendor has failed or recovered."
       )
+      .value(
+        "max_delay", \.maxDelay, .optional(.quantity(.duration, 0...600_000_000_000), initial: 2_000_000_000),
+        "A site or vendor whose 'slow' exceeds this fails the health check; if omitted, no delay does."
+      )
+      .fraction("max_errors", \.maxErrors, "A site or vendor whose 'errors' exceed this share fails the health check.")
+      .value(
+        "hold", \.hold, .optional(.quantity(.duration, 1_000_000_000...86_400_000_000_000), initial: 300_000_000_000),
+        "A dropped site or vendor is listed again after this time, whatever its state; if omitted, when it passes the "
+          + "health check."
+      )
       .duration(
         "extra_round_trip", \.extraRoundTrip.nanoseconds, 0...10_000_000_000,
         "Round-trip time added by the other site; sites with coordinates use their distance instead."
@@ -59,7 +84,8 @@ package struct SteeringSettings: SettingsGroup, Equatable {
       .choice(
         "by", \.by,
         "dns: new sessions are steered, and playing ones after a timeout; manifest: playing sessions also move at each "
-          + "reload (content steering)."
+          + "reload (content steering); list: backup URLs in the manifest, without health checks; session: only new "
+          + "sessions are steered."
       )
       .assumed("steering by DNS", under: .steering, if: .steeredViewers)
       .duration(

@@ -50,6 +50,15 @@ package protocol ServingKind: FailureKind {
   var brownout: Brownout { get }
   /// Its effects if it is down.
   var outage: [Fault.Effect] { get }
+  /// Whether it refuses the connections of viewers while it is down.
+  var refuses: Bool { get }
+}
+
+extension SettingsTable {
+  func refuses(_ path: SettingsPath<Group, Bool>) -> SettingsTable {
+    value(
+      "refuses", path, .flag, "Whether it refuses connections while it is down; otherwise requests get no response.")
+  }
 }
 
 extension ServingKind {
@@ -59,9 +68,19 @@ extension ServingKind {
     brownout.isDown ? outage.map { ($0, loss) } : brownout.effects
   }
 
-  package func contradictions(in scenario: Scenario) -> [FailureContradiction] { contradictionsOfRamp }
+  package var refuses: Bool { false }
 
-  var contradictionsOfRamp: [FailureContradiction] {
+  package func contradictions(in scenario: Scenario) -> [FailureContradiction] { contradictionsOfState }
+
+  /// The keys that belong only to a part that is down, or only to one that stays up.
+  var contradictionsOfState: [FailureContradiction] {
+    if refuses, !brownout.isDown {
+      return [
+        FailureContradiction(
+          key: "refuses", message: "a part that refuses connections is down",
+          suggestion: "remove it, or 'slow', 'errors' and 'remaining'")
+      ]
+    }
     guard brownout.isDown, brownout.ramp > .zero else { return [] }
     return [
       FailureContradiction(

@@ -91,6 +91,7 @@ package struct EdgeSiteFailure: OutageKind, ServingKind {
   package var which: [NumberOrName] = []
   /// Whether they have what they stored when they come back.
   package var restoresContent = false
+  package var refuses = false
   package var brownout = Brownout()
 
   package init() {}
@@ -99,5 +100,6 @@ package struct EdgeSiteFailure: OutageKind, ServingKind {
   package var outage: [Fault.Effect] { [.down(losesContent: !keepsContent), .lessCapacity] }
 
   package static let settings = SettingsTable<EdgeSiteFailure>("Whole edge sites are down, or have a brownout.")
-    .including(\.span).which(\.which).keepsContent(\.restoresContent).including(\.brownout)
+    .including(\.span).which(\.which).keepsContent(\.restoresContent).refuses(\.refuses)
+    .including(\.brownout)
 }

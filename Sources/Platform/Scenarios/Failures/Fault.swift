@@ -42,6 +42,8 @@ package struct Fault: Sendable {
   package let which: [NumberOrName]
   package let effect: Effect
   package fileprivate(set) var course: FaultCourse
+  /// Whether its part refuses connections during the outage, instead of staying silent.
+  package fileprivate(set) var refuses = false
 
   /// When the part does not respond; `nil` if it always does.
   package var outage: Range<SimTime>? {
@@ -131,7 +133,8 @@ extension Scenario {
     return failure.actualEffects.map { effect, loss in
       Fault(
         number: number, name: type(of: failure).name, target: failure.target, which: failure.which, effect: effect,
-        course: FaultCourse(loss, from: moment(of: failure.span), for: failure.span.duration))
+        course: FaultCourse(loss, from: moment(of: failure.span), for: failure.span.duration),
+        refuses: (failure as? any ServingKind)?.refuses ?? false)
     }
   }
 

@@ -16,6 +16,12 @@ package struct Health: Sendable {
     Self.merged(faults.compactMap { $0.effect == .errors ? $0.course.totalLoss : $0.outage })
   }
 
+  /// Whether it refuses connections at a time; of two outages at once, the silent one holds.
+  package func refuses(at time: SimTime) -> Bool {
+    let down = faults.lazy.filter { $0.outage?.contains(time) == true }
+    return !down.isEmpty && down.allSatisfy(\.refuses)
+  }
+
   /// The courses of the faults that have an effect.
   package func courses(of effect: Fault.Effect) -> [FaultCourse] {
     faults.filter { $0.effect == effect }.map(\.course)
@@ -36,6 +42,9 @@ package struct Health: Sendable {
 
   /// The same part with only the faults that make it late, or fail some requests.
   package var brownouts: Health { Health(faults.filter(\.effect.isBrownout)) }
+
+  /// Whether it is ever slow, fails some requests, or has a link that is nearly dead.
+  package var isImpaired: Bool { faults.contains { $0.effect.isBrownout || $0.chokes } }
 
   /// Whether its link is nearly dead at some moment of a period.
   package func chokes(during period: ClosedRange<SimTime>) -> Bool {
@@ -66,7 +75,7 @@ package struct Health: Sendable {
   }
 
   /// The same times in order, and without overlaps.
-  static func merged(_ periods: [Range<SimTime>]) -> [Range<SimTime>] {
+  package static func merged(_ periods: [Range<SimTime>]) -> [Range<SimTime>] {
     periods.sorted { $0.lowerBound < $1.lowerBound }.reduce(into: []) { merged, period in
       guard let last = merged.last, period.lowerBound <= last.upperBound else { return merged.append(period) }
       merged[merged.count - 1] = last.lowerBound..<max(last.upperBound, period.upperBound)

@@ -11,6 +11,7 @@ package struct ProviderFailure: ServingKind {
 
   package var span = FailureSpan()
   package var which: [NumberOrName] = []
+  package var refuses = false
   package var brownout = Brownout()
 
   package init() {}
@@ -18,7 +19,7 @@ package struct ProviderFailure: ServingKind {
   package var outage: [Fault.Effect] { [.down(losesContent: false)] }
 
   package func contradictions(in scenario: Scenario) -> [FailureContradiction] {
-    guard has(.lessCapacity) else { return contradictionsOfRamp }
+    guard has(.lessCapacity), !refuses else { return contradictionsOfState }
     return scenario.cdn.providers.enumerated().filter { scenario.hits(self, number: $0.offset) }.compactMap {
       _, vendor in
       guard vendor.capacityBitsPerSecond != nil else {
@@ -34,5 +35,5 @@ package struct ProviderFailure: ServingKind {
   }
 
   package static let settings = SettingsTable<ProviderFailure>("Third-party CDNs stop responding, or have a brownout.")
-    .including(\.span).which(\.which).including(\.brownout)
+    .including(\.span).which(\.which).refuses(\.refuses).including(\.brownout)
 }

@@ -160,6 +160,9 @@ extension Feature {
       "The delay of steering", keys: inGroup("cdn.steering", "detection", "by", "ttl", "interval", "extra_round_trip"),
       sampled: .approximate, cacheRun: .omitted("in a cache run, viewers move at once")),
     Feature(
+      "Health checks of brownouts", keys: inGroup("cdn.steering", "max_delay", "max_errors", "hold"),
+      sampled: .approximate, cacheRun: playedForBill),
+    Feature(
       "Failures and the operator's actions", keys: ["failures", "actions"], sampled: .approximate,
       cacheRun: playedForBill),
     // The fetches then grow faster than the audience.

@@ -39,7 +39,8 @@ extension Scenario {
       guard kind.isBrownout, !kind.target.servesViewers, kind.hindersSomeFetches || kind.loss.remaining > 0 else {
         return false
       }
-      return hasLiveViewers || kind.delay > .zero && !sharesEveryFetch
+      return hasLiveViewers
+        || kind.delay > .zero && (!sharesEveryFetch || cdn.tiers.contains(where: \.cache.hasMinUses))
     }
   }
 

@@ -78,11 +78,11 @@ public struct PlayerSettings: SettingsGroup, Equatable {
       .value(
         "request_timeout", \.requestTimeout,
         .optional(.quantity(.duration, 100_000_000...600_000_000_000), initial: 10_000_000_000),
-        "Timeout of a request to a failed site or vendor; if omitted, the preset's value, or 10 s."
+        "Time for which a player waits for the first byte of a segment; if omitted, the preset's value, or 10 s."
       )
       .value(
         "request_retries", \.requestRetries, .optional(.integer(0...100), initial: 3),
-        "Retries of a failed request before a fatal error; if omitted, the preset's own logic, or no limit."
+        "Retries of a failed segment request, as in the real player's setting; if omitted, the preset's value, or no limit."
       )
       .value(
         "inference", \.inference, InferenceSettings.codec,
@@ -196,8 +196,8 @@ extension PlayerSettings {
     if let resumeBuffer { model.resumeThreshold = SimDuration(nanoseconds: resumeBuffer) }
     if let setupRoundTrips { model.setupRoundTrips = setupRoundTrips }
     if let watchedLevel { model.watchedLevel = SimDuration(nanoseconds: watchedLevel) }
-    if let requestTimeout { model.retries.fix(timeout: SimDuration(nanoseconds: requestTimeout)) }
-    if let requestRetries { model.retries.fix(limit: requestRetries) }
+    model.retries.statedTimeout = requestTimeout.map { SimDuration(nanoseconds: $0) }
+    model.retries.statedRetries = requestRetries
     return model
   }
 }

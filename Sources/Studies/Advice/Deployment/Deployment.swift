@@ -238,6 +238,8 @@ package struct Deployment {
     if !decision.assumptions.isEmpty { text += ", with \(SettingWords.list(decision.assumptions))" }
     if keys(of: decision.reference, in: decision).token > 0, setups.contains(where: \.setup.delaysStoring) {
       text += "; caution: \(ServerSetup.tokenCaution)"
+    } else if setups.contains(where: { $0.setup.minUses > 1 }) {
+      text += "; \(ServerSetup.slowOriginCaution)"
     }
     text += isWithheld ? "; \(AccessRule.remedy(for: original))" : " (\(names.joined(separator: ", ")))"
     let storesNothing = setups.allSatisfy { tier, _ in

@@ -41,7 +41,8 @@ struct NginxIncludes {
       # This needs ETag or Last-Modified from the origin.\(cache.refetches ? " It was not part of the compared design." : "")
       \(cache.refetches ? "# " : "")proxy_cache_revalidate on;
 
-      # A slow fetch then finishes after its client has timed out, so the retry finds the segment.
+      # A slow fetch then finishes after its client has timed out. The retry finds the segment if it was stored,
+      # so each further use in proxy_cache_min_uses costs a player one more timeout behind a slow origin.
       proxy_ignore_client_abort on;
       """
     let names = today.keys.contentParameters

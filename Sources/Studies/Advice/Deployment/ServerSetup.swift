@@ -81,6 +81,8 @@ package struct ServerSetup {
 
   static let tokenCaution = "if viewers share tokens that change, this admission rule can lose most hits"
 
+  static let slowOriginCaution = "behind a slow origin, it costs players more timeouts"
+
   /// What every file says first.
   var cautions: [String] {
     [

@@ -122,10 +122,16 @@ extension ComparisonResults {
     return !paths.isEmpty && paths.allSatisfy { $0.hasPrefix("live.") && ScenarioKey($0).role == .choice }
   }
 
-  /// Whether all choices are the operator's actions, which `RemedyJudge` ranks.
+  /// Whether a key says what the operator or the health checks do about a failure.
+  private static func isRemedy(_ path: String) -> Bool {
+    path.hasPrefix("actions")
+      || ["max_delay", "max_errors", "hold", "detection"].contains { path == "cdn.steering.\($0)" }
+  }
+
+  /// Whether all choices are such keys, which `RemedyJudge` ranks.
   var variesRemediesOnly: Bool {
     let paths = decidingPaths
-    return !paths.isEmpty && paths.allSatisfy { $0.hasPrefix("actions") } && isKnownForAll(Metrics.people.hoursToEnd)
+    return !paths.isEmpty && paths.allSatisfy(Self.isRemedy) && isKnownForAll(Metrics.people.hoursToEnd)
   }
 
   /// What viewers see, if all choices are actions, or settings of the player or of live channels.
@@ -149,7 +155,7 @@ extension ComparisonResults {
   /// It is the first result in which they differ. A design that loses data does not win by its speed.
   var partCriterion: Metric? {
     // What the operator does in a failure hardly changes the bill.
-    if !decidingPaths.isEmpty, decidingPaths.allSatisfy({ $0.hasPrefix("actions") || $0.hasPrefix("failures") }),
+    if !decidingPaths.isEmpty, decidingPaths.allSatisfy({ Self.isRemedy($0) || $0.hasPrefix("failures") }),
       isKnownForAll(Metrics.playback.hoursPlayed), isKnownForAll(Metrics.playback.rebufferRatio)
     {
       // The results of earlier releases have only the hours within the run.

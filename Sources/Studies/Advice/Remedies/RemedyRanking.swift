@@ -125,7 +125,9 @@ package struct RemedyRanking {
   package var facts: [Fact] {
     let causes = [0, order[0]].map { candidates[$0].outcomes.flatMap(\.causesOfFailures).text }
     let facts = [Fact("Cause", causes[0]), Fact("After acting", causes[1])]
-    return zip(facts, [!causes[0].isEmpty, !causes[1].isEmpty && causes[1] != causes[0]]).filter(\.1).map(\.0)
+    let checks = candidates[0].outcomes.compactMap(\.checks.words).joined(separator: "; ")
+    let shown = [!causes[0].isEmpty, !causes[1].isEmpty && causes[1] != causes[0], !checks.isEmpty]
+    return zip(facts + [Fact("Checks", "without an action, they \(checks)")], shown).filter(\.1).map(\.0)
   }
 
   /// A warning that all remedies have names no side; the table has what an overload does.

@@ -72,9 +72,10 @@ extension Incident.Cause {
     }
   }
 
-  /// Whether its part is one site or vendor, which can be drained.
-  private func servesViewers(in figures: MetricSummary) -> Bool {
-    (figures.parts(Metrics.edgeLinks.peakUse) + figures.parts(Metrics.providers.bytes)).contains { $0.entity == entity }
+  /// Whether its part is one site or vendor among several.
+  private func canBeDrained(in figures: MetricSummary) -> Bool {
+    let places = (figures.parts(Metrics.edgeLinks.peakUse) + figures.parts(Metrics.providers.bytes)).map(\.entity)
+    return places.count > 1 && places.contains(entity)
   }
 
   private func capacity(hasPurchase: Bool) -> String {
@@ -88,15 +89,22 @@ extension Incident.Cause {
   /// - Parameters:
   ///   - figures: those of the played run.
   ///   - hasPurchase: whether the answer lists the capacity to buy.
-  package func advice(_ figures: MetricSummary, hasPurchase: Bool = false) -> String {
+  ///   - drained: the places that the health checks have drained.
+  package func advice(_ figures: MetricSummary, hasPurchase: Bool = false, drained: [String] = []) -> String {
     switch kind {
     case .failover: "shorten the failover (cdn.steering.ttl and detection)"
     case .stranded: "give the viewers another place to go to (cdn.steering, cdn.overflow or a share in cdn.providers)"
     case .outage: "nothing takes over from what fails, so shorten the outage"
-    case .errors: "shorten the fault, or retry more often (player.request_retries, cdn.origin.on_error)"
+    case .errors where drained.contains(entity), .slow where drained.contains(entity):
+      "shorten the reaction of the health checks (cdn.steering.detection, ttl and hold)"
+    case .errors:
+      "shorten the fault, or retry more often (player.request_retries, cdn.origin.on_error)"
+        + (canBeDrained(in: figures) ? "; 'compare --vary cdn.steering.max_errors=5%,80%' tests a health check" : "")
     case .slow:
-      servesViewers(in: figures)
-        ? "shorten the fault; 'what-if --split \(entity)=0:at=TIME' tests a drain" : "shorten the fault"
+      canBeDrained(in: figures)
+        ? "shorten the fault; 'what-if --split \(entity)=0:at=TIME' tests a drain, and cdn.steering.max_delay a health "
+          + "check, which reacts after cdn.steering.detection"
+        : "shorten the fault"
     case .capacity: "add \(capacity(hasPurchase: hasPurchase)); 'what-if --top-rung' tests a cap"
     case .slowFirstByte: "shorten the time to the first byte (\(hop.key)), or cache more"
     case .backEnd:

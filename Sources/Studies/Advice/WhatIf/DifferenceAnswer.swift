@@ -132,7 +132,7 @@ package struct DifferenceAnswer {
     let advice = loss?.advice(hasPurchase: purchases != nil)
     let facts: [(String, String?)] = [
       ("Changes", isSubjectTooLong ? subject : nil), ("Give up", lossesByPeriod), ("Cause", loss?.text),
-      ("Advice", advice), ("Recovery", recovery),
+      ("Checks", played?.checks.words), ("Advice", advice), ("Recovery", recovery),
       (bill.label, bill.differs() || omitsBill ? nil : bill.text(bill.today)),
       ("Harm", harms.isEmpty ? nil : Purchase.list(harms)),
       ("Investment", investment > 0 ? "\(bill.text(investment)), written off in the bill\(payback)" : nil),

@@ -33,6 +33,12 @@ package struct Outcome {
   let extent: Extent
   package let incidents: (today: [Incident], changed: [Incident])
 
+  /// What the health checks did on this side.
+  package var checks: CheckLog {
+    let tables = runs.assessment.runs.design[0].tables.filter { $0.name == TableSchema.healthChecks.name }
+    return CheckLog(tables.flatMap(\.rows.records))
+  }
+
   package init(_ runs: RunDifference, extent: Extent) {
     self.runs = runs
     self.extent = extent

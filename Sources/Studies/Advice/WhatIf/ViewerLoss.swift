@@ -68,6 +68,6 @@ struct ViewerLoss {
 
   /// What helps against the largest part.
   func advice(hasPurchase: Bool) -> String? {
-    causes.named.first?.advice(played.runs.changed, hasPurchase: hasPurchase)
+    causes.named.first?.advice(played.runs.changed, hasPurchase: hasPurchase, drained: played.checks.names)
   }
 }

@@ -23,6 +23,8 @@ package struct ScenarioTimeline {
   package let isCacheRun: Bool
   /// When the warm-up ends, in seconds since the start.
   package let warmup: Double
+  /// When the run ends; infinite if that is not known.
+  package let end: Double
   package let calendar: EventCalendar
   /// The time of day at the start.
   package var startSeconds: Double { calendar.timeOfDay(at: .zero).seconds }
@@ -47,6 +49,7 @@ package struct ScenarioTimeline {
     let calendar = EventCalendar(scenario, hasRecord: hasRecord)
     let (start, end) = (scenario.start.seconds, json?["duration"].flatMap(Self.duration) ?? .infinity)
     self.calendar = calendar
+    self.end = end
     axis =
       end.isFinite && end > Self.longestOnClock
       ? ChartAxis("simulated time", unit: "d", scale: .elapsed)
@@ -99,7 +102,9 @@ package struct ScenarioTimeline {
 
   private static func brownout(of kind: any FailureKind) -> String? {
     let stated = (kind as? any ServingKind)?.brownout
-    guard stated?.isDown != true else { return nil }
+    guard stated?.isDown != true else {
+      return (kind as? any ServingKind)?.refuses == true ? "refused connections" : nil
+    }
     let remaining = stated == nil ? (kind.target == .workers ? 0 : kind.loss.remaining) : stated?.remaining ?? 0
     let parts = [
       stated?.slowNs.map { "was \(DisplayNumber.duration(Double($0) / 1e9)) slower" },

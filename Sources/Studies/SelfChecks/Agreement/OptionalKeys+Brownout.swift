@@ -26,5 +26,20 @@ extension OptionalKeys {
     // In a brownout, the action ends with it.
     let length = choice == 0 ? #""duration":"4min","# : ""
     if choice < 2 { set("actions", #"[{"at":"20:10",\#(length)\#(pick(actions))}]"#) }
+    if stream.chance(0.5), let part = parts.first(where: { $0.contains("provider") || $0.contains("edge-site") }) {
+      drawFailover(from: part)
+    }
+  }
+
+  /// A site or a vendor fails, and players or health checks react in one of their ways.
+  private mutating func drawFailover(from part: String) {
+    let effect = pick([
+      #""refuses":true"#, #""refuses":true"#, #""refuses":false"#, #""errors":1"#, #""errors":0.5"#, #""slow":"12s""#,
+    ])
+    set("failures", #"[{"at":"20:08","duration":"4min","what":\#(part),\#(effect)}]"#)
+    set("player.abr", "dash.js", "hls.js", "shaka", "media3")
+    set("cdn.steering.by", "list", "list", "manifest", "dns", "session")
+    maybe("cdn.steering.max_delay", "2s", chance: 0.5)
+    maybe("cdn.steering.hold", "1min", chance: 0.3)
   }
 }

@@ -122,13 +122,13 @@ extension Law {
   private static func drainedPlaceIsLikeFailedOne(_ trial: LawTrial) throws {
     let question = TroubleQuestion(trial)
     let place = question.places[0]
-    let kind = question.platform.vendors.contains { $0.name == place } ? "provider" : "edge-site"
+    let kind = question.kindOfPlace
     let keys = #""at":"19:00","duration":"3h","which":["\#(place)"]"#
     let period = [
       "start=19:00", "warmup=75min", "duration=100min", "viewers.earlier=0s", "cdn.history=0s", "viewers.sample_rate=1",
       "network.edge_link_factor=\(question.linkFactor)",
     ]
-    let settings = question.settings.filter { !$0.hasPrefix("actions=") } + period
+    let settings = question.plainSettings + period
     let runs = try [#"actions=[{\#(keys),"share":0}]"#, #"failures=[{\#(keys),"what":"\#(kind)"}]"#].map {
       try trial.simrun("run", question.platform, days: nil, set: settings + [$0])
     }

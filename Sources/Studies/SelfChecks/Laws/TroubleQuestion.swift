@@ -3,7 +3,8 @@ import TextFormats
 
 /// A random question about remedies: a small platform with at least two places, up to three failures, and a drain.
 ///
-/// The platform may be live or on demand, have own sites, vendors or both, a standing action, and be a slice.
+/// The platform may be live or on demand, have own sites, vendors or both, a standing action and health checks,
+/// and be a slice.
 struct TroubleQuestion {
   let platform: RandomPlatform
   let settings: [String]
@@ -22,6 +23,12 @@ struct TroubleQuestion {
 
   /// About 150 viewers on demand, and as many live.
   private static let audience = 0.1
+
+  /// The settings without the standing action and the checks.
+  var plainSettings: [String] { settings.filter { !$0.hasPrefix("actions=") && !$0.hasPrefix("cdn.steering.") } }
+
+  /// The key `what` of a failure of the first place.
+  var kindOfPlace: String { platform.vendors.contains { $0.name == places[0] } ? "provider" : "edge-site" }
 
   var drain: [String] { ["--split", "\(places[0])=0:at=20:21"] }
   /// It outlasts all failures.
@@ -58,6 +65,8 @@ struct TroubleQuestion {
     ]
     outages = Array(all.prefix(pick(1, 1, 2, 3)))
     harmlessOutage = "\(pick("origin", places[1])):slow=1ms,at=\(pick("20:20", "20:24", "20:34")),for=3min,\(day)"
+    let checks = pick([], [], ["max_delay=2s"], ["max_delay=2s", "max_errors=50%", "hold=2min"])
+    settings += checks.map { "cdn.steering.\($0)" }
     self.platform = platform
     self.settings = settings
     self.trial = trial

@@ -28,7 +28,8 @@ package struct DataPackage: Sendable {
     ]
     let ofRuns: [TableSchema] = [
       .summary, .timeseries, .bill, .clusterEvents, .ingest, CacheTable.schema, SessionTables.sessions, .audience,
-      .incidents, .effects, .causes, .popularity, .sites, .hotTitles, SessionTables.requests, .frames, .frameStages,
+      .incidents, .effects, .causes, .healthChecks, .popularity, .sites, .hotTitles, SessionTables.requests, .frames,
+      .frameStages,
       .serviceEvents, .subsamples, .load, .clusterSlots, .clusterReplies, .sessionTrace, .incidentSeries,
     ]
     let others: [TableSchema] = [

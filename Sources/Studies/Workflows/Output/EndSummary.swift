@@ -71,7 +71,8 @@ package struct EndSummary: Sendable {
       interruption != nil || isChanged ? [] : TodayCheck(figures).facts()
     let assumed = Assumptions.ofRun(figures, defaults: defaults).facts(isBrief: !isVerbose)
     let omitted = isVerbose ? [] : isBrief ? ["Media", "Steering"] : ["Media"]
-    screen.facts(summary.topics.filter { !omitted.contains($0.label) } + today + facts + assumed)
+    let checks = [effects.otherChecks].compactMap(\.self)
+    screen.facts(summary.topics.filter { !omitted.contains($0.label) } + today + facts + checks + assumed)
     screen.gap()
 
     var end = Screen(width: width)
@@ -99,7 +100,7 @@ package struct EndSummary: Sendable {
     screen.paragraph(effects.headline(of: worst), hanging: 2)
     if !worst.changes.isEmpty, detail.rows > 0 { screen.table(worst.table(limit: detail.rows, indent: "  ")) }
     let others = effects.others(limit: detail.others, isBrief: detail.rows == 0)
-    for sentences in [detail.hasAdvice ? worst.advice : [], others] where !sentences.isEmpty {
+    for sentences in [detail.hasAdvice ? effects.advice(on: worst) : [], others] where !sentences.isEmpty {
       screen.paragraph(sentences.joined(separator: " "))
     }
     if detail.hasAdvice { screen.gap() }

@@ -9,6 +9,8 @@ struct FailureEffects {
   let failures: [FailureOutcome]
   private let leftOut: [String]
   private let hasSites: Bool
+  private let checks: CheckLog
+  private let checkSpans: [LineChart.Span]
 
   /// - Parameter table: the rows of one configuration in a table, by the table's name.
   init(_ timeline: ScenarioTimeline, figures: MetricSummary, table: (String) throws -> [TableRecord]) rethrows {
@@ -16,6 +18,8 @@ struct FailureEffects {
     let harms = Incident.all(in: try table(TableSchema.causes.name))
     leftOut = timeline.failuresLeftOut.map(\.name)
     hasSites = figures.mean(Metrics.edgeLinks.use) != nil
+    checks = CheckLog(try table(TableSchema.healthChecks.name))
+    checkSpans = checks.spans(until: timeline.end)
     failures = try table(PlatformResults.effectTableName).grouped(by: "failure")
       .map { rows in
         FailureOutcome(
@@ -44,7 +48,18 @@ struct FailureEffects {
     let scope = failure.isScaled && failure.gaveUp >= 0.5 ? "on the whole platform, " : ""
     let size = failure.size.map { scope + $0 } ?? (failure.isUnnoticed ? "viewers did not notice" : nil)
     let clauses = [failure.lateTitles, size].compactMap(\.self).joined(separator: "; ")
-    return "At \(failure.start), \(failure.event)" + (clauses.isEmpty ? "" : ": \(clauses)")
+    let reaction = checks.drains(beginningIn: failure.period).words.map { ", and health checks \($0)" } ?? ""
+    return "At \(failure.start), \(failure.event)\(reaction)" + (clauses.isEmpty ? "" : ": \(clauses)")
+  }
+
+  /// What the health checks did, apart from what the headline of the worst failure says.
+  var otherChecks: Fact? {
+    checks.drains(beginningIn: worst?.period, isInverted: true).words.map { Fact("Checks", $0) }
+  }
+
+  /// What would have lessened a failure; a sentence each.
+  func advice(on failure: FailureOutcome) -> [String] {
+    failure.advice(drained: checks.drains(beginningIn: failure.period).names)
   }
 
   /// Sentences on all failures but the worst.
@@ -91,9 +106,9 @@ struct FailureEffects {
       ? "viewers did not notice the failure" : "viewers noticed none of the \(failures.count) failures"
   }
 
-  /// The events of a timeline, in which failures stand out unless viewers did not notice them.
+  /// The events of a timeline with the drains of the checks, in which failures stand out unless viewers did not notice them.
   func marking(_ spans: [LineChart.Span]) -> [LineChart.Span] {
-    spans.map { span in
+    (spans + checkSpans).map { span in
       var marked = span
       if span.kind == .failure {
         let same = failures.filter { abs($0.period.lowerBound - span.range.lowerBound) < 1 }

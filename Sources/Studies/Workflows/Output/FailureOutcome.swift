@@ -301,13 +301,15 @@ struct FailureOutcome {
   }
 
   /// What would have lessened it, the largest cause first; a sentence each.
-  var advice: [String] {
+  ///
+  /// - Parameter drained: the places that the health checks have drained meanwhile.
+  func advice(drained: [String]) -> [String] {
     guard isNoticed, let harm else { return [] }
     // A full link also harms those who stay, and a cache run counts no people.
     let silent = harm.causes.filter { $0.kind == .capacity || $0.kind == .stranded && unserved != nil }
     let named = harm.causes.named.filter { $0.gaveUp > 0 }
     let causes = named + silent.byKind.filter { cause in !named.contains { $0.kind == cause.kind } }
-    return causes.prefix(Self.mostAdvice).map { $0.advice(figures).capitalisedFirst + "." }
+    return causes.prefix(Self.mostAdvice).map { $0.advice(figures, drained: drained).capitalisedFirst + "." }
   }
 
   private static let mostAdvice = 2

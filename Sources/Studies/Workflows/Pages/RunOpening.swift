@@ -48,7 +48,8 @@ struct RunOpening {
     let caveats =
       [summary.backTest?.fact].compactMap(\.self) + today
       + Assumptions.ofRun(summary.figures, defaults: stored.defaults).facts()
-    let advice = incident.flatMap { $0.advice.isEmpty ? nil : Fact("What to do", $0.advice.joined(separator: " ")) }
+    let steps = incident.map(effects.advice) ?? []
+    let advice = steps.isEmpty ? nil : Fact("What to do", steps.joined(separator: " "))
     var opening: [ReportPage.Item] = (measured?.sentence ?? verdict.sentence).map { [.lead($0)] } ?? []
     var platform: [ReportPage.Item] = []
     let drawn = try incident.flatMap { isOverlay ? nil : try picture(of: $0, sites: sites, spans: spans) }
@@ -105,6 +106,7 @@ struct RunOpening {
     let label = effects.worst == nil ? "Failures" : "Other failures"
     let facts =
       effects.others().enumerated().map { Fact($0 == 0 ? label : "", $1) }
+      + [effects.otherChecks].compactMap(\.self)
       + (PlatformLimit(summary.figures, namesLosses: !effects.isNoticed).bottlenecks.map { [Fact("Bottleneck", $0)] }
         ?? [])
       + summary.topicsOfPage

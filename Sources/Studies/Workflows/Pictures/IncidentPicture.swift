@@ -109,7 +109,9 @@ struct IncidentPicture {
   /// What a change adds, from the played runs of both sides; `nil` if they have the same events.
   ///
   /// - Parameter timelines: today's, and that of the change.
-  init?(played folder: ResultFolder, incident: Incident?, timelines: [ScenarioTimeline], dataFile: String) {
+  init?(
+    played folder: ResultFolder, incident: Incident?, timelines: [ScenarioTimeline], checks: CheckLog?, dataFile: String
+  ) {
     // The runs may start at different times of the day.
     let shift = (timelines[0].startSeconds - timelines[1].startSeconds).remainder(dividingBy: 86_400)
     func today(_ series: Series?) -> Series? {
@@ -130,7 +132,7 @@ struct IncidentPicture {
     else { return nil }
     (timeline, period, isFailure) = (timelines[1], start...end, added.contains { $0.kind == .failure })
     (self.viewers, self.normal, reference, dataFiles) = (viewers, normal, "today's", [dataFile])
-    spans = timelines[1].spans.filter { $0.kind != .warmup }
+    spans = timelines[1].spans.filter { $0.kind != .warmup } + (checks?.spans(until: timelines[1].end) ?? [])
     departures = Self.departures { folder.mean(of: $0, runs: new) }
     rebuffering = folder.mean(of: Metrics.playback.rebufferRatio, runs: new)?.scaled(by: 100)
     normalRebuffering = today(folder.mean(of: Metrics.playback.rebufferRatio, runs: old)?.scaled(by: 100))

@@ -40,7 +40,8 @@ struct RemedyReport {
 
   private var chart: TimelineChart {
     let timeline = ScenarioTimeline(scenario: Scenario.settings.resolved(scenario))
-    let spans = timeline.spans.filter {
+    let drains = CheckLog(of: scenario).spans(until: timeline.end)
+    let spans = (timeline.spans + drains).filter {
       $0.kind == .failure || $0.kind == .event && $0.range.lowerBound >= timeline.warmup
     }
     func strip(_ title: String, unit: String = "", height: Double, _ series: [LineChart.Series]) -> TimelineChart.Strip

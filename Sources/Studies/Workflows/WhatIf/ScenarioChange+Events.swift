@@ -35,7 +35,8 @@ extension ScenarioChange {
 
   /// - Parameter server: the number of the one server of a site that fails.
   package mutating func addOutage(
-    of name: String, server: Int?, brownout: Brownout = Brownout(), _ time: EventTime, today: Today
+    of name: String, server: Int?, brownout: Brownout = Brownout(), refuses: Bool = false, _ time: EventTime,
+    today: Today
   ) throws {
     let kinds: [(failure: any FailureKind.Type, link: PlatformLink.Kind)] = [
       (EdgeSiteFailure.self, .edge), (ProviderFailure.self, .provider), (RegionalCacheFailure.self, .regional),
@@ -68,6 +69,13 @@ extension ScenarioChange {
     ].compactMap(\.self)
     let part = isAll ? "all sites" : "\(isNamed ? "" : "the ")\(name)"
     var words = "\(part) \(brownout.isDown ? "down" : states.joined(separator: " and "))"
+    if refuses {
+      guard target.kind.target.servesViewers, server == nil, brownout.isDown else {
+        throw error("only a whole site or vendor that is down can refuse connections")
+      }
+      failure["refuses"] = .flag(true)
+      words = "\(part) refusing connections"
+    }
     failure["slow"] = brownout.slowNs.map { .text(Quantity.text(baseUnits: $0, .duration)) }
     failure["errors"] = brownout.errors.map { .number($0) }
     failure["remaining"] = brownout.remaining.map { .number($0) }

@@ -179,7 +179,7 @@ package struct WhatIfStudy {
           incident = IncidentPicture(
             played: try ResultFolder(subfolder, title: path, holding: played.sides), incident: answer.incident,
             timelines: played.stage.files.map { ScenarioTimeline(scenario: Scenario.settings.resolved($0.scenario)) },
-            dataFile: "\(Self.playedFolder)/\(TableSchema.timeseries.fileName)")
+            checks: played.outcomes.first?.checks, dataFile: "\(Self.playedFolder)/\(TableSchema.timeseries.fileName)")
         }
       }
       guard writer.hasPage else { return }

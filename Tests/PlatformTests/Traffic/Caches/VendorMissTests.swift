@@ -29,6 +29,17 @@ struct VendorMissTests {
     #expect(abs(run.value("provider_byte_hit_ratio") - 0.8) < 0.025)
   }
 
+  @Test("a retry does not find what the origin has failed to deliver", arguments: ["exact", "fast"])
+  func missesComeInRuns(fidelity: String) throws {
+    func gaveUp(errors: Double) throws -> Double {
+      let failure = #"failures=[{"at": "20:02", "what": "origin", "duration": "5min", "errors": \#(errors)}]"#
+      return try TestPlatform.run(Self.bought + ["fidelity=\(fidelity)", "player.abr=hls.js", failure])
+        .value("people_gave_up")
+    }
+    let down = try gaveUp(errors: 1)
+    #expect(try down > 10 && gaveUp(errors: 0.99) > 0.8 * down)
+  }
+
   @Test("a premiere adds nothing to the origin's traffic", arguments: modes)
   func premiere(fidelity: String) throws {
     let common = Self.bought + ["fidelity=\(fidelity)"]

@@ -157,12 +157,6 @@ struct FailoverTests {
     #expect(waits == [6, 11])
   }
 
-  @Test("Shaka pauses for 1.1 s before it starts over on a live stream")
-  func shakaLivePause() {
-    let retries = RequestRetries.shaka.live(for: .shaka, isLowLatency: false)
-    #expect((1...4).map { retries.delay(afterFailures: $0).milliseconds } == [1_000, 1_100, 1_000, 1_100])
-  }
-
   @Test("Media3 retries while it has a buffer, and a timeout does not change its pathway", arguments: Fidelity.allCases)
   func media3(fidelity: Fidelity) throws {
     func run(_ steering: String) throws -> PlatformResults {

@@ -17,7 +17,8 @@ extension CachePredictor {
     tally[.audioRequests] &+= 1
     let reach = prefetchDepth == 0 ? 1 : min(1 + prefetchDepth, catalog.segments(ofTitle: key.title) - key.segment)
     sample.forEach(from: key, count: reach, entersFile: false) { sampled, position in
-      log.append(LoggedRequest(sampled, position > 0 ? .prefetch : .demand, at: now))
+      log.append(
+        LoggedRequest(sampled, position > 0 ? .prefetch : .demand, at: now, vendor: VendorAnswer(video.outcome)))
     }
   }
 
@@ -51,7 +52,7 @@ extension CachePredictor {
     let segments = catalog.segments(ofTitle: audio.title)
     let (key, time) = sample.lookup(ofAudio: audio, beside: video, segments: segments, at: now)
     let standIn = sample.standIn(for: key, segments: segments).key
-    var answer = Answer(source: CacheSource(cache.peek(key, standIn: standIn, at: time)))
+    var answer = Answer(source: CacheSource(cache.peek(key, standIn: standIn, vendor: .miss, at: time)))
     if answer.source == .fetch, key == audio { _ = share(standIn, &answer, at: time) }
     return (
       answer.source == .fetch || !cache.isUp(serverOf: audio), cache.upstreamAnswers(key, standIn: standIn, at: time)

@@ -183,7 +183,7 @@ struct CachePredictor {
   ) -> (Answer, SimDuration?) {
     var (standIn, end) = sample.standIn(for: key, segments: catalog.segments(ofTitle: key.title))
     let isRequested = standIn == key || standIn.isWhole && key.segment < SegmentSample.probedSegments
-    let (answer, rest) = look(key, standIn: standIn, as: isRequested ? kind : nil, at: now)
+    let (answer, rest) = look(key, standIn: standIn, as: isRequested ? kind : nil, by: held.session, at: now)
     if answer.outcome == .pinnedHit, key.segment < prefixSegments {
       end = min(end, prefixSegments)
     }
@@ -202,10 +202,11 @@ struct CachePredictor {
   ///
   /// - Parameter kind: how `standIn` itself is requested; `nil` if it is only looked at.
   private mutating func look(
-    _ key: SegmentKey, standIn: SegmentKey, as kind: LoggedRequest.Kind?, at now: SimTime
+    _ key: SegmentKey, standIn: SegmentKey, as kind: LoggedRequest.Kind?, by session: VendorDraw, at now: SimTime
   ) -> (Answer, SimDuration?) {
     let cache = cache
-    let found = cache.peek(key, standIn: standIn, findsCause: findsCauses, at: now)
+    let vendor = cache.vendorAnswer(to: session, title: key.title)
+    let found = cache.peek(key, standIn: standIn, vendor: vendor, findsCause: findsCauses, at: now)
     var answer = Answer(outcome: found.outcome, source: CacheSource(found), server: found.server)
     if kind == .prefetch, answer.source == .revalidation { answer.becomeHit() }
     // A cache that knows its segments is not misled by the fetch of a later sample.
@@ -223,7 +224,9 @@ struct CachePredictor {
     answer.isAwaited = isAwaited && kind == .demand
     if kind == .demand || standIn.isWhole {
       log.append(
-        LoggedRequest(standIn, isAwaited ? .awaitedDemand : .demand, at: now, transferTime: TransferTime(transferTime)))
+        LoggedRequest(
+          standIn, isAwaited ? .awaitedDemand : .demand, at: now, transferTime: TransferTime(transferTime),
+          vendor: vendor))
     }
     guard !answer.source.isLocal, !isAwaited else { return (answer, rest) }
     if !answer.isCoalesced {
@@ -269,6 +272,7 @@ struct CachePredictor {
     }
     // A revalidation during an outage may fail, which only the exact request finds out.
     if fetchesAreExact, answer.source == .revalidation, !isStored { return nil }
+    if cache.controls.hasMinUses, answer.source == .fetch, !isStored { return nil }
     let waits = cache.controls.coalesces(revalidation: answer.source == .revalidation)
     if rest > (waits ? cache.controls.lockTimeout ?? rest : .zero) { return nil }
     answer.isCoalesced = rest > .zero
@@ -318,7 +322,7 @@ struct CachePredictor {
     if !continues {
       (answer, rest) = follow(key, &held, as: .demand, at: now)
     } else if sample.contains(key) {
-      (answer, rest) = look(key, standIn: key, as: .demand, at: now)
+      (answer, rest) = look(key, standIn: key, as: .demand, by: held.session, at: now)
     } else if now < held.nextReadyAt {
       (answer.source, answer.isCoalesced, rest) = (.fetch, true, held.nextReadyAt - now)
     } else if held.keepsPrefetched, !answer.source.isLocal {

@@ -34,9 +34,10 @@ struct EdgeRequests {
       return found
     }
     if viewer.download.number == 1 { node.cache.sessionStarts(with: key, at: now) }
-    var finding = node.ask(SegmentRequest(key: key), waiter: viewer.slot, at: now, &outbox)
+    let vendor = node.cache.vendorAnswer(to: viewer.held.session, title: key.title)
+    var finding = node.ask(SegmentRequest(key: key), waiter: viewer.slot, vendor: vendor, at: now, &outbox)
     if let audio = viewer.choice.audioFile(node.cache.catalog).map(key.inFile) {
-      finding.fetchesAudio = node.askForAudio(audio, at: now, &outbox).readyAfter == nil
+      finding.fetchesAudio = node.askForAudio(audio, vendor: vendor, at: now, &outbox).readyAfter == nil
     }
     return finding
   }
@@ -46,7 +47,7 @@ struct EdgeRequests {
     -> CacheFetcher.Finding
   {
     predictor?.requestAudioAgain(key, beside: video, through: node, at: now, &outbox)
-      ?? node.askForAudio(key, at: now, &outbox)
+      ?? node.askForAudio(key, vendor: .miss, at: now, &outbox)
   }
 
   /// Requests the pieces of placed files that are due; in fast mode they wait for the end of the window.

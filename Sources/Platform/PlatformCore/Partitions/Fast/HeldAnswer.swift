@@ -6,6 +6,8 @@ struct HeldAnswer: BitwiseCopyable {
   /// It holds for the segment `next` of this representation, and for the following ones before `end`.
   var representation = UInt8.max
   var version: UInt8 = 0
+  /// What decides the answers of a provider.
+  private(set) var session = VendorDraw()
   var next: Int32 = 0
   var end: Int32 = 0
   var answer = CachePredictor.Answer()
@@ -16,6 +18,8 @@ struct HeldAnswer: BitwiseCopyable {
   var nextReadyAt = SimTime.zero
 
   init() {}
+
+  init(of name: RequestRecord.Session) { session = VendorDraw(of: name) }
 
   @inline(always)
   mutating func hold(_ answer: CachePredictor.Answer, from key: SegmentKey, to end: Int, version: UInt8) {

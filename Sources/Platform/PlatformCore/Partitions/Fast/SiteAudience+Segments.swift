@@ -81,7 +81,7 @@ extension SiteAudience {
         serverTime: max(.zero, served + half - sentAt - roundTrip))
       let watchedFrom = dry - settings.pointee.watchedLevel
       guard sent < limit, arrival < min(dry, departure), served < line.until,
-        sent <= max(watchedFrom, served + SegmentPlayer.progressInterval)
+        sent <= max(watchedFrom, transfer.hasWaitedLong ? served : served + SegmentPlayer.progressInterval)
           || watchedFrom < served && viewer.state.letsRun(transfer, fetchEnds: fetchEnds, title, profile.tcp),
         answer.source.isLocal || viewer.download.smallFiles.areLoaded(ofQuality: quality)
       else {

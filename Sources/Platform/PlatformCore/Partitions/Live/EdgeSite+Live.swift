@@ -110,7 +110,7 @@ extension EdgeSiteState {
   private mutating func refuseEarly(_ viewer: ViewerHandle, at now: SimTime) {
     audience.observer.totals.live.refusals += 1
     audience.live?.failedRequests += 1
-    requestFails(viewer, at: now)
+    fetchFails(viewer, at: now)
   }
 
   private mutating func liveRequestFails(_ viewer: ViewerHandle, at now: SimTime) {
@@ -118,7 +118,7 @@ extension EdgeSiteState {
       live.failedRequests += 1
       if !viewer.player.buffer.hasStarted { live.failedStarts.add(isMiss: live.liveViewers[viewer].isMiss) }
     }
-    requestFails(viewer, at: now)
+    fetchFails(viewer, at: now)
   }
 
   /// One request gets the error of a failed fetch, or all if no fetch can succeed.

@@ -64,7 +64,7 @@ final class LiveEdge {
   /// How long it waits before it asks again for what the origin failed to give; `nil` if it passes errors on.
   let retryAfter: SimDuration?
   /// For how long the edge answers with one, at least as long as it takes to get the next.
-  private let manifestLife: SimDuration
+  let manifestLife: SimDuration
 
   /// How long a request waits behind nginx's cache lock before it goes upstream; `nil` without that lock.
   let lockTimeout: SimDuration?

@@ -18,6 +18,7 @@ struct LiveViewer: BitwiseCopyable {
   }
 
   var follower: LiveFollower
+  var reloads = PlaylistReloads()
   var source = Source.liveCache
   /// Whether the times of the segment are predicted, and not told by messages.
   var isPredicted = false

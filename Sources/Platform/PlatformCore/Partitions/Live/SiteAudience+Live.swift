@@ -130,7 +130,7 @@ extension SiteAudience {
       case .nothing:
         let failure = liveViewer.follower.failureTime(
           of: viewer.player, at: time, settings: settings.pointee, title: title)
-        if let failure { return fail(viewer, at: failure) }
+        if let failure { return schedule(.fail, for: viewer, at: failure) }
         return viewer.download.rest()
       case .wait(let until): time = max(until, time + .nanoseconds(1))
       case .request(let segment, let quality, var sendAt):
@@ -149,6 +149,7 @@ extension SiteAudience {
         liveViewer.state.wants(segment, at: sendAt)
         liveViewer.goesOn = false
         send(quality: quality, for: viewer, at: sendAt)
+        liveViewer.state.reloads.follow(quality: Int(viewer.download.quality), at: time)
         observer.follows(
           RequestRecord.Place(
             latency: liveViewer.counted.latency, rate: viewer.player.buffer.playbackSpeed.rate),

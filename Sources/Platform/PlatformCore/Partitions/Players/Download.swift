@@ -30,22 +30,20 @@ struct Download: BitwiseCopyable {
   }
 
   private(set) var phase = Phase.idle
-  var errors = HTTPErrorState()
-  /// Requests in a row that have timed out.
-  var timeouts: UInt8 = 0
-  /// What has hindered a request since playback was last undisturbed.
-  var hindrance = LossCause.none
+  var errors = RetryState()
+  /// Seconds for which the player waits for a download in the middle of which the site fell silent; 0 for its usual timeout.
+  var cutOffWaitS: UInt8 = 0
   /// Number of the request within the session; events that name an earlier one are void.
   private(set) var number: UInt32 = 0
+  /// What has hindered a request since playback was last undisturbed.
+  var hindrance = LossCause.none
   var quality: Int8 = 0
   /// Whether the edge had to ask the tier above.
   var isMiss = false
+  var smallFiles = SmallFiles()
   /// Whether the rule is asked now and then if the download should go on.
   var isWatched = false
   private(set) var fetch = Fetch.known
-  var smallFiles = SmallFiles()
-  /// Seconds for which the player waits for a download in the middle of which the site fell silent; 0 for its usual timeout.
-  var cutOffWaitS: UInt8 = 0
   /// How long answers of the edge to the present request have stood in the queue of its link, in nanoseconds.
   private var queuedNs: UInt32 = 0
   /// Bytes of the segment.
@@ -80,6 +78,17 @@ struct Download: BitwiseCopyable {
 
   /// The connection broke: the next request opens another.
   mutating func breakOff() { connection = TCPConnection() }
+
+  /// The next request is for a rendition.
+  @inline(always)
+  mutating func choose(quality wanted: Int) {
+    guard Int(quality) != wanted else { return }
+    quality = Int8(wanted)
+    smallFiles.leaveRendition()
+  }
+
+  /// The player waits for a small file, so the request is sent so much later.
+  mutating func postpone(by wait: SimDuration) { sentAt += wait }
 
   /// Sends a request in place of any earlier one; returns when it reaches the edge.
   mutating func request(at time: SimTime, roundTrip: SimDuration, profile: TCPProfile) -> SimTime {
@@ -137,7 +146,7 @@ struct Download: BitwiseCopyable {
     isMiss = true
     (fetch, fetchEnds) = (.known, .zero)
     // Small files that were still missing when the last attempt timed out come first again.
-    if timeouts == 0 || !smallFiles.areMissing { smallFiles.beginRequest() }
+    if !smallFiles.hasTimedOut || !smallFiles.areMissing { smallFiles.beginRequest() }
   }
 
   // MARK: - Fetching
@@ -159,7 +168,7 @@ struct Download: BitwiseCopyable {
   /// - Parameter firstByte: when the edge has the first byte of the segment.
   mutating func waitForSmallFiles(firstByte: SimTime, roundTrip: SimDuration) -> SimDuration {
     // A retry has joined a fetch that began earlier, so its own wait is no bound.
-    let wait = timeouts == 0 ? firstByte - sentAt - roundTrip / 2 : .seconds(3_600)
+    let wait = smallFiles.hasTimedOut ? .seconds(3_600) : firstByte - sentAt - roundTrip / 2
     let delay = smallFiles.load(ofQuality: Int(quality), segmentWait: wait)
     guard delay > .zero else { return .zero }
     sentAt += delay
@@ -212,7 +221,7 @@ struct Download: BitwiseCopyable {
     guard transfer.isReleased else { return nil }
     connection.finish(transfer, at: now)
     self.transfer = nil
-    (phase, timeouts) = (.idle, 0)
+    phase = .idle
     return transfer.wireBytes
   }
 

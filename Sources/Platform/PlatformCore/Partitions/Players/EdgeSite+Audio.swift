@@ -65,7 +65,7 @@ extension EdgeSiteState {
     _ key: SegmentKey, _ response: TrackResponses.Response, for viewer: ViewerHandle, at now: SimTime
   ) {
     guard !audience.tracks.isEmpty, var tracks = audience.tracks[viewer.slot] else {
-      return response == .arrived ? deliver(to: viewer, at: now) : requestFails(viewer, at: now)
+      return response == .arrived ? deliver(to: viewer, at: now) : fetchFails(viewer, at: now)
     }
     if audience.profile.catalog.isAudio(key) {
       tracks.audio = response
@@ -78,7 +78,7 @@ extension EdgeSiteState {
     if isComplete { return deliver(to: viewer, at: now) }
     if tracks.video == .awaited { joinStream(of: viewer.key(audience.profile.catalog), viewer, at: now) }
     guard tracks.video != .awaited, tracks.audio != .awaited else { return }
-    requestFails(viewer, hasVideo: tracks.video == .arrived, audioErrors: tracks.audioErrors, at: now)
+    fetchFails(viewer, hasVideo: tracks.video == .arrived, audioErrors: tracks.audioErrors, at: now)
   }
 
   /// A viewer no longer waits for audio.

@@ -99,8 +99,8 @@ extension EdgeSiteState {
   // MARK: - Requests
 
   mutating func requestReachesEdge(_ viewer: ViewerHandle, at now: SimTime) {
-    if steering.movesViewers || isLost || viewer.download.timeouts > 0, divertsRequest(of: viewer, at: now) { return }
-    if audience.health.isImpaired, refuses(viewer, at: now) { return }
+    if steering.movesViewers, divertsRequest(of: viewer, at: now) { return }
+    if audience.health.mayHinder, meetsTrouble(viewer, at: now) { return }
     if let live = audience.live, live.holds(viewer.choice) {
       return liveRequestReachesEdge(viewer, at: now, live)
     }

@@ -1,6 +1,6 @@
 // What becomes of viewers whose site or cache server fails, and of those whom a full site sends away:
 //
-//   siteFails -> reconnect -> requestReachesEdge -> awaitTimeout -> retry -- another place --> move ~~> viewerComesOver
+//   siteFails -> reconnect -> requestReachesEdge -> meetsTrouble -> retry -- another place --> move ~~> viewerComesOver
 //                                   |                                |------ none, or the site is back: reconnect
 //                                   |                                '------ no retries left: a fatal error
 //                                   '-- the viewer is to go elsewhere (Viewer.goesTo), or to return --> move
@@ -71,23 +71,19 @@ extension EdgeSiteState {
 
   /// Whether a viewer's next requests may fail, avoid renditions, end a failover, or lead back to a recovered place.
   func failoverConcerns(_ viewer: ViewerHandle, at now: SimTime) -> Bool {
-    let left = viewer.displacedFrom
-    return isLost || viewer.isRetrying || viewer.download.errors.hasExclusions
-      || left != Viewer.stays && !steering.availability.isLost(Int(left), at: now) || steering.followsActions(at: now)
+    isLost || viewer.isRetrying || viewer.download.errors.hasExclusions || steering.followsActions(at: now)
+      || viewer.displacedFrom != Viewer.stays && viewer.returnsFromS < .max
+        && steering.mayReturn(to: Int(viewer.displacedFrom), at: now)
   }
 
-  /// Handles a request that the site does not serve, because it has failed or the viewer goes elsewhere.
-  ///
-  /// - Returns: `false` for any other request.
+  /// Handles a request that steering sends elsewhere; returns `false` for any other.
   mutating func divertsRequest(of viewer: ViewerHandle, at now: SimTime) -> Bool {
-    let cutOffWaitS = viewer.download.cutOffWaitS
-    viewer.download.cutOffWaitS = 0
-    if isLost, steering.playersFailOver, viewer.download.timeouts > 0, retries(of: viewer).repeatsURL {
-      awaitTimeout(viewer, at: now)
-      return true
-    }
+    let isRetry = steering.pathways != nil && viewer.download.errors.counts.isRetry
+    if isRetry, retries(of: viewer).repeatsURL { return false }
     let left = viewer.displacedFrom
-    if left != Viewer.stays, steering.hasRecovered(Int(left), for: viewer.state, at: now) {
+    // A request that has changed its pathway stays there until it is answered.
+    let keepsPathway = viewer.returnsFromS > 0 && viewer.isRetrying
+    if left != Viewer.stays, !keepsPathway, steering.hasRecovered(Int(left), for: viewer.state, at: now) {
       viewer.goesTo = left
       if Int(left) == index { (viewer.goesTo, viewer.displacedFrom) = (Viewer.stays, Viewer.stays) }
     }
@@ -96,23 +92,30 @@ extension EdgeSiteState {
       viewer.goesTo = UInt16(place)
     }
     if viewer.goesTo != Viewer.stays, !audience.isWithinSegment(viewer) {
+      if steering.pathways != nil { viewer.download.errors.counts = RetryCounts() }
       move(viewer, to: Int(viewer.goesTo), after: sessionSetup.latency, at: now)
       return true
     }
-    guard isLost else { return false }
+    guard isLost, steering.manifestDrops(index, for: viewer.state, at: now),
+      let place = steering.failover(for: viewer.state, from: index, at: now)
+    else { return false }
     audience.noteFault(of: viewer, at: now)
-    if !steering.manifestDrops(index, for: viewer.state, at: now) || !failOver(viewer, at: now) {
-      awaitTimeout(viewer, cutOffWaitS: cutOffWaitS, at: now)
-    }
+    viewer.download.errors.counts = RetryCounts()
+    displace(viewer, to: place, at: now)
     return true
   }
 
   /// Moves a viewer to another place; returns `false` if the viewer knows none.
   mutating func failOver(_ viewer: ViewerHandle, at now: SimTime) -> Bool {
     guard let place = steering.failover(for: viewer.state, from: index, at: now) else { return false }
+    displace(viewer, to: place, at: now)
+    return true
+  }
+
+  /// Moves a viewer who returns when this place has recovered.
+  mutating func displace(_ viewer: ViewerHandle, to place: Int, at now: SimTime) {
     if viewer.displacedFrom == Viewer.stays { viewer.displacedFrom = UInt16(index) }
     move(viewer, to: place, after: sessionSetup.latency, at: now)
-    return true
   }
 
   /// The viewer leaves the site, and asks for the segment at another place after a while.
@@ -153,15 +156,22 @@ extension EdgeSiteState {
   mutating func comesOver(_ coming: Viewer, liveViewer: LiveViewer? = nil, at now: SimTime) -> ViewerHandle {
     let viewer = audience.insert(coming, at: now)
     audience.profile.providerPaths.connect(&viewer.state, to: index)
-    viewer.held = HeldAnswer()
-    viewer.download.errors = HTTPErrorState()
+    viewer.held = HeldAnswer(of: viewer.name)
+    viewer.download.errors.hasExclusions = false
+    viewer.download.errors.counts.forgetExcluded()
+    viewer.download.cutOffWaitS = 0
+    viewer.download.smallFiles.beginRequest()
     viewer.patience.cancelTimer()
     audience.observer.totals.steeredHere += 1
     if Int(viewer.displacedFrom) == index {
       audience.observer.totals.returnedHere += 1
       viewer.displacedFrom = Viewer.stays
+      viewer.returnsFromS = 0
     }
-    if let liveViewer { audience.live?.liveViewers.store(liveViewer, for: viewer) }
+    if var liveViewer {
+      liveViewer.reloads = PlaylistReloads()
+      audience.live?.liveViewers.store(liveViewer, for: viewer)
+    }
     let (time, hasStarted) = (viewer.clock(now), viewer.player.buffer.hasStarted)
     audience.keepUp(viewer, to: now)
     audience.observer.playback(of: &viewer.state, to: time)

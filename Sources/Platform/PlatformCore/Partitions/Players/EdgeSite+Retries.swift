@@ -1,18 +1,88 @@
-// Timeouts and retries of requests to something that has failed or is slow, by the logic of each player.
+// What a player does after a request has failed; `RequestRetries` has the rules.
+//
+//   requestFails --delay--> retry --> the same place, another pathway, or a fatal error
 
-import NetModel
 import PlayerModel
 import Scenarios
 import SimEngine
 
+/// A viewer's progress through its `RequestRetries`.
+struct RetryState: BitwiseCopyable {
+  var counts = RetryCounts()
+  /// What the player does at its next event `retry`; `nil` since the last response began.
+  var action: RetryAction?
+  /// Whether `SiteAudience.exclusions` has renditions that this viewer avoids.
+  var hasExclusions = false
+}
+
+extension Viewer {
+  /// Whether the last attempt to load a segment has timed out or failed.
+  var isRetrying: Bool { download.errors.action != nil }
+}
+
+extension SiteAudience {
+  /// The rendition that a viewer with exclusions requests at a time, if the ABR algorithm wants `quality`.
+  @inline(never)
+  mutating func allowedQuality(for quality: Int, for viewer: ViewerHandle, at time: SimTime) -> Int {
+    guard let excluded = exclusions[viewer.slot] else { return quality }
+    viewer.download.errors.hasExclusions = excluded.isActive(at: time)
+    return excluded.allowed(for: quality, at: time)
+  }
+
+  /// Changes a viewer's counts of failures, and the renditions that it avoids.
+  fileprivate mutating func updateRetries<Result>(
+    of viewer: ViewerHandle, at now: SimTime, _ update: (inout RetryCounts, inout ExcludedRenditions) -> Result
+  ) -> Result {
+    var state = viewer.download.errors
+    let renditions = profile.title(of: viewer.choice).ladder.count
+    var excluded = (state.hasExclusions ? exclusions[viewer.slot] : nil) ?? ExcludedRenditions(renditions: renditions)
+    let result = update(&state.counts, &excluded)
+    state.hasExclusions = excluded.isActive(at: now)
+    viewer.download.errors = state
+    if state.hasExclusions { exclusions[viewer.slot] = excluded }
+    return result
+  }
+
+  /// The player does something at a time, and the events of its present request are void.
+  mutating func schedule(_ action: RetryAction, for viewer: ViewerHandle, at time: SimTime) {
+    viewer.download.awaitsRetry()
+    viewer.download.errors.action = action
+    plan(.retry(viewer.ref, number: viewer.download.number), for: viewer, at: time)
+  }
+
+  /// A live player jumps over the segment that it cannot load.
+  fileprivate mutating func skipLiveSegment(_ viewer: ViewerHandle, at now: SimTime) {
+    guard let live else { return }
+    let time = viewer.clock(now)
+    countLive(of: viewer, to: time)
+    live.liveViewers[viewer].follower.skipSegment(
+      of: &viewer.player, at: time, title: live.title(of: viewer.choice, profile))
+    scheduleTimer(for: viewer, at: time)
+  }
+
+  /// The player gives up waiting for a first byte, and asks for the lowest rendition.
+  fileprivate mutating func abandonWait(of viewer: ViewerHandle, at now: SimTime) {
+    let time = viewer.clock(now)
+    keepUp(viewer, to: time)
+    observer.playback(of: &viewer.state, to: time)
+    let retries = profile.settings(of: viewer.choice).pointee.retries
+    updateRetries(of: viewer, at: now) { counts, excluded in
+      retries.abandons(rendition: Int(viewer.download.quality), counts: &counts, excluded: &excluded)
+    }
+    let sentAt = min(viewer.download.sentAt, time)
+    let wait = SegmentTransfer(
+      segment: viewer.player.segment, quality: Int(viewer.download.quality), requestedAt: sentAt, firstByteAt: time,
+      receivedBytes: 0, serverTime: max(.zero, time - sentAt - viewer.roundTrip))
+    let next = viewer.player.abandoned(
+      wait, target: 0, at: time, settings: profile.settings(of: viewer.choice).pointee,
+      title: profile.title(of: viewer.choice))
+    send(quality: 0, for: viewer, at: next)
+  }
+}
+
 extension EdgeSiteState {
   func retries(of viewer: ViewerHandle) -> RequestRetries {
     audience.profile.settings(of: viewer.choice).pointee.retries
-  }
-
-  private func hasUsedAllAttempts(_ viewer: ViewerHandle) -> Bool {
-    let renditions = audience.profile.title(of: viewer.choice).ladder.top + 1
-    return retries(of: viewer).isExhausted(afterFailures: Int(viewer.download.timeouts), renditions: renditions)
   }
 
   /// How much longer a player can go on without another segment; `nil` while it is paused.
@@ -22,145 +92,112 @@ extension EdgeSiteState {
     return buffer.dryTime.map { max(.zero, $0 - now) }
   }
 
-  /// How long a player waits for the rest of a download that stops now, in seconds; 0 for its usual timeout.
+  func attempt(_ failure: RequestFailure, of request: RequestKind, by viewer: ViewerHandle) -> RequestRetries.Attempt {
+    RequestRetries.Attempt(failure, of: request, rendition: Int(viewer.download.quality))
+  }
+
+  /// The edge passes an error of the upstream tier on.
   ///
-  /// A player that only limits the whole download waits for that limit, unless its ABR algorithm gives up earlier.
-  mutating func cutOffWaitS(of viewer: ViewerHandle, at now: SimTime) -> UInt8 {
-    let retries = retries(of: viewer)
-    guard let limit = retries.loadTimeout else { return UInt8(retries.stallTimeout?.seconds ?? 0) }
-    let received = audience.sentBytes(of: viewer, at: now)
-    guard received > 0 else { return 0 }
-    let title = audience.profile.title(of: viewer.choice)
-    let seen = viewer.download.seen(
-      segment: viewer.player.segment, receivedBytes: received, roundTrip: viewer.roundTrip)
-    let longest = max(1, Int((seen.requestedAt + limit - now).seconds))
-    let abandoned = (1..<longest).first {
-      viewer.player.considerAbandon(seen, at: now + .seconds(Double($0)), title: title) != nil
-    }
-    return UInt8(clamping: abandoned ?? longest)
+  /// - Parameters:
+  ///   - hasVideo: whether only the separate audio has failed.
+  ///   - audioErrors: its consecutive errors.
+  mutating func fetchFails(_ viewer: ViewerHandle, hasVideo: Bool = false, audioErrors: Int = 0, at now: SimTime) {
+    var attempt = attempt(.error, of: hasVideo ? .segment : audience.fetchedRequest(of: viewer), by: viewer)
+    attempt.hasVideo = hasVideo
+    attempt.audioErrors = audioErrors
+    requestFails(attempt, of: viewer, isFaultOfPlace: false, at: now)
   }
 
-  /// A request gets no response.
+  /// Ends a request at the edge, and schedules what the player does next.
   ///
-  /// TCP retransmits after 1, 3, 7, ... seconds (RFC 6298), so a site that recovers may still answer before the timeout.
-  ///
-  /// - Parameter cutOffWaitS: if not 0, replaces the timeout, because part of the response had arrived.
-  mutating func awaitTimeout(_ viewer: ViewerHandle, cutOffWaitS: UInt8 = 0, at now: SimTime) {
-    let retries = retries(of: viewer)
-    let timeout = cutOffWaitS > 0 ? SimDuration.seconds(Double(cutOffWaitS)) : retries.timeout
-    audience.observer.turnedAway(viewer, .unanswered, at: now)
-    let recovery = (steering.availability.outage(of: index, at: now)?.upperBound ?? now) - now
-    let earliestError = hasUsedAllAttempts(viewer) ? .zero : timeout
-    viewer.download.errors.action = nil
-    var wait = SimDuration.seconds(1)
-    while wait < min(recovery, timeout) { wait = wait * 2 + .seconds(1) }
-    if wait >= timeout {
-      viewer.download.timeouts = UInt8(clamping: Int(viewer.download.timeouts) + 1)
-      wait = timeout + retries.delay(afterFailures: Int(viewer.download.timeouts))
-    }
-    if retries.exhaustion == .failsWhenStarved, hasUsedAllAttempts(viewer), let left = timeToStarve(viewer, at: now) {
-      wait = min(wait, max(earliestError, left))
-    }
-    scheduleRetry(for: viewer, at: now + wait)
-  }
-
-  mutating func scheduleRetry(for viewer: ViewerHandle, at time: SimTime) {
-    let number = viewer.download.number
-    audience.plan(.retry(viewer.ref, number: number), for: viewer, at: time)
-  }
-
-  /// A request reaches a place that has a brownout; returns whether it gets an error, and otherwise limits its wait.
-  @inline(never)
-  mutating func refuses(_ viewer: ViewerHandle, at now: SimTime) -> Bool {
-    let served = audience.health.own.servedShare(at: now)
-    guard served < 1, steering.draw(viewer.state, .error, StreamKey.mixed(UInt64(now.nanoseconds))) >= served else {
-      scheduleTimeout(for: viewer, at: now, isFetched: false)
-      return false
-    }
-    requestFails(viewer, at: now)
-    return true
-  }
-
-  /// Limits the wait of a request; at an impaired place each request has that limit from its arrival on.
-  ///
-  /// Predicted viewers have no place for this event, and nothing is that slow in their windows.
-  mutating func scheduleTimeout(for viewer: ViewerHandle, at now: SimTime, isFetched: Bool = true) {
-    guard !audience.isPredicting, isFetched != audience.health.isImpaired,
-      !isFetched || viewer.download.phase == .atCache || viewer.download.isStreamed
-    else { return }
-    expect(.timesOut(viewer.ref, number: viewer.download.number), at: now + retries(of: viewer).timeout)
-  }
-
-  /// The viewer of a timeout, unless the request is over or nothing can hold it up any more.
-  @inline(always)  // Otherwise the whole site is copied for it.
-  func timedViewer(_ ref: ViewerRef, _ number: UInt32) -> ViewerHandle? {
-    waitingViewer(ref, number) ?? (audience.health.isImpaired ? requester(ref, number, .onLink) : nil)
-  }
-
-  /// Ends a request that has no response, whose response has stopped, or that takes too long as a whole.
-  mutating func checkTimeout(of viewer: ViewerHandle, at now: SimTime) {
-    let (download, retries, health) = (viewer.download, retries(of: viewer), audience.health)
-    // A live request also waits at the cache between its chunks, and lasts as long as its segment.
-    let hasChunks = audience.isLive(viewer) && audience.live?.liveViewers[viewer].chunks != 0
-    if download.phase == .atCache, !hasChunks {
-      if download.smallFiles.delay == .zero { requestTimesOut(viewer, at: now) }
-      return
-    }
-    let isChoked = health.own.chokes(during: now...now)
-    let hasStopped =
-      isChoked && audience.sentBytes(of: viewer, at: now) < audience.profile.tcp.segmentBytes
-      || (download.isStreamed || download.phase == .atCache) && node.cache.originOutages.contains { $0.contains(now) }
-      || download.isStreamed && download.fetchEnds < now && health.upstream.chokes(during: now...now)
-    let end = retries.wholeTimeout.map { download.sentAt + viewer.halfRoundTrip + $0 } ?? .distantFuture
-    guard hasStopped || !hasChunks && (download.isStreamed || isChoked) else { return }
-    if hasStopped || end <= now { return requestTimesOut(viewer, at: now) }
-    expect(.timesOut(viewer.ref, number: download.number), at: min(end, now + retries.timeout))
-  }
-
-  private mutating func requestTimesOut(_ viewer: ViewerHandle, at now: SimTime) {
-    audience.observer.totals.unanswered += 1
+  /// - Parameter isFaultOfPlace: `false` if the failure comes from above, where all places have the same origin.
+  mutating func requestFails(
+    _ attempt: RequestRetries.Attempt, of viewer: ViewerHandle, isFaultOfPlace: Bool, at now: SimTime
+  ) {
     audience.noteFault(of: viewer, at: now)
     giveUpRequest(of: viewer, at: now)
-    viewer.download.awaitsRetry()
-    viewer.download.errors.action = nil
-    var failures = Int(viewer.download.timeouts) + 1
-    if retries(of: viewer).sharesAttempts {
-      failures += Int(viewer.download.errors.counts.video)
-      viewer.download.errors.counts.video = 0
+    viewer.download.smallFiles.noteFailure(attempt.failure)
+    if attempt.failure != .error { viewer.download.breakOff() }
+    // The player notices a timeout by itself.
+    let noticedAt = attempt.failure == .timeout ? now : now + viewer.halfRoundTrip
+    let reaction = react(to: attempt, of: viewer, isFaultOfPlace: isFaultOfPlace, at: noticedAt)
+    let retryAt = noticedAt + reaction.delay
+    // The ABR algorithm goes on watching a segment while the player waits to retry it.
+    if reaction.action == .retry, !attempt.hasVideo, awaitedSmallFile(of: viewer) == nil,
+      let time = audience.timeOfAbandoning(viewer, from: noticedAt, before: retryAt)
+    {
+      return audience.schedule(.abandon, for: viewer, at: time)
     }
-    viewer.download.timeouts = UInt8(clamping: failures)
-    scheduleRetry(for: viewer, at: now + viewer.halfRoundTrip + retries(of: viewer).delay(afterFailures: failures))
+    audience.schedule(reaction.action, for: viewer, at: retryAt)
   }
 
-  /// Whether the player reports a fatal error instead of making another attempt.
-  private func givesUp(_ viewer: ViewerHandle, at now: SimTime) -> Bool {
-    switch viewer.download.errors.action {
-    case .retry, .skipSegment, .awaitWindow: false
-    case .fail: true
-    case .failIfStarved: timeToStarve(viewer, at: now) == .zero
-    case nil:
-      hasUsedAllAttempts(viewer)
-        && (retries(of: viewer).exhaustion != .failsWhenStarved || timeToStarve(viewer, at: now) == .zero)
+  /// Counts a failed attempt, and decides what follows it.
+  mutating func react(
+    to attempt: RequestRetries.Attempt, of viewer: ViewerHandle, isFaultOfPlace: Bool, at now: SimTime
+  )
+    -> RequestRetries.Reaction
+  {
+    var attempt = attempt
+    let isStuck = attempt.failure == .timeout && audience.isStuckOutsideWindow(viewer)
+    if isFaultOfPlace, !isStuck, let pathways = steering.pathways,
+      steering.failover(for: viewer.state, from: index, at: now) != nil
+    {
+      attempt.pathways = pathways
+    }
+    let retries = retries(of: viewer)
+    var reaction = audience.updateRetries(of: viewer, at: now) { counts, excluded in
+      retries.react(to: attempt, counts: &counts, excluded: &excluded, at: now)
+    }
+    if isStuck, reaction.action == .awaitWindow { reaction.action = .fail }
+    resolve(&reaction, for: viewer, at: now)
+    viewer.download.errors.action = reaction.action
+    return reaction
+  }
+
+  /// Applies what a reaction depends on besides the failures: the buffer, and the live stream.
+  private func resolve(_ reaction: inout RequestRetries.Reaction, for viewer: ViewerHandle, at now: SimTime) {
+    let segment = viewer.player.segment
+    let stream = { audience.live?.programme.stream(ofTitle: Int(viewer.choice.title)) }
+    switch reaction.action {
+    case .retry, .changePathway, .fail, .timeOut, .abandon, .restart: break
+    case .failIfStarved: reaction.delay = min(reaction.delay, timeToStarve(viewer, at: now) ?? reaction.delay)
+    case .skipSegment:
+      guard let stream = stream(), segment + 1 < stream.segmentCount else { return reaction.action = .fail }
+      // The buffer cannot hold a gap, so it is played out first.
+      reaction.delay = max(reaction.delay, timeToStarve(viewer, at: now) ?? .zero)
+    case .awaitWindow:
+      guard let stream = stream(), viewer.player.buffer.hasStarted else { return reaction.action = .fail }
+      reaction.delay = max(reaction.delay, stream.ready(segment: segment) + stream.window - now)
     }
   }
 
-  /// The player asks again, at another place if it knows one, or gives up.
+  /// The player does what it has decided: it asks again, at another place if it knows one, or gives up.
   mutating func retry(_ viewer: ViewerHandle, at now: SimTime) {
-    let givesUp = givesUp(viewer, at: now)
-    let afterError = viewer.download.errors.action
-    if afterError == .skipSegment { audience.skipLiveSegment(viewer, at: now) }
+    let action = viewer.download.errors.action ?? .retry
+    switch action {
+    case .retry, .changePathway, .awaitWindow: break
+    case .fail: return reportFatalError(of: viewer, at: now)
+    case .failIfStarved: if timeToStarve(viewer, at: now) == .zero { return reportFatalError(of: viewer, at: now) }
+    case .skipSegment: audience.skipLiveSegment(viewer, at: now)
+    case .timeOut:
+      let request = awaitedSmallFile(of: viewer)?.kind ?? .segment
+      return requestFails(attempt(.timeout, of: request, by: viewer), of: viewer, isFaultOfPlace: true, at: now)
+    case .abandon:
+      audience.noteFault(of: viewer, at: now)
+      giveUpRequest(of: viewer, at: now)
+      return audience.abandonWait(of: viewer, at: now)
+    case .restart: viewer.download.errors.counts = RetryCounts()
+    }
     // The request log lists a move as a request of its own.
     audience.observer.sends(viewer, at: now)
-    if steering.playersFailOver {
-      if changePathway(viewer, givesUp: givesUp, at: now) { return }
-    } else if isLost, !givesUp, failOver(viewer, at: now) {
-      return
-    }
-    guard givesUp else {
-      // An error leaves the connection open.
-      return afterError == nil ? audience.reconnect(viewer, at: now) : audience.resend(viewer, at: now)
-    }
-    // The viewer watches what is buffered, and then has no reason to wait.
+    if action == .changePathway, changePathway(viewer, at: now) { return }
+    // A new connection has a new DNS answer.
+    if isLost, steering.pathways == nil, failOver(viewer, at: now) { return }
+    audience.resend(viewer, at: now)
+  }
+
+  /// The viewer watches what is buffered, and then has no reason to wait.
+  private mutating func reportFatalError(of viewer: ViewerHandle, at now: SimTime) {
     audience.observer.totals.fatalErrors += 1
     viewer.download.rest()
     viewer.patience.stall = .milliseconds(1)
@@ -171,29 +208,12 @@ extension EdgeSiteState {
     if let ending = audience.timerFires(viewer, at: now) { leave(viewer, ending, at: now) }
   }
 
-  /// Moves a player with content steering to its next pathway; returns `false` if it stays.
-  private mutating func changePathway(_ viewer: ViewerHandle, givesUp: Bool, at now: SimTime) -> Bool {
-    let retries = retries(of: viewer)
-    switch retries.pathwayChange {
-    case .never: return false
-    case .afterTimeout:
-      let isSlow = viewer.download.errors.action == nil && audience.health.own.delay(at: now) > .zero
-      return (isLost || isSlow || givesUp) && leavePathway(viewer, for: .zero, at: now)
-    case .afterLastAttempt:
-      guard givesUp, steering.failover(for: viewer.state, from: index, at: now) != nil else { return false }
-      // The request to the next pathway has retries of its own.
-      viewer.download.timeouts = 0
-      return leavePathway(viewer, for: retries.pathwayPenalty, at: now)
-    }
-  }
-
-  /// Steering does not notice a brownout, so a player that has left because of one stays away until it is over.
-  private mutating func leavePathway(_ viewer: ViewerHandle, for penalty: SimDuration, at now: SimTime) -> Bool {
-    guard steering.failover(for: viewer.state, from: index, at: now) != nil else { return false }
-    let end = audience.health.own.brownouts.fault(during: now...now)?.course.period.upperBound
-    if end != nil || retries(of: viewer).pathwayChange == .afterLastAttempt {
-      viewer.returnsFromS = UInt16(clamping: Int((max(now + penalty, end ?? now) - viewer.arrivedAt).seconds))
-    }
-    return failOver(viewer, at: now)
+  /// Moves a player to its next pathway, and bans this one; returns `false` if it knows no other.
+  private mutating func changePathway(_ viewer: ViewerHandle, at now: SimTime) -> Bool {
+    guard let place = steering.failover(for: viewer.state, from: index, at: now) else { return false }
+    let end = steering.endOfBan(by: viewer.state, with: retries(of: viewer), from: now)
+    viewer.returnsFromS = end.map { UInt16(clamping: max(1, Int(($0 - viewer.arrivedAt).seconds))) } ?? .max
+    displace(viewer, to: place, at: now)
+    return true
   }
 }

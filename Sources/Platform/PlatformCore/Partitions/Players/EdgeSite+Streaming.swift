@@ -57,6 +57,12 @@ extension SiteAudience {
     return true
   }
 
+  /// What a request stands for whose fetch fails or takes too long: the first of the small files that miss with it.
+  mutating func fetchedRequest(of viewer: ViewerHandle) -> RequestKind {
+    guard viewer.download.phase == .atCache, viewer.download.smallFiles.areMissing else { return .segment }
+    return viewer.download.smallFiles.firstMissing(for: profile.settings(of: viewer.choice).pointee)
+  }
+
   /// A request on demand has missed at the edge, and so may the small files before it.
   @inline(never)
   mutating func noteMiss(of viewer: ViewerHandle, at cache: CacheContent, _ now: SimTime) {

@@ -172,7 +172,8 @@ struct EdgeSiteState: PartitionState {
         return
       }
       requestReachesEdge(viewer, at: now)
-    case .retry(let ref, let number): if let viewer = requester(ref, number, .requested) { retry(viewer, at: now) }
+    case .retry(let ref, let number):
+      if let viewer = requester(ref, number, .requested) ?? requester(ref, number, .atCache) { retry(viewer, at: now) }
     case .firstByte(let ref, let number):
       if let viewer = requester(ref, number, .atCache) { audience.serve(viewer, at: now) }
     case .windowOpens(let ref, let number):

@@ -29,7 +29,7 @@ package struct LossCause: BitwiseCopyable, Hashable, Sendable {
 
 extension SiteAudience {
   /// A request that waits this long for a fetch is hindered; a live one only after half a segment.
-  private static let slowFirstByte = SimDuration.milliseconds(500)
+  static let slowFirstByte = SimDuration.milliseconds(500)
 
   /// Notes the fault that a request meets at this place or upstream, if there is one.
   @discardableResult

@@ -14,26 +14,23 @@ extension SiteAudience {
   /// Sends the segment that a viewer asked for: the edge can begin `wait` from now, and the first byte stands in the queue
   /// then.
   mutating func respond(to viewer: ViewerHandle, after wait: SimDuration = .zero, at now: SimTime) {
-    let wait = health.isImpaired ? wait + ownDelay(for: viewer, at: now) : wait
+    let wait = health.isImpaired ? wait + ownDelay(at: now) : wait
     let delay = viewer.download.waitForSmallFiles(firstByte: now + wait, roundTrip: viewer.roundTrip)
     if delay > .zero, !viewer.player.buffer.hasStarted { viewer.startUp.setUpTook(longer: delay) }
     let queued = queueing(of: viewer, at: now)
     viewer.download.queue(for: queued)
     guard wait + delay + queued > .zero else { return serve(viewer, at: now) }
     let number = viewer.download.number
+    if wait >= SegmentPlayer.longWait, let time = timeOfAbandoning(viewer, from: now, before: now + wait + delay) {
+      viewer.download.errors.action = .abandon
+      return plan(.retry(viewer.ref, number: number), for: viewer, at: time)
+    }
     plan(.firstByte(viewer.ref, number: number), for: viewer, at: now + wait + delay + queued)
   }
 
-  /// What a slow place adds to the first byte; each small file before the segment waits as long.
+  /// What a slow place adds to the first byte.
   @inline(never)
-  private func ownDelay(for viewer: ViewerHandle, at now: SimTime) -> SimDuration {
-    let (delay, settings) = (health.own.delay(at: now), profile.settings(of: viewer.choice))
-    if delay > .zero, delay < settings.pointee.retries.timeout {
-      viewer.download.smallFiles.noteWait(
-        delay, quality: Int(viewer.download.quality), files: settings.pointee.openingRequests)
-    }
-    return delay
-  }
+  private mutating func ownDelay(at now: SimTime) -> SimDuration { health.own.delay(at: now) }
 
   /// Puts the first request of a viewer off by what the answers before it, which set the connection up and brought the
   /// manifest, have stood in the queue; returns whether they did.

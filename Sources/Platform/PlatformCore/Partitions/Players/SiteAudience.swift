@@ -42,7 +42,7 @@ struct SiteAudience {
   private var unfetchedBytes: Int64 = 0
   /// The renditions that viewers avoid, by slot; an entry is valid while its viewer `hasExclusions`.
   ///
-  /// Few viewers need one, so it is not part of `Viewer`. Errors arrive only in exact windows, which are not rolled back.
+  /// Few viewers need one, so it is not part of `Viewer`.
   var exclusions: [UInt32: ExcludedRenditions] = [:]
   /// The unfinished segments of the viewers who have waited for audio, by slot.
   var tracks: [UInt32: TrackResponses] = [:]
@@ -196,8 +196,8 @@ struct SiteAudience {
 
   /// Sends a request, in place of any earlier one.
   mutating func send(quality: Int, for viewer: ViewerHandle, at time: SimTime) {
-    viewer.download.quality = Int8(
-      viewer.download.errors.hasExclusions ? allowedQuality(for: quality, for: viewer, at: time) : quality)
+    viewer.download.choose(
+      quality: viewer.download.errors.hasExclusions ? allowedQuality(for: quality, for: viewer, at: time) : quality)
     observer.sends(viewer, at: time)
     let atEdge = viewer.download.request(at: time, roundTrip: viewer.roundTrip, profile: profile.tcp)
     plan(.request(viewer.ref, number: viewer.download.number), for: viewer, at: atEdge)
@@ -208,7 +208,7 @@ struct SiteAudience {
   /// The edge has the segment that a viewer asked for.
   mutating func serve(_ viewer: ViewerHandle, at now: SimTime) {
     noteResponse(to: viewer, at: now)
-    viewer.download.errors.counts = HTTPErrorCounts()
+    viewer.download.errors.counts.segmentArrives()
     viewer.download.errors.action = nil
     if let live, live.holds(viewer.choice) { return serveLive(viewer, at: now, live) }
     viewer.download.serve(

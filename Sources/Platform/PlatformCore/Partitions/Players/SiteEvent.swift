@@ -15,7 +15,7 @@ enum SiteEvent: PartitionEvent {
   case moved(UnsafeMutablePointer<Traveller>)
   /// A segment request reaches the edge.
   case request(ViewerRef, number: UInt32)
-  /// A request to a failed site is sent again, because it has timed out or the site is back.
+  /// The player takes the `RetryAction` that it has decided on.
   case retry(ViewerRef, number: UInt32)
   /// The first byte of a segment leaves: it has been read from disk, and has stood in the queue of the link.
   case firstByte(ViewerRef, number: UInt32)

@@ -63,7 +63,7 @@ package struct Viewer: BitwiseCopyable {
   var displacedFrom = Viewer.stays
   /// The cause under which the person counts since they last gave up.
   var countedCause = LossCause.none
-  /// Seconds into the session before which the player does not return to the place that it has left.
+  /// Seconds into the session before which the player does not return to that place; 0 unless it has left by itself.
   var returnsFromS: UInt16 = 0
   /// Stalls that were reported to the edge, where cmcd.csv lists the viewer's requests.
   var reportedStalls: UInt16 = 0
@@ -82,7 +82,7 @@ package struct Viewer: BitwiseCopyable {
   /// The viewer's own events, in a predicted window.
   var viewerEvents: ViewerEvents
   /// What the caches are taken to answer, in fast mode.
-  var held = HeldAnswer()
+  var held: HeldAnswer
   /// What of the playback has been counted.
   var counted: PlaybackTally
   /// Whether something was played up to `counted.at`, which counts with what follows.
@@ -102,6 +102,7 @@ package struct Viewer: BitwiseCopyable {
   /// A viewer who has just arrived.
   init(_ plan: SessionPlan, named name: RequestRecord.Session, at now: SimTime, profile: PlayerProfile) {
     self.name = name
+    held = HeldAnswer(of: name)
     let codec = profile.devices[plan.device].codec(title: plan.title, catalog: profile.catalog)
     choice = Choice(
       titleAndTrack: UInt32(plan.title << 4 | profile.audioTrack(of: plan)), accessClass: UInt8(plan.accessClass),
@@ -242,4 +243,8 @@ struct Patience: BitwiseCopyable {
 
 extension Viewer: Steerable {
   var title: Int { Int(choice.title) }
+
+  func avoidsPlaceThatItLeft(at now: SimTime, _ availability: Availability) -> Bool {
+    returnsFromS == .max || (now - arrivedAt).seconds < Double(returnsFromS)
+  }
 }

@@ -117,7 +117,13 @@ final class FetchRoute: @unchecked Sendable {
   /// Looks a segment up by the next sample of its file, so the visits that wait are those whose misses are counted.
   ///
   /// - Parameter draw: separates the retries and the tracks of a segment; `nil` draws by the time, as the cache does.
-  func source(of key: SegmentKey, after last: LastSample = LastSample(), draw: Int? = 0, at now: SimTime) -> Source {
+  func source(
+    of key: SegmentKey, after last: LastSample = LastSample(), draw: Int? = 0, vendor: VendorAnswer, at now: SimTime
+  ) -> Source {
+    let isVendor = caches[0].providerContent != nil
+    if caches[0].providerContent?.hits(key, vendor, at: now) == true {
+      return Source(end: Int32(clamping: vendor == .hit ? catalog.segments(ofTitle: key.title) : key.segment + 1))
+    }
     var (standIn, end) = sample.standIn(for: key, segments: catalog.segments(ofTitle: key.title))
     let isBehind = standIn.isWhole ? !sample.isProbed(key) : standIn.segment < key.segment
     if !isBehind, !standIn.isWhole { end = standIn.segment + 1 }
@@ -130,21 +136,18 @@ final class FetchRoute: @unchecked Sendable {
       followsCrowd = key.segment <= front
       if followsCrowd { end = min(end, front + 1) }
     }
-    // While the origin answers, a vendor's hits are drawn request by request. A lookup draws by the segment alone, so
-    // that a slowed visit finds the misses for which it was taken over.
-    let vendor = caches[0].originOutages.contains { $0.contains(now) } ? nil : caches[0].providerContent
-    // The same holds for a request that spills over to another server or has a key of its own, which is drawn by its time.
+    // A request that spills over to another server or has a key of its own is drawn by its time. A lookup draws by the
+    // segment instead, so that a slowed visit finds the misses for which it was taken over.
     let hasOwnKeys = caches[0].controls.sessionKeyShare > 0
     let isDrawn =
       (shortHops != 0 || firstImpaired < .max) && (caches[0].servers.count > 1 || hasOwnKeys)
       || originFails && hasOwnKeys
     var lookupTime = now
     if isDrawn, let draw { lookupTime = windowStart + .nanoseconds(Int64(key.segment)) + Self.drawStep * Int64(draw) }
-    if vendor != nil || isDrawn || caches[0].looksUpEachSegment { end = key.segment + 1 }
+    if isDrawn || caches[0].looksUpEachSegment { end = key.segment + 1 }
     var source = Source(end: Int32(clamping: end))
-    if vendor?.hits(key, at: .distantFuture) == true { return source }
     var needsBytes = true
-    for tier in caches.indices.dropFirst(vendor == nil ? 0 : 1) {
+    for tier in caches.indices.dropFirst(isVendor ? 1 : 0) {
       let cache = caches[tier]
       guard tier == 0 || cache.isUp else { continue }
       source.reached = UInt8(tier)
@@ -167,11 +170,12 @@ final class FetchRoute: @unchecked Sendable {
 
   /// Whether the audio beside a video segment comes from the origin; it takes the draw after that of the video.
   func needsOrigin(
-    forAudio file: UInt8, beside video: SegmentKey, after last: LastSample, draw: Int = 0, at now: SimTime
+    forAudio file: UInt8, beside video: SegmentKey, after last: LastSample, draw: Int = 0, vendor: VendorAnswer,
+    at now: SimTime
   ) -> Bool {
     let segments = catalog.segments(ofTitle: video.title)
     let (key, time) = sample.lookup(ofAudio: video.inFile(file), beside: video, segments: segments, at: now)
-    return source(of: key, after: last, draw: draw + 1, at: time).needsOrigin
+    return source(of: key, after: last, draw: draw + 1, vendor: vendor, at: time).needsOrigin
   }
 
   /// Whatever crosses a hop also crosses the backhaul.
@@ -182,13 +186,14 @@ final class FetchRoute: @unchecked Sendable {
     var last: SegmentKey?
     sample.forEach(from: key, count: count, entersFile: entersFile) { last = key.advanced(by: $1) }
     guard let last, sample.next(from: last.advanced(by: 1)) >= catalog.segments(ofTitle: key.title) else { return nil }
-    return LastSample(file: UInt8(key.representation), tier: source(of: last, at: now).tier)
+    return LastSample(file: UInt8(key.representation), tier: source(of: last, vendor: .miss, at: now).tier)
   }
 
   /// Whether a logged request cannot be answered, because the origin is down.
   func isCutOff(_ entry: LoggedRequest) -> Bool {
     caches[0].originOutages.contains { $0.contains(entry.at) }
-      && source(of: entry.key.isWhole ? entry.key.at(0) : entry.key, draw: nil, at: entry.at).needsOrigin
+      && source(of: entry.key.isWhole ? entry.key.at(0) : entry.key, draw: nil, vendor: entry.vendor, at: entry.at)
+        .needsOrigin
   }
 
   /// Takes the requests of a window; returns the bytes of premieres that the place has fetched for them.

@@ -46,7 +46,7 @@ struct LoggedVisits: Sendable {
         } else if run.isRefused {
           if predictor.sample.contains(run.next) {
             refused += [.awaitedDemand, .cancellation].map {
-              LoggedRequest(run.next, $0, at: run.download.at, isVisit: true)
+              LoggedRequest(run.next, $0, at: run.download.at, isVisit: true, vendor: run.vendor)
             }
           }
           totals.add(Int64(run.count), of: run, isRegular: run.next.title < firstPremiere)

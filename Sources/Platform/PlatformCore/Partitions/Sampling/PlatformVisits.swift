@@ -121,10 +121,9 @@ final class PlatformVisits {
     divideOriginLink(in: window)
   }
 
-  /// By place: the share of its players that a brownout has made go elsewhere by themselves.
+  /// By place: the share of its players who have gone elsewhere by themselves, and have not returned.
   private func escapedShares(at now: SimTime) -> [Double] {
-    let isHindered = sites.map { $0.state.audience.health.own.brownouts.hinders(during: now...now) }
-    guard platform.steering.playersFailOver, isHindered.contains(true) else { return sites.map { _ in 0 } }
+    guard platform.steering.pathways != nil, platform.steering.failsOver else { return sites.map { _ in 0 } }
     var counts = sites.map { _ in (all: 0.0, escaped: 0.0) }
     for site in sites {
       for viewer in site.state.audience.viewers.present where viewer.goesTo == Viewer.stays {
@@ -132,7 +131,7 @@ final class PlatformVisits {
         let hasEscaped = place != site.state.index && viewer.returnsFromS > 0
         // Those whom the operator has moved are no part of the sample.
         if hasEscaped || place == site.state.index { counts[place].all += 1 }
-        if hasEscaped, isHindered[place] { counts[place].escaped += 1 }
+        if hasEscaped { counts[place].escaped += 1 }
       }
     }
     return counts.map { $0.escaped / max(1, $0.all) }

@@ -18,7 +18,7 @@ struct SlowedRequests {
 
   /// A trial of a fetch rate needs only the bytes.
   private let keepsRuns: Bool
-  private var visit = (codec: UInt8(0), audioFile: UInt8?.none, session: VisitRef?.none)
+  private var visit = (codec: UInt8(0), audioFile: UInt8?.none, session: VisitRef?.none, vendor: VendorAnswer.drawn)
   /// The successive segments that are not in `runs` yet.
   private var first: Request?
   private var open = (count: 0, bytes: Int64(0), lastAt: SimTime.zero)
@@ -28,7 +28,9 @@ struct SlowedRequests {
   init(keepsRuns: Bool) { self.keepsRuns = keepsRuns }
 
   /// The requests of another visit follow.
-  mutating func begin(codec: UInt8, audioFile: UInt8?, session: VisitRef?) { visit = (codec, audioFile, session) }
+  mutating func begin(codec: UInt8, audioFile: UInt8?, session: VisitRef?, vendor: VendorAnswer) {
+    visit = (codec, audioFile, session, vendor)
+  }
 
   @inline(__always)
   mutating func add(_ key: SegmentKey, bytes: Int64, entersFile: Bool, transferTime: SimDuration, at now: SimTime) {
@@ -78,6 +80,7 @@ struct SlowedRequests {
       codec: visit.codec, audioFile: visit.audioFile, transferTime: TransferTime(min(pace, first.transferTime)),
       download: .init(at: first.at, step: max(.nanoseconds(1), min(pace, first.transferTime))),
       playback: .init(at: first.at, step: max(.nanoseconds(1), pace)), entersFile: first.entersFile)
+    run.vendor = visit.vendor
     if let session = visit.session { run.session = session }
     runs.append(run)
     open = (0, 0, .zero)

@@ -46,6 +46,7 @@ struct SlowedVisit {
   private(set) var ending: (at: SimTime, isWatched: Bool)?
 
   private let choice: Viewer.Choice
+  private let sessionDraw: VendorDraw
   private var player: SegmentPlayer
   private var patience: Patience
   private var stream: RandomStream
@@ -76,7 +77,7 @@ struct SlowedVisit {
   /// With prefetching: the last request, the requests before it in the same file, and how long ago its fetch began, in seconds.
   private var prefetch = (at: SimTime.zero, requests: 0, leadS: 0.0)
   private var smallFiles = SmallFiles()
-  private var failures = (errors: HTTPErrorCounts(), audio: 0, timeouts: 0)
+  private var failures = (counts: RetryCounts(), audio: 0)
   /// The track that arrived while the other one failed; a retry does not ask for it again.
   private var arrived = (segment: -1, video: false, audio: false)
   private var excluded: ExcludedRenditions?
@@ -105,6 +106,7 @@ struct SlowedVisit {
     let wireBits = Double(profile.tcp.wireBytes(payload: 1_000_000)) * 8e-6
     lineSecondsPerByte = wireBits / max(1e3, taken.lineRate ?? viewer.viewerEvents.link.rate.mean)
     variants = taken.variants
+    sessionDraw = viewer.held.session
     following = run.entersFile ? nil : run.next
 
     let (settings, title) = (profile.settings(of: choice), profile.title(of: choice))
@@ -148,7 +150,8 @@ struct SlowedVisit {
     let (profile, catalog, end) = (rules.profile, route.catalog, time - shift)
     let (settings, title) = (profile.settings(of: choice), profile.title(of: choice))
     let lowest = catalog.representation(rendition: 0, codec: Int(choice.codec))
-    requests.begin(codec: choice.codec, audioFile: choice.audioFile(catalog), session: session)
+    let vendor = route.caches[0].vendorAnswer(to: sessionDraw, title: Int(choice.title))
+    requests.begin(codec: choice.codec, audioFile: choice.audioFile(catalog), session: session, vendor: vendor)
     defer {
       requests.endRun()
       continueOrphan(until: end, on: route, &requests)
@@ -177,7 +180,7 @@ struct SlowedVisit {
       let (now, entersFile) = (next + shift, key != following)
       if entersFile, following != nil, route.prefetchDepth > 0 { wastePrefetches(on: route, &requests) }
       if entersFile || key.segment >= source.end {
-        source = route.source(of: key, after: lastSample, draw: draw, at: now)
+        source = route.source(of: key, after: lastSample, draw: draw, vendor: vendor, at: now)
       }
       bytes = choice.transferBytes(of: key, catalog)
       if route.hinders(source) { hinderedAt = next }
@@ -189,7 +192,8 @@ struct SlowedVisit {
       }
       if route.isImpaired, fails(key, on: route, rules, &requests) { continue }
       if key.segment + 1 == source.end { lastSample = LastSample(file: UInt8(key.representation), tier: source.tier) }
-      (following, failures, draw) = (key.advanced(by: 1), (HTTPErrorCounts(), 0, 0), 0)
+      (following, failures.audio, draw) = (key.advanced(by: 1), 0, 0)
+      failures.counts.segmentArrives()
       requests.add(key, bytes: bytes, entersFile: entersFile, transferTime: transferTime, at: now)
       requests.started += source.crossed * Double(bytes)
       if route.prefetchDepth > 0 { notePrefetch(depth: route.prefetchDepth, entersFile: entersFile) }
@@ -322,7 +326,8 @@ struct SlowedVisit {
     var (seen, now) = (whole, next + roundTrip)
     let arrival = max(now, whole.firstByteAt + transferTime)
     seen.receivedBytes = min(bytes, Int64((now - whole.firstByteAt).seconds / lineSecondsPerByte))
-    if arrival - now > SegmentPlayer.progressInterval, player.buffer.level(at: now) < settings.pointee.watchedLevel {
+    let mayBeChecked = arrival - now > SegmentPlayer.progressInterval || whole.hasWaitedLong
+    if mayBeChecked, player.buffer.level(at: now) < settings.pointee.watchedLevel {
       while excluded == nil, let check = player.nextLook(at: seen, after: now, title: title), check < arrival {
         now = check
         seen.receivedBytes = Int64((now - whole.firstByteAt).seconds / lineSecondsPerByte)
@@ -353,73 +358,95 @@ struct SlowedVisit {
     let silence = rules.silence.remaining(at: now)
     let (delay, reachedServed) = route.impairment(upTo: Int(source.reached), at: now)
     let served = silence > .zero ? 0 : route.impairment(upTo: route.caches.count, at: now).served
+    let vendor = route.caches[0].vendorAnswer(to: sessionDraw, title: key.title)
     let audioNeedsOrigin = choice.audioFile(route.catalog).map {
-      route.needsOrigin(forAudio: $0, beside: key, after: lastSample, draw: draw, at: now)
+      route.needsOrigin(forAudio: $0, beside: key, after: lastSample, draw: draw, vendor: vendor, at: now)
     }
     let isRetry = arrived.segment == key.segment
     let videoFails =
       (source.needsOrigin || reachedServed < 1) && !(isRetry && arrived.video)
       && stream.uniform() >= (source.needsOrigin ? served : reachedServed)
     let audioFails = audioNeedsOrigin == true && !(isRetry && arrived.audio) && stream.uniform() >= served
-    let retries = rules.profile.settings(of: choice).pointee.retries
+    let timeout = rules.profile.settings(of: choice).pointee.retries.timeout(of: fetchedRequest(rules))
     guard videoFails || audioFails else { return givesUpWaiting(for: key, on: route, rules, &requests) }
     // After an error, the player's retry policy chooses the rendition.
     (hinderedAt, source.end, dip) = (next, 0, nil)
     let wait = rules.silence.wait(at: now) + .seconds(route.latencies[route.caches.count]) + delay
-    if let pause = rules.cacheRetry, next + wait + pause - sentAt >= retries.timeout {
-      timeOut(at: sentAt + retries.timeout, rules)
+    if let pause = rules.cacheRetry, next + wait + pause - sentAt >= timeout {
+      timeOut(at: sentAt + timeout, rules)
       return true
     }
-    if rules.cacheRetry != nil || silence > .zero && silence <= min(rules.silence.timeout, retries.timeout) {
+    if rules.cacheRetry != nil || silence > .zero && silence <= min(rules.silence.timeout, timeout) {
       next = next + wait + (rules.cacheRetry ?? .zero)
       return true
     }
     draw += 2
     if videoFails { requests.addRefused(key, bytes: bytes, at: now) }
-    let renditions = rules.profile.title(of: choice).ladder.count
-    guard wait < retries.timeout else {
-      timeOut(at: next + retries.timeout, rules)
+    guard wait < timeout else {
+      timeOut(at: next + timeout, rules)
       return true
     }
     failures.audio = audioFails ? failures.audio + 1 : 0
     arrived = (key.segment, video: !videoFails, audio: !audioFails)
-    let receivedAt = next + wait + roundTrip
-    var avoided = excluded ?? ExcludedRenditions(renditions: renditions)
-    let reaction = retries.react(
-      to: !videoFails ? .audioOnly : smallFiles.areMissing ? .playlist : .segment, audioErrors: failures.audio,
-      rendition: quality, counts: &failures.errors, excluded: &avoided, at: receivedAt)
-    excluded = avoided.isActive(at: receivedAt) ? avoided : nil
-    retry(reaction.action, at: receivedAt + reaction.delay)
+    var attempt = RequestRetries.Attempt(.error, of: videoFails ? fetchedRequest(rules) : .segment, rendition: quality)
+    attempt.hasVideo = !videoFails
+    attempt.audioErrors = failures.audio
+    react(to: attempt, at: next + wait + roundTrip, rules)
     return true
   }
 
-  /// Whether the player's attempts run out before a slow first byte; its retries join the same fetch.
+  /// What the present request stands for: the first of the small files that miss with it.
+  private func fetchedRequest(_ rules: Rules) -> RequestKind {
+    smallFiles.areMissing ? smallFiles.firstMissing(for: rules.profile.settings(of: choice).pointee) : .segment
+  }
+
+  /// Whether the player leaves the rendition or gives up before a slow first byte; its retries join the same fetch.
   private mutating func givesUpWaiting(
     for key: SegmentKey, on route: FetchRoute, _ rules: Rules, _ requests: inout SlowedRequests
   ) -> Bool {
-    let (start, timeout) = (next, rules.profile.settings(of: choice).pointee.retries.timeout)
-    let (arrival, first) = (next + firstByte(on: route), (quality, sentAt))
-    while next < arrival - timeout { timeOut(at: next + timeout, rules) }
-    guard next == .distantFuture else {
-      (quality, sentAt, next) = (first.0, first.1, start)
+    let settings = rules.profile.settings(of: choice)
+    let title = rules.profile.title(of: choice)
+    let timeout = settings.pointee.retries.timeout(of: fetchedRequest(rules))
+    let first = (quality: quality, sentAt: sentAt, next: next)
+    let arrival = next + firstByte(on: route)
+    let isWatched = excluded == nil && settings.pointee.watchedLevel > .zero
+    var abandonedAt: SimTime?
+    while next < arrival, quality == first.quality {
+      let wait = next..<min(arrival, next + timeout)
+      if isWatched { abandonedAt = player.timeOfAbandoning(quality: quality, sentAt: next, in: wait, title: title) }
+      guard abandonedAt == nil, wait.upperBound < arrival else { break }
+      timeOut(at: wait.upperBound, rules)
+    }
+    guard abandonedAt != nil || next == .distantFuture || quality != first.quality else {
+      (sentAt, next) = (first.sentAt, first.next)
       return false
     }
-    requests.add(key, bytes: bytes, entersFile: false, transferTime: transferTime, at: start + shift)
-    requests.abandonLast()
+    requests.add(key, bytes: bytes, entersFile: false, transferTime: transferTime, at: first.next + shift)
+    (source.end, dip) = (0, nil)
+    guard let abandonedAt, !leaves(by: abandonedAt) else {
+      requests.abandonLast()
+      return true
+    }
+    var wait = transfer(servedAt: abandonedAt - roundTrip)
+    wait.receivedBytes = 0
+    abandon(wait, for: 0, at: abandonedAt, settings, title, &requests)
     return true
   }
 
   private mutating func timeOut(at time: SimTime, _ rules: Rules) {
-    let retries = rules.profile.settings(of: choice).pointee.retries
-    failures.timeouts += 1
-    let renditions = rules.profile.title(of: choice).ladder.count
-    let isExhausted = retries.isExhausted(afterFailures: failures.timeouts, renditions: renditions)
-    retry(
-      !isExhausted ? .retry : retries.exhaustion == .failsWhenStarved ? .failIfStarved : .fail,
-      at: max(next, time) + retries.delay(afterFailures: failures.timeouts))
+    react(
+      to: RequestRetries.Attempt(.timeout, of: fetchedRequest(rules), rendition: quality), at: max(next, time), rules)
   }
 
-  private mutating func retry(_ action: HTTPErrorPolicy.Action, at time: SimTime) {
+  private mutating func react(to attempt: RequestRetries.Attempt, at time: SimTime, _ rules: Rules) {
+    var avoided = excluded ?? ExcludedRenditions(renditions: rules.profile.title(of: choice).ladder.count)
+    let retries = rules.profile.settings(of: choice).pointee.retries
+    let reaction = retries.react(to: attempt, counts: &failures.counts, excluded: &avoided, at: time)
+    excluded = avoided.isActive(at: time) ? avoided : nil
+    retry(reaction.action, at: time + reaction.delay)
+  }
+
+  private mutating func retry(_ action: RetryAction, at time: SimTime) {
     let starvesAt = player.buffer.dryTime ?? next
     if action == .retry || action == .failIfStarved && time < starvesAt { return send(quality: quality, at: time) }
     // After a fatal error, the viewer watches what is buffered.

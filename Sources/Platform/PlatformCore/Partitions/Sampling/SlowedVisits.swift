@@ -34,7 +34,9 @@ final class SlowedVisits: @unchecked Sendable {
   func lookUp(at now: SimTime) {
     fetchedBytes = fetchedBytes.map { _ in 0 }
     misses = site.drawn.map { _ in [] }
-    for (index, batch) in site.drawn.enumerated() where routes[batch.place].isWatched {
+    for index in site.drawn.indices where routes[site.drawn[index].place].isWatched {
+      lookUpSessions(inBatch: index)
+      let batch = site.drawn[index]
       let route = routes[batch.place]
       var sum = ByHop.zero
       for run in batch.runs where !route.isLive(run) {
@@ -43,9 +45,10 @@ final class SlowedVisits: @unchecked Sendable {
         var segment = run.next.segment
         while segment < end {
           let (key, last) = (run.next.at(segment), site.sessions.lastSample(in: slot))
-          var source = route.source(of: key, after: last, at: time)
+          var source = route.source(of: key, after: last, vendor: run.vendor, at: time)
           if route.originFails, !source.needsOrigin, let file = run.audioFile {
-            source.needsOrigin = route.needsOrigin(forAudio: file, beside: key, after: last, at: time)
+            source.needsOrigin = route.needsOrigin(
+              forAudio: file, beside: key, after: last, vendor: run.vendor, at: time)
           }
           let bytes = Double(min(end, Int(source.end)) - segment) * Double(run.segmentBytes)
           if source.hops != 0 || source.needsOrigin || route.hinders(source) {
@@ -65,6 +68,17 @@ final class SlowedVisits: @unchecked Sendable {
         visits.replaceWithLast(at: index)
       }
     }
+  }
+
+  /// Gives the runs at a provider the answers of their sessions.
+  private func lookUpSessions(inBatch index: Int) {
+    guard let content = routes[site.drawn[index].place].caches[0].providerContent else { return }
+    var runs = site.drawn[index].runs.takeAll()
+    for position in runs.indices {
+      let name = site.sessions.sessions[Int(runs[position].session.slot)].name
+      runs[position].vendor = content.answer(to: VendorDraw(of: name), title: runs[position].next.title)
+    }
+    site.drawn[index].runs = runs
   }
 
   /// Makes slowed visits of the sessions whose misses are hindered, and takes their runs out of the batches.

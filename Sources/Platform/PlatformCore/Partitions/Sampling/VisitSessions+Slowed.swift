@@ -40,7 +40,9 @@ extension VisitSessions {
   func dips(in runs: some Sequence<VisitRun>, on route: FetchRoute, at now: SimTime) -> [(Int, SlowedVisit.Dip)] {
     runs.compactMap { run in
       guard !run.isAbandoned, !route.isLive(run) else { return nil }
-      return dip(in: run) { route.hinders(route.source(of: $0, at: now)) }.map { (Int(run.session.slot), $0) }
+      return dip(in: run) { route.hinders(route.source(of: $0, vendor: run.vendor, at: now)) }.map {
+        (Int(run.session.slot), $0)
+      }
     }
   }
 

@@ -28,9 +28,13 @@ struct VisitSessions {
     var isSettled = false
 
     var title: Int { Int(titleNumber) }
-    var returnsFromS: UInt16 { 0 }
     /// Where it would be served if nothing had failed.
     var usualPlace: Int { Int(displacedFrom == Viewer.stays ? place : displacedFrom) }
+
+    /// A visit does not try a place that is down; the players' attempts there deliver nothing.
+    func avoidsPlaceThatItLeft(at now: SimTime, _ availability: Availability) -> Bool {
+      availability.isLost(usualPlace, at: now)
+    }
   }
 
   private let home: Int

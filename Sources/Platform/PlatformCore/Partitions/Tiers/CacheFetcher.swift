@@ -64,7 +64,7 @@ final class CacheFetcher {
   /// Whom the last answer concerns, and how many of them have been handed out.
   @exclusivity(unchecked) private var concerned: [Waiter] = []
   @exclusivity(unchecked) private var handedOut = 0
-  /// Whether the last answer belongs to a cache key that no other request has.
+  /// Whether the last answer is not stored: it has a cache key that no other request has, or came below `min-uses`.
   private var answersOwnKey = false
 
   /// A waiter as the table of fetches knows it.
@@ -95,8 +95,8 @@ final class CacheFetcher {
   /// Looks up a viewer's audio, and fetches it if necessary.
   ///
   /// The audio is sent behind the video, and its fetch is taken to end before then, unless `waitForAudio` follows.
-  func askForAudio(_ key: SegmentKey, at now: SimTime, _ outbox: inout Outbox) -> Finding {
-    let finding = ask(SegmentRequest(key: key), waiter: Self.nobody, at: now, &outbox)
+  func askForAudio(_ key: SegmentKey, vendor: VendorAnswer, at now: SimTime, _ outbox: inout Outbox) -> Finding {
+    let finding = ask(SegmentRequest(key: key), waiter: Self.nobody, vendor: vendor, at: now, &outbox)
     guard finding.readyAfter == nil else { return finding }
     leave(key, waiter: Self.nobody)
     guard cache.servers.count > 1, finding.server != CacheAnswer.noServer, finding.outcome?.isHit == false else {
@@ -113,13 +113,15 @@ final class CacheFetcher {
   }
 
   /// Looks a segment up for a waiter, and asks the tier above for what is missing.
-  func ask(_ request: SegmentRequest, waiter: UInt32, at now: SimTime, _ outbox: inout Outbox) -> Finding {
+  func ask(
+    _ request: SegmentRequest, waiter: UInt32, vendor: VendorAnswer = .drawn, at now: SimTime, _ outbox: inout Outbox
+  ) -> Finding {
     let key = request.key
     // Whoever asks a question has the bytes: a cache without a copy passes it on rather than fetching.
     if request.isConditional, !cache.servers.contains(key) {
       return Finding(source: join(request, waiter: waiter, hasCopy: true, at: now, &outbox))
     }
-    let answer = cache.lookup(key, bytes: catalog.bytes(of: key), at: now)
+    let answer = cache.lookup(key, bytes: catalog.bytes(of: key), vendor: vendor, at: now)
     if prefetches, cache.isUp(serverOf: key) {
       cache.prefetched.ask(key, isThere: answer.outcome.isHit || fetches.isInFlight(key))
       for target in prefetchTargets(after: key)
@@ -137,6 +139,9 @@ final class CacheFetcher {
     if answer.outcome.isHit, !answer.isStale || isBackground {
       finding.source = answer.isInMemory ? .memory : .disk
       finding.readyAfter = answer.isInMemory || request.isConditional ? .zero : cache.diskLatency
+    } else if !answer.outcome.isHit, cache.isBelowMinUses(key), !fetches.isInFlight(key) {
+      separate.start(key, waiter: Waiter(waiter, isConditional: request.isConditional).raw, precedesLock: true)
+      finding.source = send(SegmentRequest(key: key), at: now, &outbox)
     } else {
       finding.source = join(
         SegmentRequest(key: key, isConditional: answer.isStale), waiter: waiter, hasCopy: request.isConditional,
@@ -270,7 +275,9 @@ final class CacheFetcher {
   private func begin(_ key: SegmentKey, until end: SimTime) -> Consequence {
     concerned.removeAll(keepingCapacity: true)
     handedOut = 0
-    if fetches.beginStream(of: key, until: end.nanoseconds, { concerned.append(Waiter(raw: $0)) }) {
+    if !separate.precedesLock(key, beforeFirstByte: true),
+      fetches.beginStream(of: key, until: end.nanoseconds, { concerned.append(Waiter(raw: $0)) })
+    {
       if cache.controls.locks, concerned.count > 1 { concerned.removeLast(concerned.count - 1) }
     } else if let waiter = separate.begin(key) {
       concerned.append(Waiter(raw: waiter))
@@ -326,10 +333,11 @@ final class CacheFetcher {
     concerned.removeAll(keepingCapacity: true)
     handedOut = 0
     answersOwnKey = false
-    guard !prefersSeparate, var waiters = fetches.complete(reply.request.key) else {
+    guard !prefersSeparate, !separate.precedesLock(reply.request.key), var waiters = fetches.complete(reply.request.key)
+    else {
       guard separate.isInFlight(reply.request.key) else { return counters.unaskedAnswers += 1 }
       let fetch = separate.complete(reply.request.key)
-      answersOwnKey = fetch.hasOwnKey
+      answersOwnKey = fetch.hasOwnKey || fetch.precedesLock
       if let waiter = fetch.waiter { concerned.append(Waiter(raw: waiter)) }
       return
     }

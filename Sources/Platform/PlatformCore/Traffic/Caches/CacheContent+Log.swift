@@ -81,7 +81,7 @@ extension CacheContent {
       if entry.isVisit, !isBackground { ofVisits.upstreamRequests += count }
       tally[kind == .revalidation ? .revalidations : .fetches] += count
       let fetch = PendingFetches.Fetch(key, isRevalidation: kind == .revalidation, on: server)
-      if end == nil {
+      if end == nil || kind == .demand && entry.kind == .demand && isBelowMinUses(key) {
         complete(fetch, bytes: bytes, at: entry.at)
       } else {
         let source: CacheSource = fetch.isRevalidation ? .revalidation : .fetch
@@ -156,7 +156,7 @@ extension CacheContent {
     case .demand, .awaitedDemand, .revalidation:
       // The asker of a conditional request has the bytes, so a cache without a copy passes it on.
       if entry.kind == .revalidation, !servers.contains(key) { return (.revalidation, nil) }
-      let answer = lookup(key, bytes: bytes, at: entry.at)
+      let answer = lookup(key, bytes: bytes, vendor: entry.vendor, at: entry.at)
       if entry.kind == .revalidation, !key.isWhole {
         if sample.isVideo(key) { tally[.unsent] += 1 }
         tally[.unsentBytes] += bytes

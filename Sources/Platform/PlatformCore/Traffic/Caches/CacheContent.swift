@@ -114,9 +114,9 @@ package final class CacheContent: @unchecked Sendable {
 
   /// Looks a request up, counts it, and marks the object as used.
   @inline(__always)
-  func lookup(_ key: SegmentKey, bytes: Int64, at now: SimTime) -> CacheAnswer {
+  func lookup(_ key: SegmentKey, bytes: Int64, vendor: VendorAnswer = .drawn, at now: SimTime) -> CacheAnswer {
     let answer: CacheAnswer =
-      if providerContent?.hits(key, at: now) == true {
+      if providerContent?.hits(key, vendor, at: now) == true {
         .held
       } else if !isUp(serverOf: key) {
         .unserved
@@ -164,8 +164,10 @@ package final class CacheContent: @unchecked Sendable {
   /// What a request for `key` would find if it fared as `standIn` does; changes nothing.
   ///
   /// Placed files and prefixes are looked up by the key itself.
-  package func peek(_ key: SegmentKey, standIn: SegmentKey, findsCause: Bool = false, at now: SimTime) -> CacheAnswer {
-    if providerContent?.hits(standIn, at: now) == true { return .held }
+  package func peek(
+    _ key: SegmentKey, standIn: SegmentKey, vendor: VendorAnswer = .drawn, findsCause: Bool = false, at now: SimTime
+  ) -> CacheAnswer {
+    if providerContent?.hits(standIn, vendor, at: now) == true { return .held }
     if keyVariant(of: standIn, at: now) != nil, isUp { return .firstMiss }
     var answer = servers.peek(key, standIn: standIn, findsCause: findsCause, now: now.nanoseconds)
     // A probe has one byte, whatever the size of the segments that it stands for.
@@ -186,6 +188,12 @@ package final class CacheContent: @unchecked Sendable {
   /// Whether an object would be stored after a miss that follows so many others which the cache has not seen yet.
   package func wouldStore(_ key: SegmentKey, earlierMisses: Int) -> Bool {
     isUp(serverOf: key) && servers.wouldStore(key, bytes: bytes(of: key), earlierMisses: earlierMisses)
+  }
+
+  /// Whether a request that has just missed is among the first for an object, which nginx neither locks nor stores.
+  @inline(always)
+  func isBelowMinUses(_ key: SegmentKey) -> Bool {
+    controls.hasMinUses && !servers.wouldStore(key, bytes: bytes(of: key), earlierMisses: -1)
   }
 
   // MARK: - Failures

@@ -9,9 +9,12 @@ struct CacheControls {
   let coalesces: Bool
   let lockTimeout: SimDuration?
   let sessionKeyShare: Double
+  /// Whether it is an nginx with `min-uses`, whose lock covers only the fetches that it stores.
+  let hasMinUses: Bool
 
   init(_ settings: CacheSettings) {
     sessionKeyShare = settings.sessionKeys.share
+    hasMinUses = settings.hasMinUses && settings.admission == "none"
     (staleWhileRevalidate, staleIfError) = (settings.staleWhileRevalidate, settings.staleIfError)
     (coalesces, lockTimeout) = (settings.coalesces, settings.lockTimeout.map { SimDuration(nanoseconds: $0) })
   }

@@ -20,16 +20,18 @@ package struct LoggedRequest: BitwiseCopyable, Sendable {
     case sessionStart
   }
 
-  /// The key in the low 58 bits, the kind in the next three, and `isVisit` above.
+  /// The key in the low 58 bits, the kind in the next three, then `isVisit`, and `vendor` in the top two.
   private let word: UInt64
   /// The time in the high 56 bits, which span over a year in each direction, and the transfer time in the low 8.
   private let stamp: Int64
 
   @inline(always)
   init(
-    _ key: SegmentKey, _ kind: Kind = .demand, at: SimTime, transferTime: TransferTime = .zero, isVisit: Bool = false
+    _ key: SegmentKey, _ kind: Kind = .demand, at: SimTime, transferTime: TransferTime = .zero, isVisit: Bool = false,
+    vendor: VendorAnswer = .drawn
   ) {
-    word = key.rawValue | UInt64(kind.rawValue) << 58 | (isVisit ? 1 << 61 : 0)
+    let flags = UInt64(kind.rawValue) << 58 | UInt64(vendor.rawValue) << 62
+    word = key.rawValue | flags | (isVisit ? 1 << 61 : 0)
     stamp = at.nanoseconds << 8 | Int64(transferTime.code)
   }
 
@@ -38,7 +40,8 @@ package struct LoggedRequest: BitwiseCopyable, Sendable {
     Kind(rawValue: UInt8(truncatingIfNeeded: word >> 58 & 7)).unsafelyUnwrapped
   }
   /// Whether a visit has caused it, so that nobody has predicted its answer.
-  @inline(__always) var isVisit: Bool { word >> 61 != 0 }
+  @inline(__always) var isVisit: Bool { word >> 61 & 1 != 0 }
+  @inline(__always) var vendor: VendorAnswer { VendorAnswer(rawValue: UInt8(word >> 62)).unsafelyUnwrapped }
   @inline(__always) package var at: SimTime { SimTime(nanoseconds: stamp >> 8) }
 
   /// Zero at upstream tiers.

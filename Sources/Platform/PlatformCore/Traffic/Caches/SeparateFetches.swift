@@ -1,17 +1,19 @@
 import CDNModel
 
-/// Fetches that each serve one request: without request coalescing, after a lock timeout, or for a session's own key.
+/// Fetches that each serve one request: without request coalescing, after a lock timeout, for a session's own key, or
+/// below the `min-uses` of nginx.
 ///
 /// Responses for one segment are alike, so they go to its waiters in the order of the requests.
 struct SeparateFetches {
   /// `waiter` is `nil` once it has left.
-  typealias Fetch = (waiter: UInt32?, hasOwnKey: Bool, hasBegun: Bool)
+  typealias Fetch = (waiter: UInt32?, hasOwnKey: Bool, hasBegun: Bool, precedesLock: Bool)
 
   private var waiters: [SegmentKey: ArraySlice<Fetch>] = [:]
   private(set) var count = 0
 
-  mutating func start(_ key: SegmentKey, waiter: UInt32, hasOwnKey: Bool = false) {
-    waiters[key, default: []].append((waiter, hasOwnKey, false))
+  /// - Parameter precedesLock: whether it is answered before a shared fetch of the segment, which begins later.
+  mutating func start(_ key: SegmentKey, waiter: UInt32, hasOwnKey: Bool = false, precedesLock: Bool = false) {
+    waiters[key, default: []].append((waiter, hasOwnKey, false, precedesLock))
     count += 1
   }
 
@@ -25,6 +27,11 @@ struct SeparateFetches {
     guard count > 0, let place = waiters[key]?.firstIndex(where: { !$0.hasBegun }) else { return nil }
     waiters[key]?[place].hasBegun = true
     return waiters[key]?[place].waiter
+  }
+
+  /// Whether the next response for a segment, or the next first byte, belongs to such a fetch.
+  func precedesLock(_ key: SegmentKey, beforeFirstByte: Bool = false) -> Bool {
+    count > 0 && waiters[key]?.first { !beforeFirstByte || !$0.hasBegun }?.precedesLock == true
   }
 
   func isInFlight(_ key: SegmentKey) -> Bool { count > 0 && waiters[key] != nil }

@@ -4,9 +4,11 @@ import SimEngine
 
 /// Decides which requests a provider's caches hit.
 ///
-/// A request for a title with a share p of the day's plays misses with probability exp(-p T), as in a large network of LRU
+/// A session of a title with a share p of the day's plays misses with probability exp(-p T), as in a large network of LRU
 /// caches (Che, Tung and Wang, Hierarchical web caching systems, 2002). T is solved each day for the provider's hit ratio.
 /// Premieres always hit, and are no part of that ratio.
+///
+/// A session hits or misses throughout, as behind a real cache. Where only bytes count, each request is drawn by itself.
 final class ProviderContent: PlacementPlanner {
   /// The viewers of the sites that have the same forecast.
   private struct Audience {
@@ -22,8 +24,9 @@ final class ProviderContent: PlacementPlanner {
   /// The bytes that a session of each regular title requests.
   private let sessionBytes: [Double]
   private let audiences: [Audience]
-  private let outages: [Range<SimTime>]
   private let salt: UInt64
+  /// Makes other sessions miss at each provider, and with each seed.
+  private let sessionOffset: UInt16
   /// The time from which on the probabilities stay as they are.
   private let end: SimTime
   /// By regular title, for the present day.
@@ -39,8 +42,8 @@ final class ProviderContent: PlacementPlanner {
     self.hitRatio = hitRatio
     sessionBytes = Array(bytes.prefix(catalog.regularCount))
     audiences = Self.audiences(of: point, in: world)
-    outages = scenario.originDowntimes
     salt = world.identity.key(entity: "providers", purpose: "misses").bits
+    sessionOffset = UInt16(truncatingIfNeeded: StreamKey.mixed(salt &+ UInt64(point)))
     let start = SimTime.zero - .day * Int64((history / .day).rounded(.up))
     let isSteady = catalog.popularity.isFixed && world.recorded == nil && world.titleRouting == nil
     nextStep = start
@@ -71,13 +74,14 @@ final class ProviderContent: PlacementPlanner {
 
   func missChance(ofTitle title: Int) -> Double { title < missChances.count ? missChances[title] : 0 }
 
-  /// The draw depends on the request alone, so that a prediction agrees with the log that is consumed later.
-  ///
-  /// While the origin is down, content neither comes nor goes: a title hits or misses throughout.
-  func hits(_ key: SegmentKey, at now: SimTime) -> Bool {
-    let outage = outages.first { $0.contains(now) }
-    let (name, time) = (outage == nil ? key.rawValue : UInt64(key.title), outage?.lowerBound ?? now)
-    let bits = StreamKey.mixed(StreamKey.mixed(name ^ salt) &+ UInt64(bitPattern: time.nanoseconds))
+  func answer(to session: VendorDraw, title: Int) -> VendorAnswer {
+    (Double(session.bits &+ sessionOffset) + 0.5) * 0x1p-16 < missChance(ofTitle: title) ? .miss : .hit
+  }
+
+  /// A draw depends on the request alone, so that a prediction agrees with the log that is consumed later.
+  func hits(_ key: SegmentKey, _ answer: VendorAnswer, at now: SimTime) -> Bool {
+    guard answer == .drawn else { return answer == .hit }
+    let bits = StreamKey.mixed(StreamKey.mixed(key.rawValue ^ salt) &+ UInt64(bitPattern: now.nanoseconds))
     return Double(bits >> 11) * 0x1p-53 >= missChance(ofTitle: key.title)
   }
 
@@ -124,6 +128,38 @@ final class ProviderContent: PlacementPlanner {
   var countsSessions: Bool { false }
   func count(title: Int) {}
   func totals(at now: SimTime) -> FillTotals { FillTotals() }
+}
+
+/// What a request finds at a provider; other caches ignore it.
+package enum VendorAnswer: UInt8, BitwiseCopyable {
+  /// Its session is not known.
+  case drawn
+  case hit, miss
+
+  @inline(always)
+  init(_ outcome: EdgeOutcome) { self = outcome.isHit ? .hit : .miss }
+}
+
+/// A viewer's number for `ProviderContent`, which stays when they press play again.
+///
+/// Successive viewers are spread evenly by the golden ratio, so that a small audience has the stated hit ratio too.
+struct VendorDraw: BitwiseCopyable {
+  fileprivate var bits: UInt16 = 0
+
+  init() {}
+
+  init(of name: RequestRecord.Session) {
+    let start = StreamKey.mixed(UInt64(name.home) << 8 | UInt64(name.process))
+    let position = start &+ EpisodeChains.number(name.number, episode: 0) &* 0x9E37_79B9_7F4A_7C15
+    bits = UInt16(position >> 48)
+  }
+}
+
+extension CacheContent {
+  @inline(always)
+  func vendorAnswer(to session: VendorDraw, title: Int) -> VendorAnswer {
+    providerContent?.answer(to: session, title: title) ?? .drawn
+  }
 }
 
 extension CacheAnswer {

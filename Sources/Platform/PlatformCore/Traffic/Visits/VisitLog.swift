@@ -208,7 +208,7 @@ package struct VisitLog: VisitSink, Sendable {
   private mutating func log(_ count: Int, from first: SegmentKey, entersFile: Bool, of run: VisitRun) {
     sample.forEach(from: first, count: count, entersFile: entersFile) { key, position in
       let time = max(start, run.time(ofSegment: position))
-      entries.append(LoggedRequest(key, at: time, transferTime: run.transferTime, isVisit: true))
+      entries.append(LoggedRequest(key, at: time, transferTime: run.transferTime, isVisit: true, vendor: run.vendor))
     }
     if prefetch != nil { logPrefetches(count, from: first, of: run) }
   }

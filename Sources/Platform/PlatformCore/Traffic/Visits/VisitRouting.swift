@@ -56,14 +56,7 @@ package struct VisitRouting {
   func nextChange(after time: SimTime) -> SimTime { steering.nextChange(after: time) }
 
   /// Whether the viewers of a site have nowhere to go.
-  func isStranded(_ site: Int, without lost: Set<Int>) -> Bool {
-    guard !lost.isEmpty, steering.shares.route(ofSite: site, where: { !lost.contains($0) }).isEmpty else {
-      return false
-    }
-    guard steering.shares.ownsSites else { return true }
-    return lost.contains(site) && steering.providers[site].map(lost.contains) != false
-      && (steering.settings == nil || (0..<steering.siteCount).allSatisfy(lost.contains))
-  }
+  func isStranded(_ site: Int, without lost: Set<Int>) -> Bool { steering.isStranded(site, without: lost) }
 
   /// The route of each site.
   ///

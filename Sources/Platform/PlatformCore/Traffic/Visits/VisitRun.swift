@@ -57,6 +57,8 @@ struct VisitRun: BitwiseCopyable {
   var isAbandoned = false
   /// Whether the origin fails the requests; such a run is abandoned too.
   var isRefused = false
+  /// What its session finds at a provider, where that has been looked up.
+  var vendor = VendorAnswer.drawn
   /// No segment from `next` up to this one is sampled, in its file or its audio; 0 if that is not known.
   var nextSample: Int32 = 0
   /// Its session, for sinks that keep a table of them.

@@ -2,7 +2,8 @@ import Scenarios
 import SimEngine
 import TextFormats
 
-/// What the operator's actions ask for at each time: a cap on the bit rate, other shares, and drained places.
+/// What the operator's actions and the health checks ask for at each time: a cap on the bit rate, other shares, and
+/// drained places.
 struct ActionSchedule: Sendable {
   /// A period in which the same moves are in force.
   struct Phase: Sendable {
@@ -14,14 +15,21 @@ struct ActionSchedule: Sendable {
   private let caps: [(period: Range<SimTime>, kbps: Double)]
   /// In time order.
   let phases: [Phase]
+  /// The period of each phase.
+  private let periods: [Range<SimTime>]
 
-  /// - Parameter sites: how many of them are simulated; providers come behind them.
-  init(_ scenario: Scenario, sites: Int) {
+  /// - Parameters:
+  ///   - sites: how many of them are simulated; providers come behind them.
+  ///   - drains: by place, when the health checks drain it.
+  init(_ scenario: Scenario, sites: Int, drains: [[Range<SimTime>]] = []) {
     let actions = scenario.actions.map { (period: scenario.span(of: $0), action: $0) }
     caps = actions.compactMap { period, action in action.maxBitsPerSecond.map { (period, Double($0) / 1_000) } }
     let moves = actions.filter { $0.action.share != nil }.sorted { $0.period.lowerBound < $1.period.lowerBound }
-    let times = Set(moves.flatMap { [$0.period.lowerBound, $0.period.upperBound] }).sortedOutOfLine()
+    let spans = moves.map(\.period) + drains.joined()
+    let times = Set(spans.flatMap { [$0.lowerBound, $0.upperBound] }).sortedOutOfLine()
     let points = scenario.providerPoints
+    // A check that flaps sets the same shares again and again.
+    var known: [[Int: Double]: ProviderShares] = [:]
     phases = zip(times, times.dropFirst()).compactMap { start, end in
       var (fixed, drained) = ([Int: Double](), Set<Int>())
       // The later of two actions on one vendor holds.
@@ -30,10 +38,16 @@ struct ActionSchedule: Sendable {
         for vendor in places.vendors { fixed[vendor] = action.share }
         drained.formUnion(places.sites.filter { $0 < sites })
       }
+      for place in drains.indices where drains[place].period(at: start) != nil {
+        if place < sites { drained.insert(place) } else { fixed[points[place - sites].number] = 0 }
+      }
       drained.formUnion(points.indices.filter { fixed[points[$0].number] == 0 }.map { sites + $0 })
       guard !fixed.isEmpty || !drained.isEmpty else { return nil }
-      return Phase(period: start..<end, shares: ProviderShares(scenario, sites: sites, fixing: fixed), drained: drained)
+      let shares = known[fixed] ?? ProviderShares(scenario, sites: sites, fixing: fixed)
+      known[fixed] = shares
+      return Phase(period: start..<end, shares: shares, drained: drained)
     }
+    periods = phases.map(\.period)
   }
 
   /// The lowest cap in force.
@@ -41,20 +55,25 @@ struct ActionSchedule: Sendable {
 
   var changesOfCap: [SimTime] { caps.flatMap { [$0.period.lowerBound, $0.period.upperBound] }.map { max(.zero, $0) } }
 
-  func phase(at time: SimTime) -> Phase? { phases.first { $0.period.contains(time) } }
+  func phase(at time: SimTime) -> Phase? {
+    let index = periods.count(endedBy: time)
+    return index < periods.count && periods[index].lowerBound <= time ? phases[index] : nil
+  }
+
+  /// Whether a phase is in force at any moment of a period.
+  func hasPhase(during period: ClosedRange<SimTime>) -> Bool {
+    let index = periods.count(endedBy: period.lowerBound)
+    return index < periods.count && periods[index].lowerBound <= period.upperBound
+  }
 
   func nextChange(after time: SimTime) -> SimTime {
-    (caps.map(\.period) + phases.map(\.period)).reduce(.distantFuture) { next, period in
-      period.upperBound <= time ? next : min(next, period.lowerBound > time ? period.lowerBound : period.upperBound)
-    }
+    caps.reduce(periods.nextBoundary(after: time)) { min($0, [$1.period].nextBoundary(after: time)) }
   }
 }
 
 extension Steering {
   /// Whether some viewers follow an action at a time, or have yet to learn that it is over.
-  func followsActions(at time: SimTime) -> Bool {
-    actions.phases.contains { $0.period.lowerBound <= time && time < $0.period.upperBound + timing.timeToLive }
-  }
+  func followsActions(at time: SimTime) -> Bool { actions.hasPhase(during: time - timing.timeToLive...time) }
 
   /// Where an action sends a viewer instead of a place, as far as their last lookup knows; `nil` if they may use it.
   ///

@@ -8,6 +8,8 @@ struct PlaceHealth: Sendable {
   let upstream: Health
   /// Whether the place itself is ever slow, fails some requests, or has a link that is nearly dead.
   let isImpaired: Bool
+  /// Whether a fault here or above ever makes requests fail or wait.
+  let mayHinder: Bool
   /// The encoder of each live channel.
   let encoders: [Health]
   /// When each failure of the scenario begins.
@@ -15,18 +17,22 @@ struct PlaceHealth: Sendable {
 
   init(ofPlace place: Int, in topology: Topology, of scenario: Scenario) {
     own = scenario.health(ofLink: place, in: topology)
-    isImpaired = own.faults.contains { $0.effect.isBrownout || $0.chokes }
+    isImpaired = own.isImpaired
     let route = sequence(first: place) { topology.links[$0].parent }.dropFirst()
     upstream = Health(
       route.flatMap { scenario.health(ofLink: $0, in: topology).faults }.filter { fault in
         if case .down = fault.effect { false } else { fault.hindrance != nil || fault.chokes }
       })
+    mayHinder = isImpaired || (own.faults + upstream.faults).contains { $0.hindrance != nil }
     encoders = scenario.live.indices.map { scenario.health(of: .encoder, $0) }
     starts = scenario.faults.map(\.course.start)
   }
 
   /// Nothing fails.
-  init() { (own, upstream, isImpaired, encoders, starts) = (Health(), Health(), false, [], []) }
+  init() {
+    (own, upstream, isImpaired, encoders, starts) = (Health(), Health(), false, [], [])
+    mayHinder = false
+  }
 
   /// The brownouts that its viewers meet in a window, by the numbers of their failures.
   func brownouts(in window: Range<SimTime>) -> [Int] {

@@ -12,28 +12,31 @@ protocol Steerable {
   var name: RequestRecord.Session { get }
   var arrivedAt: SimTime { get }
   var title: Int { get }
-  var returnsFromS: UInt16 { get }
   var displacedFrom: UInt16 { get set }
   var goesTo: UInt16 { get set }
+  /// Whether it stays away from `displacedFrom`, whatever steering says.
+  func avoidsPlaceThatItLeft(at now: SimTime, _ availability: Availability) -> Bool
 }
 
 /// Where viewers go whose site is lost or too full: one map for all sites.
 struct Steering {
-  let availability: Availability
+  private(set) var availability: Availability
   let siteCount: Int
   /// `nil` where no site takes the viewers of another.
   let settings: SteeringSettings?
   /// The same, or the defaults, which then time the overflow.
   let timing: SteeringSettings
   /// Whether something fails or is drained, and its viewers can be sent elsewhere.
-  let failsOver: Bool
+  private(set) var failsOver: Bool
   /// What decides by load; `nil` where only a loss does, or a share at all times.
-  let board: SiteLoads?
+  private(set) var board: SiteLoads?
   let neighbourhood: Neighbourhood
   /// The provider for the overflow of each site, and those that take a share of its viewers at all times.
   let providers: [Int?]
   var shares: ProviderShares
-  let actions: ActionSchedule
+  private(set) var actions: ActionSchedule
+  /// By place, the periods in which the health checks drain it.
+  private(set) var drainsOfChecks: [[Range<SimTime>]] = []
   let titles: TitleRouting?
   let idleProviders: ProviderRoom
   /// How much longer the round trip to each provider is.
@@ -48,26 +51,32 @@ struct Steering {
     let points = scenario.providerPoints
     providers = (0..<sites).map { site in scenario.overflowPoint(ofSite: site).map { sites + $0 } }
     providerRoundTrips = points.map(\.provider.extraRoundTrip)
-    let outages =
-      (0..<sites).map(scenario.downtimes(ofSite:))
-      + points.map { $0.isOrigin ? [] : scenario.health(of: .vendor, $0.number).outages }
+    let healths =
+      (0..<sites).map { scenario.health(of: .site, $0) }
+      + points.map { $0.isOrigin ? Health() : scenario.health(of: .vendor, $0.number) }
+    let outages = healths.map(\.outages)
     let overflow = scenario.cdn.overflow
     shares = ProviderShares(scenario, sites: sites)
     idleProviders = ProviderRoom(scenario, sites: sites)
     actions = ActionSchedule(scenario, sites: sites)
-    // Players with a steering manifest leave a place that is slow by themselves.
-    let escapes =
-      settings?.by == .manifest && scenario.failures.contains { $0.kind.isBrownout && $0.kind.target.servesViewers }
-    let sitesFailOver =
-      (settings != nil || overflow != nil || !shares.isEmpty) && (escapes || outages.contains { !$0.isEmpty })
+    let hasOtherPlaces = settings != nil || overflow != nil || !shares.isEmpty
+    // Players that know of backups leave a place that is slow by themselves.
+    let escapes = timing.by.namesBackups && healths.contains(where: \.isImpaired)
+    let sitesFailOver = hasOtherPlaces && (escapes || outages.contains { !$0.isEmpty })
     let titlesFailOver = titles != nil && outages[sites...].contains { !$0.isEmpty }
     failsOver = sitesFailOver || titlesFailOver || !actions.phases.isEmpty
-    availability = Availability(
-      outages: outages, actions: actions, detection: timing.detection, dropsFailedPlaces: failsOver)
-    guard settings?.above != nil || overflow != nil || !SharedLinks(scenario: scenario).isEmpty else {
-      board = nil
-      return
+    let checks = HealthChecks(timing)
+    let isChecked = hasOtherPlaces || titles != nil || failsOver
+    let drops = healths.map { checks.drops(of: isChecked ? $0 : Health(), before: .zero + scenario.duration + .day) }
+    let dropped = failsOver ? drops.map(\.ofOutages) : drops.map { _ in [] }
+    availability = Availability(outages: outages, dropped: dropped, actions: actions)
+    if drops.contains(where: { !$0.drains.isEmpty }) {
+      drainsOfChecks = sparingLastPlaces(drops.map(\.drains))
+      actions = ActionSchedule(scenario, sites: sites, drains: drainsOfChecks)
+      failsOver = failsOver || !actions.phases.isEmpty
+      availability = Availability(outages: outages, dropped: drops.map(\.ofOutages), actions: actions)
     }
+    guard settings?.above != nil || overflow != nil || !SharedLinks(scenario: scenario).isEmpty else { return }
     var rules = SteeringPlan.Rules()
     rules.neighboursAbove = settings?.above
     rules.candidates = settings?.candidates ?? 0
@@ -88,7 +97,7 @@ struct Steering {
   /// What a viewer's draw is for.
   enum Purpose: UInt64 {
     case always = 1
-    case age, failoverTarget, moves, loss, givesUp, error, share, gainer
+    case age, failoverTarget, moves, loss, givesUp, error, share, gainer, playlist
   }
 
   /// A number from 0 to 1 that belongs to a viewer, the same whatever the platform does.
@@ -102,8 +111,10 @@ struct Steering {
     return Double(key >> 11) * 0x1p-53
   }
 
-  /// When the answer that a viewer has was given: the resolver's last DNS lookup, or the last steering manifest.
+  /// When the answer that a viewer has was given: the resolver's last DNS lookup, the last steering manifest, or else the
+  /// start of the session.
   func lastLookup(by viewer: some Steerable, at now: SimTime) -> SimTime {
+    guard timing.by.reachesPlayingSessions else { return min(now, viewer.arrivedAt) }
     let ttl = timing.timeToLive.nanoseconds
     let first = timing.by == .manifest ? viewer.arrivedAt.nanoseconds : -Int64(draw(viewer, .age) * Double(ttl))
     return now - .nanoseconds((now.nanoseconds - first) % ttl)
