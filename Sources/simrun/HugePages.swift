@@ -8,7 +8,7 @@ import Glibc
 enum HugePages {
   private static let variable = "GLIBC_TUNABLES"
   private static let verbs = ["run"] + studies
-  private static let studies = ["compare", "headroom", "fit"]
+  private static let studies = ["compare", "headroom", "runbook", "fit"]
 
   /// A study reuses the arrays of its earlier runs; a single run maps large arrays separately, which lowers its peak.
   private static func tunable(forVerb verb: String?) -> String {

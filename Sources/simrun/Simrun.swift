@@ -19,7 +19,9 @@ enum Simrun {
       like Cassandra and Elasticsearch, ingest, and the quantization of ONNX models.
       """,
     version: version.number,
-    verbs: [InitVerb.verb, FitVerb.verb, RunVerb.verb, WhatIfVerb.verb, CompareVerb.verb, HeadroomVerb.verb],
+    verbs: [
+      InitVerb.verb, FitVerb.verb, RunVerb.verb, WhatIfVerb.verb, CompareVerb.verb, HeadroomVerb.verb, RunbookVerb.verb,
+    ],
     verbForFiles: "run",
     examples: [
       Example("simrun init smoke && simrun run smoke.json", "Simulate a small platform, in seconds."),

@@ -69,7 +69,7 @@ struct IncidentRecordTests {
     let (worst, lost) = try (#require(effects.worst), #require(run.value(Metrics.people.lost)))
     #expect(lost > 30 && abs(worst.lost / lost - 1) < 0.1)
     #expect(worst.harm?.causes.map(\.kind) == [.outage])
-    #expect(worst.advice == ["Nothing takes over from what fails, so shorten the outage."])
+    #expect(effects.advice(on: worst) == ["Nothing takes over from what fails, so shorten the outage."])
     #expect(try #require(worst.harm?.recoveredS) > worst.period.upperBound + 60)
   }
 

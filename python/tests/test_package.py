@@ -195,6 +195,13 @@ def test_what_if_gives_the_difference_and_a_scenario_to_keep() -> None:
     assert kept["value"].iloc[0] == hours["changed"]
 
 
+def test_the_runbook_has_a_row_for_each_part_and_fault() -> None:
+    small = {"viewers.memberships": 300, "cdn.steering": {}}
+    book = simrun.runbook(simrun.example("smoke"), small, only="origin", duration="3min", days=2)
+    assert list(book.parts.part) == ["origin"] and book.page.exists()
+    assert book.parts.outage[0] in set(book.faults.outage) and "for=3min" in book.parts.outage[0]
+
+
 def test_the_advice_of_headroom_can_be_applied() -> None:
     smoke, steering = simrun.example("smoke"), {"cdn.steering": {}}
     advice = simrun.headroom(smoke, steering, target=0.5)

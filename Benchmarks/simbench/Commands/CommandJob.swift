@@ -53,6 +53,7 @@ struct CommandJob {
       study("what-if --outage", "what-if", "--outage site-1"),
       study("what-if --event", "what-if", "--event \(size.choose(500, 12_000))"),
       study("headroom", "headroom"),
+      study("runbook", "runbook"),
       CommandJob("sweep of six runs", size, .platform, sweep),
       CommandJob("report", size, .platform, "simrun report out", setUp: run),
       CommandJob(

@@ -68,7 +68,15 @@ package struct MonthLoad {
     of part: Part = Part(), in column: Column = .weeklyDemand, for length: SimDuration,
     start: (Range<SimTime>) -> SimTime? = { $0.lowerBound }
   ) -> SimTime? {
-    let (own, platform) = (series(column, of: part), series(column))
+    busiestStart(of: series(column, of: part), in: column, for: length, start: start)
+  }
+
+  /// The same for any series over the periods of the month.
+  package func busiestStart(
+    of own: RateSeries, in column: Column, for length: SimDuration,
+    start: (Range<SimTime>) -> SimTime? = { $0.lowerBound }
+  ) -> SimTime? {
+    let platform = series(column)
     let window = own.busiestWindow(
       of: length, tolerance: Self.tolerance, rank: { platform.meanRate(from: $0, for: length) },
       canStart: { start(own.periods[$0]) != nil })

@@ -13,7 +13,7 @@ enum ReportVerb {
     discussion: """
       Reads run.json and the tables of a run or a comparison, and writes report.html and charts/*.svg beside \
       them. The curves of further folders are drawn over those of the first. Nothing is simulated. For a folder of \
-      what-if or headroom, it names the command that remakes the page.
+      what-if, headroom or runbook, it names the command that remakes the page.
       """,
     operands: [
       Operand("DIR", "A results folder, and others to overlay.", count: 1...6, completion: .folder)
@@ -28,7 +28,7 @@ enum ReportVerb {
     let paths = invocation.operands("DIR")
     for (index, path) in paths.enumerated() {
       // The runs of what-if can be drawn over those of another folder.
-      try refuse(index == 0 ? ["what-if", "headroom"] : ["headroom"], in: path, invocation)
+      try refuse(index == 0 ? ["what-if", "headroom", "runbook"] : ["headroom", "runbook"], in: path, invocation)
     }
     let folders = try paths.map { try ResultFolder($0) }
     let currency = try Currency(commonTo: folders)

@@ -26,11 +26,13 @@ enum WhatIfVerb {
     .repeated(
       "split", "NAME=SHARE,...[:...]",
       "The share of the viewers at a vendor, such as elm=60%, or at own sites; own=0 closes these. The others share "
-        + "the rest in proportion. With a time, as in oak=0:at=21:03, it is an action, which can also drain a site."),
+        + "the rest in proportion. With a time, as in oak=0:at=21:03, it is an action, which can also drain a site "
+        + "or a region, or take out the shield or a regional cache."),
     .repeated("event", "VIEWERS[:...]", "A live event, such as 33000:at=20:00,for=3h,on=saturday; 2 h by default."),
     .repeated(
       "outage", "NAME[:...]",
-      "A failure of a site, a vendor, a regional cache, the shield or the origin, such as south:at=20:30,for=30min; "
+      "A failure of a site, a region, a vendor, a regional cache, the shield, the origin, the encoder of a channel, or "
+        + "gateway, relational-primary, store-node or search-shard, such as south:at=20:30,for=30min; "
         + "1 h by default. With south:server=0, only that server fails. The name all stands for every own site, so "
         + "all:for=10s is a restart with empty caches. With slow=5s, errors=10% or remaining=30%, the part stays up. "
         + "With refuses=true, a site or vendor refuses connections instead of staying silent."),
@@ -76,13 +78,7 @@ enum WhatIfVerb {
       throw given.error("nothing is changed", suggestion: "give \(options) or a second file")
     }
     let steps = try steps(given)
-    var today = try read(paths[0], given)
-    let implied = try ImpliedOptions.cacheRunOption(for: today, given)
-    let invocation = implied.map { given.adding($0.name, $0.value) } ?? given
-    if implied != nil { today = try read(paths[0], invocation) }
-    guard today.scenario.runsCachesOnly else {
-      throw given.error("set", "both sides are cache runs", suggestion: "'simrun run' takes changed.json in any mode")
-    }
+    let (today, invocation) = try readAsCacheRun(paths[0], given)
     var change = ScenarioChange(today)
     if paths.count > 1 {
       let other = try read(
@@ -123,7 +119,19 @@ enum WhatIfVerb {
     return .success
   }
 
-  private static func read(_ path: String, _ invocation: Invocation) throws -> ScenarioFile {
+  /// A scenario as a cache run, and the command line with the option that makes it one.
+  static func readAsCacheRun(_ path: String, _ given: Invocation) throws -> (ScenarioFile, Invocation) {
+    var file = try read(path, given)
+    let implied = try ImpliedOptions.cacheRunOption(for: file, given)
+    let invocation = implied.map { given.adding($0.name, $0.value) } ?? given
+    if implied != nil { file = try read(path, invocation) }
+    guard file.scenario.runsCachesOnly else {
+      throw given.error("set", "both sides are cache runs", suggestion: "'simrun run' takes changed.json in any mode")
+    }
+    return (file, invocation)
+  }
+
+  static func read(_ path: String, _ invocation: Invocation) throws -> ScenarioFile {
     let file = try ScenarioOptions.file(invocation, path: path, isVaried: true)
     guard file.scenario.kind == .platform else {
       throw invocation.error(

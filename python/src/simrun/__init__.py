@@ -15,6 +15,7 @@ from simrun.logs import Fit, cache, fit
 from simrun.notices import SimrunWarning
 from simrun.questions import WhatIf, what_if
 from simrun.results import Comparison, Results
+from simrun.runbooks import Runbook, runbook
 from simrun.scenario import Scenario, example, load
 from simrun.sizing import Headroom, Search, find, headroom
 from simrun.studies import compare, run, sweep
@@ -25,6 +26,7 @@ __all__ = [
     "Fit",
     "Headroom",
     "Results",
+    "Runbook",
     "Scenario",
     "Search",
     "SimrunError",
@@ -38,6 +40,7 @@ __all__ = [
     "headroom",
     "load",
     "run",
+    "runbook",
     "sweep",
     "version",
     "what_if",

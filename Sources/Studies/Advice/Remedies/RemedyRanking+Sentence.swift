@@ -25,7 +25,7 @@ extension RemedyRanking {
   }
 
   /// Its first clear gain, and all its clear losses.
-  private func outcome(of candidate: Int, insteadOf other: Int) -> String {
+  func outcome(of candidate: Int, insteadOf other: Int) -> String {
     let gain = change(in: judge.advantages(of: candidate, over: other).first ?? .hours, to: candidate, from: other)
     let prices = judge.advantages(of: other, over: candidate).map { change(in: $0, to: candidate, from: other) }
     return prices.isEmpty ? gain : "\(gain), but \(Purchase.list(prices))"
@@ -41,7 +41,7 @@ extension RemedyRanking {
   }
 
   /// Both figures get as many digits as tell them apart.
-  private func change(in criterion: Criterion, to candidate: Int, from other: Int) -> String {
+  func change(in criterion: RemedyJudge.Criterion, to candidate: Int, from other: Int) -> String {
     let values = [candidate, other].map { value(criterion, of: $0) }
     let choices = (0...2).map { more in values.map { criterion.text($0, moreDigits: more) } }
     let texts = choices.first { $0[0] != $0[1] } ?? choices[0]
@@ -54,7 +54,7 @@ extension RemedyRanking {
     }
   }
 
-  private static func viewingHours(_ amount: String) -> String {
+  static func viewingHours(_ amount: String) -> String {
     "\(amount) viewing \(amount == "1" ? "hour" : "hours")"
   }
 }

@@ -91,7 +91,7 @@ package struct RemedyRanking {
     max(0, judge.candidates[candidate].figures[criterion].mean)
   }
 
-  private func halfWidth(_ criterion: RemedyJudge.Criterion, of candidate: Int) -> Double? {
+  func halfWidth(_ criterion: RemedyJudge.Criterion, of candidate: Int) -> Double? {
     judge.candidates[candidate].figures[criterion].estimate.halfWidth
   }
 
@@ -154,7 +154,12 @@ package struct RemedyRanking {
 
   package var file: Table {
     var table = Table(fields: Self.schema.fields)
-    for (rank, candidate) in order.enumerated() {
+    for row in rows { table.append(row) }
+    return table
+  }
+
+  var rows: [[Table.Cell]] {
+    order.enumerated().map { rank, candidate -> [Table.Cell] in
       let remedy = candidates[candidate]
       let gaveUp = value(.people, of: candidate)
       let lost = min(gaveUp, max(0, remedy.outcomes.reduce(0) { $0 + $1.peopleLost }))
@@ -162,10 +167,8 @@ package struct RemedyRanking {
         value(.hours, of: candidate), gaveUp, lost, value(.bitRate, of: candidate), value(.rebuffering, of: candidate),
       ]
       let intervals = RemedyJudge.Criterion.allCases.map { halfWidth($0, of: candidate) }
-      table.append(
-        [.integer(Int64(rank + 1)), .text(remedy.options)] + numbers.map { .known($0) }
-          + [.text(effect(of: candidate))] + intervals.map { .known($0) })
+      let names: [Table.Cell] = [.integer(Int64(rank + 1)), .text(remedy.options)]
+      return names + numbers.map(Table.Cell.known) + [.text(effect(of: candidate))] + intervals.map(Table.Cell.known)
     }
-    return table
   }
 }

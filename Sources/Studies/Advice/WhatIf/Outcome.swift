@@ -80,6 +80,9 @@ package struct Outcome {
     RemedyFigures(of: sides[1].replications, against: sides[0].replications, shareOfPlatform: extent.shareOfPlatform)
   }
 
+  /// The same figures of the reference.
+  var usualFigures: RemedyFigures { RemedyFigures(of: sides[0].replications, against: sides[0].replications) }
+
   var viewingInTrouble: ViewingInTrouble {
     ViewingInTrouble(in: runs.assessment.results, design: 1, shareOfPlatform: extent.shareOfPlatform)
   }

@@ -12,6 +12,8 @@ package struct ForestChart: Chart {
     package var interval: ClosedRange<Double>?
     /// The colour of a bar from zero; without one, the value is a square.
     package var bar: Tone?
+    /// Further values, which are drawn as ticks across the bar.
+    package var marks: [(value: Double, tone: Tone)] = []
     /// A text for each of the chart's columns.
     package var cells: [String] = []
     /// A line below the row.
@@ -33,6 +35,7 @@ package struct ForestChart: Chart {
   package var rows: [Row]
   /// The headings of the figures beside the rows; without any, each row has its value and interval there.
   package var columns: [String]
+  package var legend: [LegendEntry] = []
 
   /// Names and figures stand above and below their bars if they would take more than this share of the width.
   private static let widestTexts = 0.75
@@ -75,7 +78,8 @@ package struct ForestChart: Chart {
     let isBeside = nameWidth + cellWidth <= width * Self.widestTexts
     var horizontal = axis
     (horizontal.includesZero, horizontal.scale) = (true, .linear)
-    let extents = rows.flatMap { [$0.value, $0.interval?.lowerBound ?? $0.value, $0.interval?.upperBound ?? $0.value] }
+    var extents = rows.flatMap { [$0.value, $0.interval?.lowerBound ?? $0.value, $0.interval?.upperBound ?? $0.value] }
+    extents += rows.flatMap(\.marks).map(\.value)
     let (left, right) = isBeside ? (nameWidth, width - cellWidth) : (margin + 8, width - ChartFrame.rightMargin)
     let x = HorizontalAxis(
       scale: AxisScale(
@@ -88,6 +92,7 @@ package struct ForestChart: Chart {
     }
 
     var drawing = ChartDrawing.title(title, width: width)
+    if !legend.isEmpty { drawing.append(legend: legend, width: width) }
     drawing.height += 6
     if isBeside, !columns.isEmpty {
       drawing.append(ChartDrawing(body: figures(columns, css: "axis-title", baseline: 14), height: 18))
@@ -121,6 +126,7 @@ package struct ForestChart: Chart {
     if let tone = row.bar {
       text += SVGText.rectangle(tone.fill, min(zero, end), middle - 10, max(2, abs(end - zero)), 20, tooltip: tooltip)
     }
+    for mark in row.marks { text += SVGText.rectangle(mark.tone.fill, x.across(mark.value) - 2, middle - 12, 4, 24) }
     if let interval = row.interval {
       let (low, high) = (x.across(interval.lowerBound), x.across(interval.upperBound))
       text += SVGText.line("whisker", low, middle, high, middle)

@@ -78,7 +78,7 @@ extension ReportPage {
        dl.facts{display:block}.facts dd{margin-bottom:8px}.key-figures b{font-size:19px}
        figure{padding:4px 0}.half .wide{display:none}.half .narrow{display:block}}
       @media print{input,.cursor{display:none}body{padding:0;max-width:none;font-size:12px}summary,details:not([open]){display:none}
-       h1{font-size:22px}h2{break-after:avoid}.sentences{font-size:12px}.figures{grid-template-columns:1fr 1fr}
+       h1{font-size:22px}h2{break-after:avoid}.card{break-before:page}.sentences{font-size:12px}.figures{grid-template-columns:1fr 1fr}
        .key-figures{grid-template-columns:repeat(5,1fr);gap:6px;margin:8px 0}
        .key-figures div{padding:4px 8px}.key-figures b{font-size:15px}.key-figures span{font-size:11px}}
 

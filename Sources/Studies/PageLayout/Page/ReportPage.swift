@@ -48,6 +48,8 @@ package struct ReportPage: Sendable {
     package var items: [Item]
     /// Whether it is shown only when a reader opens it.
     package var isFolded: Bool
+    /// Whether it begins a new sheet of paper.
+    package var isCard = false
 
     /// A section.
     package init(_ title: String, _ items: [Item], isFolded: Bool = false) {
@@ -115,7 +117,8 @@ package struct ReportPage: Sendable {
     var text =
       section.isFolded
       ? "<details class=\"section\">\n<summary><h2>\(title)</h2></summary>\n<div id=\"section-\(number)\">\n"
-      : "<section id=\"section-\(number)\">\n" + (title.isEmpty ? "" : "<h2>\(title)</h2>\n")
+      : "<section id=\"section-\(number)\"\(section.isCard ? " class=\"card\"" : "")>\n"
+        + (title.isEmpty ? "" : "<h2>\(title)</h2>\n")
     var isGridOpen = false
     for item in section.items {
       var isFigure = false

@@ -10,6 +10,7 @@ package struct ResultKind: Hashable, Sendable {
   package static let compare = Self(command: "compare")
   package static let whatIf = Self(command: "what-if")
   package static let headroom = Self(command: "headroom")
+  package static let runbook = Self(command: "runbook")
   package static let sweepDesign = Self(command: "sweep plan")
   package static let sweep = Self(command: "sweep collect")
   package static let fit = Self(command: "fit")

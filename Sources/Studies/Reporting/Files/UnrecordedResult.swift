@@ -28,6 +28,7 @@ struct UnrecordedResult {
       case "compare": .compare
       case "what-if": .whatIf
       case "headroom": .headroom
+      case "runbook": .runbook
       case "sweep": .sweep
       default: arguments.contains { $0 == "--find" || $0.hasPrefix("--find=") } ? .find : .run
       }

@@ -94,6 +94,8 @@ private struct VisitKey: Equatable {
       requests = ["\(scenario.billedDaysOfHistory)"]
       scenario.failures.removeAll { $0.kind.target != .encoder && $0.kind.target != .workers }
       scenario.actions = []
+      scenario.cdn.steering?.maxDelay = nil
+      scenario.cdn.steering?.maxErrors = 1
       return
     }
     requests = file.requestSettings + ["\(file.sampleRate)"]

@@ -20,7 +20,7 @@ struct Law: Sendable {
 
   static let all =
     ofBills + ofVendors + ofEvents + ofLiveAudiences + ofPurchases + ofChoices + ofFits + ofSteadyState + ofWorstHour
-    + ofAssessments + ofIncidents + ofAnswers + ofCauses + ofDrills + ofChecks
+    + ofAssessments + ofIncidents + ofAnswers + ofCauses + ofDrills + ofChecks + ofRunbooks
 }
 
 /// `simrun swarm --laws`: checks the bill, the purchase and the winner of a random platform.

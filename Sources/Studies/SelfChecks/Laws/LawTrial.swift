@@ -81,7 +81,8 @@ final class LawTrial {
     }
     if shared == nil, let results = known[arguments] { return results }
     let output = "\(outputs)/\(seed)-\(shared ?? "\(known.count)")"
-    let (text, status) = try execute(arguments + ["--jobs", "1", "--no-html", "--force", "--out", output])
+    let jobs = options.contains("--jobs") ? [] : ["--jobs", "1"]
+    let (text, status) = try execute(arguments + jobs + ["--no-html", "--force", "--out", output])
     try Interruption.check()
     guard status == 0 else {
       let message = text.split(separator: "\n").joined(separator: " ").shortened(to: 300)

@@ -25,6 +25,7 @@ package struct DataPackage: Sendable {
     let answers: [TableSchema] = [
       .ranking, AdviceFiles.recommendationSchema, .compare, Savings.schema, .headroom, .failures, GrowthReport.schema,
       GrowthReport.billSchema, .find, RunDifference.schema, RunDifference.playedSchema, RemedyRanking.schema,
+      Runbook.schema, Runbook.faultSchema,
     ]
     let ofRuns: [TableSchema] = [
       .summary, .timeseries, .bill, .clusterEvents, .ingest, CacheTable.schema, SessionTables.sessions, .audience,

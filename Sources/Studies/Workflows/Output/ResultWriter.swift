@@ -52,8 +52,12 @@ package struct ResultWriter {
   /// Every file is checked again when it is replaced.
   /// - Throws: `FileError`; `InputError` for results in a newer format.
   package func check(for scenario: Scenario? = nil) throws {
-    var names =
-      kind == .headroom ? HeadroomStudy.fileNames : ["summary.csv", "timeseries.csv", "cdn.csv", "sessions.csv"]
+    var names: [String] =
+      switch kind {
+      case .headroom: HeadroomStudy.fileNames
+      case .runbook: RunbookStudy.fileNames
+      default: ["summary.csv", "timeseries.csv", "cdn.csv", "sessions.csv"]
+      }
     names.append(ResultFiles.manifestName)
     if scenario?.kind == .platform { names.append("bill.csv") }
     if scenario?.cdn.edge.listed.isEmpty == false { names.append("sites.csv") }
@@ -85,8 +89,8 @@ package struct ResultWriter {
   ///
   /// - Parameter addFiles: writes the study's own tables and its page, beside the common tables and run.json.
   func write(_ content: Content, addFiles: (OutputDirectory) throws -> Void) throws {
-    // `headroom` lists its run, but keeps no tables of it.
-    let hasTables = kind != .headroom
+    // `headroom` and `runbook` list their runs, but keep no tables of them.
+    let hasTables = kind != .headroom && kind != .runbook
     for (configuration, source) in zip(content.configurations, content.sources) where hasTables {
       store.keepTraffic(of: configuration.replications, from: source)
     }

@@ -145,13 +145,19 @@ struct Drill {
   /// - Parameter budget: the work that the second attempt may take.
   func play(_ stage: DrillStage, within budget: Double, on scheduler: RunScheduler) throws -> Result {
     let result = try run(stage, numbers: 0..<1, on: scheduler)
-    guard stage.isSampled else { return result }
+    guard let everyone = try stageWithEveryone(after: result, within: budget) else { return result }
+    return try run(everyone, numbers: 0..<1, on: scheduler)
+  }
+
+  /// The runs that have to replace a sample that has misled; `nil` if it has not, or they exceed a budget of work.
+  func stageWithEveryone(after result: Result, within budget: Double) throws -> DrillStage? {
+    let stage = result.stage
+    guard stage.isSampled else { return nil }
     let hasCollapsed = result.sides.contains { $0.replications[0].value(ShortcutLimit.collapse.notPlayedMetric) != nil }
     let isUnpaired = ranksSides && !result.isPaired
-    guard hasCollapsed || isUnpaired else { return result }
+    guard hasCollapsed || isUnpaired else { return nil }
     let everyone = try DrillStage(stage.topic, of: self, in: stage.period, players: .infinity)
-    guard everyone.work <= budget || isUnpaired else { return result }
-    return try run(everyone.choosingMode(within: budget), numbers: 0..<1, on: scheduler)
+    return try everyone.work <= budget || isUnpaired ? everyone.choosingMode(within: budget) : nil
   }
 
   /// Some replications of all sides; those with the same scenario share their runs.
@@ -161,11 +167,7 @@ struct Drill {
     var request = RunRequest(distinct.map(stage.source(of:)), numbers: numbers)
     request.isComparison = true
     let runs = try scheduler.announceAndRun(request)
-    let results = sides.indices.map { side in
-      let own = runs[distinct.firstIndex(of: originals[side]) ?? 0]
-      return ResultFiles.Configuration(stage.files[side], name: sides[side].label, replications: own)
-    }
-    return Result(stage: stage, sides: results)
+    return stage.result { runs[distinct.firstIndex(of: originals[$0]) ?? 0] }
   }
 }
 

@@ -12,6 +12,8 @@ import TextFormats
 struct DrillStage {
   let topic: Drill.Topic
   let period: PlayedPeriod
+  /// About how many players are simulated at once.
+  let players: Double
   /// By side.
   private(set) var files: [ScenarioFile]
   /// The estimated work of one replication of all sides.
@@ -35,6 +37,7 @@ struct DrillStage {
     self.topic = topic
     self.drill = drill
     self.period = period
+    self.players = players
     let sides = drill.sides
     let runs = sides.map { period.run(of: $0.scenario) }
     start = runs[1].start
@@ -94,6 +97,14 @@ struct DrillStage {
     var source = RunSource(name: drill.ranksSides ? label : "\(label), played", file: files[side])
     source.keepsAccounts = side == 1 && drill.keepsAccounts
     return source
+  }
+
+  /// - Parameter runs: the replications of a side.
+  func result(_ runs: (Int) -> [Replication]) -> Drill.Result {
+    let sides = files.indices.map {
+      ResultFiles.Configuration(files[$0], name: drill.sides[$0].label, replications: runs($0))
+    }
+    return Drill.Result(stage: self, sides: sides)
   }
 
   /// What viewers see on each side after the reference.

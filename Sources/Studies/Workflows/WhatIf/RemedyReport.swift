@@ -38,7 +38,7 @@ struct RemedyReport {
     try ReportFiles.write(page, [.init(picture)], to: directory)
   }
 
-  private var chart: TimelineChart {
+  var chart: TimelineChart {
     let timeline = ScenarioTimeline(scenario: Scenario.settings.resolved(scenario))
     let drains = CheckLog(of: scenario).spans(until: timeline.end)
     let spans = (timeline.spans + drains).filter {
@@ -71,7 +71,7 @@ struct RemedyReport {
 
   /// Those who watch without the failures, and not on a side.
   private func missingViewers(on side: String) -> LineChart.Series? {
-    guard let usual = series(of: Metrics.viewers.concurrency, on: RemedyStudy.calm),
+    guard let usual = series(of: Metrics.viewers.concurrency, on: RemedyQuestion.calm),
       let present = series(of: Metrics.viewers.concurrency, on: side)
     else { return nil }
     var missing = LineChart.Series("", windows: present.points, start: present.start)
@@ -85,7 +85,7 @@ struct RemedyReport {
   private func sessionsGivenUp(on side: String) -> LineChart.Series? {
     let endings = [Metrics.viewers.leftAtStartup, Metrics.viewers.leftInStall, Metrics.viewers.leftAfterJump]
     let own = endings.compactMap { series(of: $0, on: side) }
-    let usual = endings.compactMap { series(of: $0, on: RemedyStudy.calm) }
+    let usual = endings.compactMap { series(of: $0, on: RemedyQuestion.calm) }
     guard let first = own.first else { return nil }
     var total = LineChart.Series("", windows: first.points, start: first.start)
     var sum = 0.0
@@ -107,8 +107,8 @@ struct RemedyReport {
   }
 
   private func withCalm(_ metric: Metric, factor: Double) -> [LineChart.Series] {
-    var calm = series(of: metric, on: RemedyStudy.calm)?.scaled(by: factor).drawn(in: .grey, as: .dashedLine)
-    calm?.name = RemedyStudy.calm
+    var calm = series(of: metric, on: RemedyQuestion.calm)?.scaled(by: factor).drawn(in: .grey, as: .dashedLine)
+    calm?.name = RemedyQuestion.calm
     return [calm].compactMap(\.self) + lines { series(of: metric, on: $0)?.scaled(by: factor) }
   }
 }

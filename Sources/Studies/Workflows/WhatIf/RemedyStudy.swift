@@ -10,70 +10,34 @@ import TextFormats
 
 /// `simrun what-if` with actions: a drill without the failures, with waiting, with each action, and with all of them.
 package struct RemedyStudy {
-  private struct Candidate {
-    let options: String
-    let words: String
-    /// The options that it consists of.
-    let optionCount: Int
-    let actions: [Action]
-  }
+  private typealias Candidate = RemedyQuestion.Candidate
 
   /// The cache run with the failures, and without the actions of the question.
-  package let month: ScenarioFile
+  package var month: ScenarioFile { question.month }
   /// Whether a collapse gets every viewer, however long that takes.
   package var ignoresBudget = false
-  private let change: ScenarioChange
-  /// The same month with numbered days, and the failures that the question is about.
-  private let waiting: Scenario
-  private let failures: [DrillEvent]
+  private let question: RemedyQuestion
+  private var change: ScenarioChange { question.change }
 
-  static let calm = "no failure"
   /// The work that all replications may take together, and their largest number.
   private static let replicationBudget = Work.budget / 2
   private static let mostReplications = 8
 
   package init(today: ScenarioFile, change: ScenarioChange) throws {
-    let sides = try WhatIfStudy(today: today, change: change).sides
-    var month = sides[1]
-    month.purpose.needsOnlyDemand = true
-    self.month = month
-    self.change = change
-    waiting = month.scenario.withNumberedDays
-    let new = DrillEvent.all(in: waiting, notIn: sides[0].scenario).filter { $0.failure != nil }
-    failures = new.isEmpty ? DrillEvent.all(in: waiting).filter { $0.failure != nil } : new
-    if waiting.failures.isEmpty {
-      throw change.error("an action needs a failure to act on", "add --outage, or leave out the time")
-    }
-    if failures.isEmpty { throw change.error("no failure of the scenario reaches the players", "add --outage") }
-    if let plugin = waiting.pluginSetting { throw change.error("players cannot be simulated with \(plugin)") }
-    guard failures.allSatisfy({ $0.occurrence.event.length <= Drill.longestRanked }) else {
-      throw change.error(
-        "actions are ranked for failures of up to \(DisplayNumber.duration(Drill.longestRanked.seconds))")
-    }
+    question = try RemedyQuestion(today: today, change: change)
   }
 
   /// Waiting, each option, and all options together.
   private func candidates() throws -> [Candidate] {
-    let each = try change.remedies.map { remedy -> Candidate in
-      let actions = try remedy.actions(against: failures, in: waiting, of: month)
-      return Candidate(options: remedy.options, words: remedy.words(of: actions), optionCount: 1, actions: actions)
-    }
+    let each = try change.remedies.map(question.candidate(for:))
     let all = Candidate(
       options: each.map(\.options).joined(separator: " "),
-      words: each.count > 2 ? "take all actions" : "take both actions",
-      optionCount: each.count, actions: each.flatMap(\.actions))
+      words: each.count > 2 ? "take all actions" : "take both actions", optionCount: each.count,
+      actions: each.flatMap(\.actions), bypasses: each.flatMap(\.bypasses))
     if let twice = each.indices.first(where: { index in each[..<index].contains { $0.words == each[index].words } }) {
       throw InputError(InputPlace(source: each[twice].options), "'\(each[twice].words)' is given twice")
     }
-    return [Candidate(options: "", words: "wait", optionCount: 0, actions: [])] + each + (each.count > 1 ? [all] : [])
-  }
-
-  /// The month without the failures of the question; its own actions keep their times.
-  private var calmMonth: Scenario {
-    let numbers = failures.compactMap(\.occurrence.event.number)
-    var calm = waiting
-    calm.failures = waiting.failures.indices.filter { !numbers.contains($0) }.map { waiting.failures[$0] }
-    return calm
+    return [.waiting] + each + (each.count > 1 ? [all] : [])
   }
 
   private func drill(of candidates: [Candidate], on scheduler: RunScheduler) throws -> Drill {
@@ -82,21 +46,13 @@ package struct RemedyStudy {
     }
     let run = try cacheRun("demand", of: month)
     let load = MonthLoad(run)
-    try change.checkAudience(of: failures, in: waiting, load: load)
+    try change.checkAudience(of: question.failures, in: question.waiting, load: load)
     var overloads = load.overloads(beyond: MonthLoad([]))
     if !overloads.isEmpty {
-      let usual = try cacheRun("demand without the failures", of: month.changed { $0 = calmMonth })
+      let usual = try cacheRun("demand without the failures", of: month.changed { $0 = question.calmMonth })
       overloads = load.overloads(beyond: MonthLoad(usual))
     }
-    let sides = candidates.map { candidate -> Drill.Side in
-      var scenario = waiting
-      scenario.actions += candidate.actions
-      return Drill.Side(label: candidate.words, file: month, scenario: scenario, month: run)
-    }
-    let reference = Drill.Side(label: Self.calm, file: month, scenario: calmMonth, month: run)
-    var drill = Drill([reference] + sides, overloads: overloads)
-    drill.ranksSides = true
-    return drill
+    return question.drill(of: candidates, after: run, overloads: overloads)
   }
 
   /// Runs all sides, and writes their tables, the ranking and the page.
@@ -104,7 +60,7 @@ package struct RemedyStudy {
     try writer.check(for: month.scenario)
     let candidates = try candidates()
     let drill = try drill(of: candidates, on: scheduler)
-    let topics = drill.topics(new: failures)
+    let topics = drill.topics(new: question.failures)
     let budget = Drill.budget(for: [month, month]) / Double(topics.count)
     var periods = try topics.map { topic -> Drill.Result in
       guard let stage = try drill.stage(for: topic, within: budget),
@@ -112,7 +68,7 @@ package struct RemedyStudy {
       else { throw change.error("the failures follow each other for too long to be simulated whole") }
       return try drill.play(stage, within: ignoresBudget ? .infinity : budget, on: scheduler)
     }
-    var ranking = rank(candidates, in: periods)
+    var ranking = question.rank(candidates, in: periods)
     let affordable = Int(
       min(Double(Self.mostReplications), Self.replicationBudget / periods.map(\.stage.work).reduce(0, +)))
     while case let count = periods[0].sides[0].replications.count, count < affordable, ranking.isInDoubt {
@@ -121,7 +77,7 @@ package struct RemedyStudy {
       for (period, result) in more.enumerated() {
         for (side, runs) in result.sides.enumerated() { periods[period].sides[side].replications += runs.replications }
       }
-      ranking = rank(candidates, in: periods)
+      ranking = question.rank(candidates, in: periods)
     }
     ranking.remarks = change.remarks + periods.flatMap(\.stage.period.remarks) + remarks(on: candidates, in: periods)
     ranking.monthWarnings = drill.sides[1].month.warnings
@@ -129,20 +85,9 @@ package struct RemedyStudy {
     return ranking
   }
 
-  private func rank(_ candidates: [Candidate], in periods: [Drill.Result]) -> RemedyRanking {
-    let outcomes = periods.map(\.outcomes)
-    let remedies = candidates.enumerated().map { side, candidate in
-      RemedyRanking.Remedy(
-        options: candidate.options, words: candidate.words, actionCount: candidate.optionCount,
-        outcomes: outcomes.map { $0[side] })
-    }
-    let own = failures.count > 1 ? "the scenario's failures" : "the scenario's failure"
-    return RemedyRanking(change.phrases.isEmpty ? own : Purchase.list(change.phrases), remedies)
-  }
-
   /// Names the time of the actions that no period has.
   private func remarks(on candidates: [Candidate], in periods: [Drill.Result]) -> [String] {
-    var all = waiting
+    var all = question.waiting
     all.actions = candidates.flatMap(\.actions)
     let spans = all.actions.map(all.span(of:))
     return periods.map(\.stage.period).compactMap { period in

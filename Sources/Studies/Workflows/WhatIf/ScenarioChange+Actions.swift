@@ -20,22 +20,35 @@ extension ScenarioChange {
     remedies.append(RemedyOption(options: origin, items: [item], time: time))
   }
 
-  /// Gives vendors other shares, or drains vendors or sites; `own` stands for all own sites.
+  /// Gives vendors other shares, drains vendors, sites or regions, or takes a cache tier out.
+  ///
+  /// `own` stands for all own sites.
   package mutating func move(_ shares: [(name: String, share: Double)], _ time: ActionTime) throws {
     let cdn = scenario.cdn
     let sites = cdn.edge.ownsSites ? (0..<cdn.edge.sites).map(cdn.edge.name(ofSite:)) : []
-    let known = cdn.providers.map(\.name) + sites
-    let items = try shares.map { name, share -> JSONValue in
-      let isOwn = name == "own" && !known.contains(name) && !sites.isEmpty
-      guard isOwn || known.contains(name) else { throw unknown("vendor or site", name, among: known) }
+    let parts = FailurePart.all(in: scenario).filter { $0.target.servesViewers || $0.isTier }
+    let known = parts.map(\.name)
+    var option = RemedyOption(options: origin, time: time)
+    for (name, share) in shares {
       guard shares.count(where: { $0.name == name }) == 1 else { throw error("'\(name)' is given twice") }
-      return ["which": .array((isOwn ? sites : [name]).map { .text($0) }), "share": .number(share)]
+      let part = parts.first { $0.name == name }
+      guard part != nil || name == "own" && !sites.isEmpty else { throw unknown("vendor or site", name, among: known) }
+      if let part, part.isTier {
+        guard share == 0 else { throw error("a cache tier can only be taken out", "\(name)=0") }
+        guard part.isSimulated(in: scenario) else {
+          throw error("scale.fraction leaves \(name) out", "--set scale.fraction=1")
+        }
+        option.tiers.append(part)
+        continue
+      }
+      let which = part?.which(in: scenario) ?? .array(sites.map { .text($0) })
+      option.items.append(["which": which, "share": .number(share)])
     }
     let total = shares.reduce(0) { $0 + $1.share }
-    let namesAllPlaces = sites.isEmpty && known.allSatisfy(shares.map(\.name).contains)
+    let namesAllPlaces = sites.isEmpty && cdn.providers.map(\.name).allSatisfy(shares.map(\.name).contains)
     guard total < 1 + Self.shareRounding, !namesAllPlaces || total > 1 - Self.shareRounding else {
       throw error("the shares add up to \(DisplayNumber.percent(total)), not to 100 %")
     }
-    remedies.append(RemedyOption(options: origin, items: items, time: time))
+    remedies.append(option)
   }
 }

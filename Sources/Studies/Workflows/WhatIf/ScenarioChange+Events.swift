@@ -2,7 +2,7 @@ import Platform
 import Reporting
 package import Runs
 package import ScenarioFiles
-package import Scenarios
+import Scenarios
 package import SimEngine
 package import TextFormats
 
@@ -30,101 +30,13 @@ extension ScenarioChange {
     event["audience"] = ["viewers": .integer(viewers)]
     let words = "a live event of \(DisplayNumber.count(Double(viewers))) viewer\(viewers == 1 ? "" : "s")"
     try add(
-      event, as: "live.\(taken.count)", timeKeys: ("start", "length"), time, atPeakOf: .init(), words, today: today)
+      event, as: "live.\(taken.count)", timeKeys: ("start", "length"), time, atPeakOf: nil, words, today: today)
   }
 
-  /// - Parameter server: the number of the one server of a site that fails.
-  package mutating func addOutage(
-    of name: String, server: Int?, brownout: Brownout = Brownout(), refuses: Bool = false, _ time: EventTime,
-    today: Today
-  ) throws {
-    let kinds: [(failure: any FailureKind.Type, link: PlatformLink.Kind)] = [
-      (EdgeSiteFailure.self, .edge), (ProviderFailure.self, .provider), (RegionalCacheFailure.self, .regional),
-      (ShieldFailure.self, .shield), (OriginFailure.self, .origin),
-    ]
-    let targets = kinds.filter { scenario.cdn.edge.ownsSites || !$0.failure.victims.needOwnSites }.flatMap {
-      kind, link in
-      (0..<kind.victims.count(scenario)).map {
-        (name: kind.victims.name?(scenario, $0) ?? kind.name, kind: kind, link: link, number: $0)
-      }
-    }
-    let isAll = name == "all" && !targets.contains { $0.name == name }
-    guard !isAll || scenario.cdn.edge.ownsSites else {
-      throw error("'all' stands for the own sites, and the scenario has none", "name a vendor or the origin")
-    }
-    guard let target = isAll ? targets.first : targets.first(where: { $0.name == name }) else {
-      throw unknown("site, vendor or cache", name, among: targets.map(\.name))
-    }
-    guard target.number < target.kind.victims.simulated?(scenario) ?? .max else {
-      throw error("scale.fraction leaves \(name) out", "--set scale.fraction=1")
-    }
-    let isNamed = target.kind.victims.name != nil && !isAll
-    var failure: JSONValue = ["what": .text(server == nil ? target.kind.name : EdgeServerFailure.name)]
-    if isNamed { failure["which"] = [.text(name)] }
-    guard server == nil || brownout.isDown else { throw error("only a whole site can have a brownout, not one server") }
-    let states = [
-      brownout.slowNs.map { "\(DisplayNumber.duration(Double($0) / 1e9)) slower" },
-      brownout.errors.map { "failing \(DisplayNumber.percent($0)) of the requests" },
-      brownout.remaining.map { "at \(DisplayNumber.percent($0)) of the capacity" },
-    ].compactMap(\.self)
-    let part = isAll ? "all sites" : "\(isNamed ? "" : "the ")\(name)"
-    var words = "\(part) \(brownout.isDown ? "down" : states.joined(separator: " and "))"
-    if refuses {
-      guard target.kind.target.servesViewers, server == nil, brownout.isDown else {
-        throw error("only a whole site or vendor that is down can refuse connections")
-      }
-      failure["refuses"] = .flag(true)
-      words = "\(part) refusing connections"
-    }
-    failure["slow"] = brownout.slowNs.map { .text(Quantity.text(baseUnits: $0, .duration)) }
-    failure["errors"] = brownout.errors.map { .number($0) }
-    failure["remaining"] = brownout.remaining.map { .number($0) }
-    if target.link == .origin, brownout.remaining != nil {
-      guard states.count == 1 else {
-        throw error("the origin's link and its service fail separately", "give remaining= in an --outage of its own")
-      }
-      failure["what"] = .text(OriginLinkFailure.name)
-    }
-    if let server {
-      guard target.link == .edge else { throw error("only the servers of a site can fail one by one") }
-      let sites = isAll ? 0..<scenario.cdn.edge.sites : target.number..<target.number + 1
-      let count = sites.map { scenario.cdn.edge.cache(ofSite: $0).servers }.min() ?? 0
-      guard (0..<count).contains(server) else {
-        throw error("\(isAll ? "some site" : name) has no server \(server)", "it has \(count), numbered from 0")
-      }
-      failure["servers"] = [.integer(Int64(server))]
-      words = "server \(server) of \(words)"
-    }
-    outageOptions[scenario.failures.count] = origin
-    try add(
-      failure, as: "failures.\(scenario.failures.count)", timeKeys: ("at", "duration"), time,
-      atPeakOf: .init(target.link, name), words, today: today)
-  }
-
-  /// Refuses an `--outage` at a time when nobody watches anywhere.
-  ///
-  /// - Parameter load: that of the month with all changes.
-  func checkAudience(of events: [DrillEvent], in month: Scenario, load: MonthLoad) throws {
-    let demand = load.series(.demand)
-    // A small audience on demand has gaps by chance.
-    let margin = month.sessionsPerDay > 0 ? PlayedPeriod.hour : .zero
-    for event in events where event.kind == .failure {
-      guard let option = event.occurrence.event.number.flatMap({ outageOptions[$0] }) else { continue }
-      let span = event.span.lowerBound - margin..<event.span.upperBound + margin
-      let rates = zip(demand.periods, demand.rates).filter { $0.0.overlaps(span) }.map(\.1)
-      let hasViewers = rates.contains { $0 > 0 } || rates.isEmpty && month.sessionsPerDay > 0
-      guard !hasViewers, !PlayedPeriod.occurrences(of: month, in: span).contains(where: \.event.kind.isCrowd) else {
-        continue
-      }
-      throw InputError(
-        InputPlace(source: option), "nobody watches at that time",
-        suggestion: "change at= or on=, or leave both out for the busiest time")
-    }
-  }
-
-  private mutating func add(
+  /// - Parameter part: what fails, whose busiest time is the default; `nil` for that of the platform.
+  mutating func add(
     _ item: JSONValue, as path: String, timeKeys: (start: String, length: String), _ time: EventTime,
-    atPeakOf part: MonthLoad.Part, _ words: String, today: Today
+    atPeakOf part: FailurePart?, _ words: String, today: Today
   ) throws {
     file = try WhatIfStudy.file(file, over: today.file.scenario, like: today.file.scenario)
     func edits(at clock: SimDuration, on day: NumberOrName?) -> ScenarioEdits {
@@ -185,7 +97,7 @@ extension ScenarioChange {
   }
 
   /// The busiest time of a resource, as far as the day and the time of day are left open.
-  private func start(of time: EventTime, atPeakOf part: MonthLoad.Part, in column: MonthLoad.Column, today: Today)
+  private func start(of time: EventTime, atPeakOf part: FailurePart?, in column: MonthLoad.Column, today: Today)
     throws -> SimTime
   {
     let calendar = scenario.calendar
@@ -195,9 +107,10 @@ extension ScenarioChange {
       if case .name = day, start < measuredFrom { return start + .week }
       return start
     }
-    let load = try WhatIfStudy.load(of: self, beside: today.file, on: today.scheduler)
+    let load = try knownLoad ?? MonthLoad(WhatIfStudy.demand(of: self, beside: today.file, on: today.scheduler))
+    let exposure = part?.exposure(in: load, column, of: scenario) ?? load.series(column)
     guard let day = time.day else {
-      let start = load.busiestStart(of: part, in: column, for: time.length) { period in
+      let start = load.busiestStart(of: exposure, in: column, for: time.length) { period in
         let wait = time.at.map { ($0 - calendar.timeOfDay(at: period.lowerBound)).remainder(of: .day) } ?? .zero
         return period.contains(period.lowerBound + wait) ? period.lowerBound + wait : nil
       }
@@ -206,7 +119,7 @@ extension ScenarioChange {
     let midnight = calendar.moment(.zero, on: day)
     // A numbered day that is not listed is like the same weekday of another week.
     let isListed = load.series().periods.contains { $0.contains(midnight + .day / 2) }
-    let start = load.busiestStart(of: part, in: column, for: time.length) { period in
+    let start = load.busiestStart(of: exposure, in: column, for: time.length) { period in
       let clock = (period.lowerBound - midnight).remainder(of: .week)
       guard clock < .day else { return nil }
       guard case .number = day else { return period.lowerBound }

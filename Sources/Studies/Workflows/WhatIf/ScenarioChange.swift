@@ -17,6 +17,8 @@ package struct ScenarioChange {
   var remedies: [RemedyOption] = []
   /// The options that have added failures, by the position of the failure in `failures`.
   var outageOptions: [Int: String] = [:]
+  /// That of the month without the change, if it has been simulated already.
+  var knownLoad: MonthLoad?
   /// `false` if the question ranks remedies, which needs only the demand of the month.
   package var needsBill = true
   /// The option that is being applied, for messages.

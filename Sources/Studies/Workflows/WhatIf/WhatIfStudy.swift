@@ -105,8 +105,8 @@ package struct WhatIfStudy {
   private static let playedShareOfTime = 0.7
 
   /// The month with the changes so far; without any, a question with a bill gets today's run, which the store keeps for the study.
-  static func load(of change: ScenarioChange, beside today: ScenarioFile, on scheduler: RunScheduler) throws
-    -> MonthLoad
+  static func demand(of change: ScenarioChange, beside today: ScenarioFile, on scheduler: RunScheduler) throws
+    -> Replication
   {
     let sides = try WhatIfStudy(today: today, change: change).sides
     var changed = sides[1]
@@ -114,7 +114,7 @@ package struct WhatIfStudy {
     let source =
       change.phrases.isEmpty && change.needsBill
       ? RunSource(name: names[0], file: sides[0]) : RunSource(name: "demand", file: changed)
-    return MonthLoad(try run([source], on: scheduler)[0])
+    return try run([source], on: scheduler)[0]
   }
 
   static func run(_ sources: [RunSource], on scheduler: RunScheduler) throws -> [Replication] {
