@@ -192,7 +192,8 @@ struct LiveFollowerTests {
     viewer.watch(until: .seconds(90))
     let before = viewer.latency
     // At 0.5 s, the newest segment of the playlist is 0.8 s old.
-    #expect(abs(before - (format == .hls ? 12.8 : 12)) <= tolerance, "\(before)")
+    // Shaka counts from the newest whole segment.
+    #expect(abs(before - (format == .hls ? 12.8 : abr == .shaka ? 16 : 12)) <= tolerance, "\(before)")
     viewer.watch(until: .seconds(140))
     let (late, time) = (viewer.latency, viewer.now)
     viewer.watch(until: .seconds(160))

@@ -49,6 +49,13 @@ struct CheckAnswerTests {
     #expect(text.contains(#/ 1 2 ?s /#), "\(text)")
   }
 
+  @Test("a check that fills the other vendor is weighed by its hours, and not ruled out")
+  func overloadedSurvivor() throws {
+    let small = "--set cdn.providers.elm.capacity=400Mbit/s --replications 1"
+    let text = try answer("compare derby.json \(Self.slowAsh) \(small) --vary cdn.steering.max_delay=10s,2s")
+    #expect(text.contains(#/ 1 2 ?s /#) && !text.contains("ruled out"), "\(text)")
+  }
+
   @Test("a vendor that refuses connections harms less than a silent one, if players have a list of backups")
   func refusals() throws {
     let question = #"what-if derby.json --set 'cdn.steering={"by": "list"}' --outage ash:at=20:02,for=5min"#

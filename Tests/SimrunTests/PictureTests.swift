@@ -135,7 +135,7 @@ struct PictureTests {
   func noMajority() throws {
     let summary = try runCluster(#"{"at": "20:01", "action": "kill", "nodes": [0, 1]}"#)
     #expect(summary.contains("and was not declared failed before the run ended."), "\(summary)")
-    #expect(try page().contains("At most 1 of the 3 masters suspected it, and FAIL needs 2."))
+    #expect(try page().contains("a failover needs 2 of the 3 masters, and 1 could vote."))
     try runCluster(#"{"at": "20:01", "action": "partition", "nodes": [0, 2, 3, 4, 5], "for": "1min"}"#)
     let text = try chart("failover").text
     #expect(

@@ -46,7 +46,8 @@ struct PlayerComparisonTests {
   func deadTime() throws {
     let scratch = try Scratch()
     _ = try scratch.shell(
-      "simrun compare \(Self.small) --set player.throughput_over=request --vary player.abr=dash.js,dash.js:buffer=20s")
+      "simrun compare \(Self.small) --set player.abr=dash.js --set cdn.origin.service=3s --set cdn.edge.disk=1GB "
+        + "--vary player.throughput_over=transfer,request --rank-by rebuffer_ratio")
     let steps = try #require(try scratch.files("o")["deploy.csv"])
     #expect(steps.contains("streaming.abr.throughput.useDeadTimeLatency=false") && !steps.contains("no setting"))
   }

@@ -54,7 +54,9 @@ struct RunbookTests {
     #expect(abs(number("hours_per_minute", ash) - saved / 4) < 1e-9)
 
     let remedy = try #require(ash["remedy"]).trimmingPrefix("'")
-    try answer("what-if derby.json --outage \(ash["outage"] ?? "") \(remedy) --no-html -o replay")
+    // `rows` puts semicolons for the commas in a field.
+    let outage = try #require(ash["outage"]).replacing(";", with: ",")
+    try answer("what-if derby.json --outage \(outage) \(remedy) --no-html -o replay")
     let replayed = try scratch.rows("replay/remedies.csv").map { number("hours_lost", $0) }
     for (hours, column) in zip(replayed, ["hours_lost_with_remedy", "hours_lost"]) {
       #expect(abs(hours / number(column, ash) - 1) < 0.2, "\(column)")

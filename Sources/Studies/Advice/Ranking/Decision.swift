@@ -125,9 +125,10 @@ package struct Decision {
     assessments = Assessment.all(of: candidates, runs: runs, by: criterion)
     let rule = RankingRule(assessments, guardsViewers: criterion.guardsViewers)
     let repeated = runs.indices.filter { runs[$0].count > candidates.replications }
-    objections = rule.objections
+    objections = ranksRemedies ? [:] : rule.objections
     upgrades = assessments.reduce(into: [:]) { $0[$1.design] = $1.upgrades.design }
-    isRepeated = repeated.contains(candidates.baseline) && repeated.contains { rule.objections[$0] == nil }
+    isRepeated =
+      repeated.contains(candidates.baseline) && repeated.contains { ranksRemedies || rule.objections[$0] == nil }
     self.runs = runs
     firstRanking = Ranking(criterion.metric, of: candidates, excluding: Set(objections.keys), upgrades: upgrades)
     pickWinner()
@@ -135,7 +136,7 @@ package struct Decision {
 
   private mutating func pickWinner() {
     if let remedyJudge {
-      let order = remedyJudge.order.filter { objections[$0] == nil }
+      let order = remedyJudge.order
       winner = order.first
       rivals = order.dropFirst().filter { !remedyJudge.differClearly($0, order[0]) }
       return

@@ -54,7 +54,8 @@ package struct VariedSettings: Sendable {
     let words = path.split(separator: ".")
     // These come as columns beside the policy, where a table has little room.
     let isCure = path.hasPrefix("cdn.edge.session_keys.") || path == "cdn.edge.revalidate"
-    for count in stride(from: isCure ? 1 : 2, to: words.count, by: 1) {
+    let isClearAlone = isCure || path.hasPrefix("cdn.steering.max_")
+    for count in stride(from: isClearAlone ? 1 : 2, to: words.count, by: 1) {
       let end = words.suffix(count)
       let others = paths.filter { $0 != path && $0.split(separator: ".").suffix(count) == end }
       if others.isEmpty, Int(end[end.startIndex]) == nil { return end.joined(separator: ".") }

@@ -103,6 +103,10 @@ extension RankedChoices {
   /// Writes the values of a column with three digits and their unit.
   func format(_ metric: Metric, _ values: [Double]) -> (Double) -> String {
     if metric.unit == "$" { return { $0.isFinite ? results.currency.text($0) : "" } }
+    if [Metrics.people.hoursToEnd, Metrics.playback.hoursPlayed, Metrics.people.gaveUp].contains(metric) {
+      let digits = metric == Metrics.people.gaveUp ? 3 : 4
+      return { $0.isFinite ? DisplayUnit(for: 1, in: "").number($0.rounded(toDigits: digits), digits: digits) : "" }
+    }
     if JudgedPart.heading(metric) != nil, metric.unit != "bytes" {
       let text = MetricText(metric.name, unit: metric.unit)
       let unit = DisplayUnit(for: (values.filter(\.isFinite).min() ?? 0) * text.factor, in: text.unit)

@@ -82,8 +82,14 @@ struct UpstreamErrorTests {
   @Test("live hls.js gives up 19 s into an outage, within 20 %, because its playlists fail too")
   func livePlaylists() throws {
     let results = try Self.run("hls.js@1.6", outage: "150s", Self.live)
-    let modelS = try Self.median(Self.failedAttempts(results).map { $0[$0.count - 1] - 180 })
-    #expect(abs(modelS / 19 - 1) < 0.2 && results.value("fatal_errors") > 25, "\(modelS)")
+    // The request log has no playlists, so the time follows from the fatal errors of runs that end earlier.
+    let watching = Double(
+      Set((results.requests ?? []).filter { (170..<180).contains($0.at.seconds) }.map(\.session.identifier)).count)
+    let failed = try [195, 203].map {
+      try Self.run("hls.js@1.6", outage: "150s", Self.live + ["duration=\($0)s"]).value("fatal_errors")
+    }
+    #expect(failed[0] < watching / 2 && failed[1] > watching / 2, "\(failed) of \(watching)")
+    #expect(results.value("fatal_errors") > 25)
   }
 
   @Test(
@@ -113,7 +119,9 @@ struct UpstreamErrorTests {
       let requests = (results.requests ?? []).filter { seconds ~= $0.at.seconds }
       return Double(requests.count { $0.key.representation == 4 }) / Double(requests.count)
     }
-    #expect(results.value("fatal_errors") < 3)
+    // A manifest has only one retry, so some starts fail.
+    let failedStarts = results.sessions.count { $0.startupDelay == nil && $0.arrivedAt.seconds < 300 }
+    #expect(results.value("fatal_errors") - Double(failedStarts) < 3)
     #expect(topShare(220..<300) < topShare(120..<180) - 0.1 && topShare(380..<420) > topShare(120..<180) - 0.1)
   }
 

@@ -21,7 +21,7 @@ struct VendorShieldTests {
     "the origin sends as much on demand in every mode",
     arguments: [[String](), ["cdn.history=1h"], ["catalog.drift=0.3"]])
   func modesAgree(settings: [String]) throws {
-    let shield = [#"cdn.shield={"disk": "5GB", "prefill": "empty"}"#]
+    let shield = [#"cdn.shield={"disk": "10GB", "prefill": "empty"}"#]
     let runs = try Self.modes.map { try TestPlatform.run(Self.bought + shield + settings + ["fidelity=\($0)"]) }
     let (origin, misses) = (runs[0].value("origin_bytes"), runs[0].value("shield_bytes"))
     #expect(origin < 0.85 * misses && abs(misses / runs[0].value("provider_bytes") - 0.5) < 0.1)

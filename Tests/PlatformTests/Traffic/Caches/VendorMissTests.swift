@@ -42,9 +42,11 @@ struct VendorMissTests {
 
   @Test("a premiere adds nothing to the origin's traffic", arguments: modes)
   func premiere(fidelity: String) throws {
-    let common = Self.bought + ["fidelity=\(fidelity)"]
+    // A session hits or misses as a whole, so it takes many to see a change of 3 %.
+    let larger = ["viewers.memberships=10000", "network.edge_link=10Gbit/s", "duration=7min"]
+    let common = Self.bought + larger + ["fidelity=\(fidelity)"]
     let without = try TestPlatform.run(common)
-    let crowd = #"viewers.premiere={"at": "20:02", "sessions": 1500, "rise": "30s", "fall": "1min", "length": "10min"}"#
+    let crowd = #"viewers.premiere={"at": "20:02", "sessions": 4000, "rise": "30s", "fall": "1min", "length": "10min"}"#
     let with = try TestPlatform.run(common + [crowd])
     #expect(with.value("provider_bytes") > 1.5 * without.value("provider_bytes"))
     #expect(abs(with.value("origin_bytes") / without.value("origin_bytes") - 1) < 0.03)

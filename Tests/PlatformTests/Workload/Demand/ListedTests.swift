@@ -142,6 +142,16 @@ struct ListedTests {
     #expect(isHeld ? hits > 0.5 : hits == 0, "\(hits)")
   }
 
+  @Test("nginx stores an object from its second request on, in every mode")
+  func minUses() throws {
+    let common = [
+      "cdn.edge.policy=nginx:min-uses=2", "cdn.edge.disk=500GB", "cdn.edge.prefill=empty", "viewers.premiere=null",
+      "network.origin_link=20Gbit/s", "network.edge_link=20Gbit/s",
+    ]
+    let ratios = try ["exact", "fast"].map { try TestPlatform.run(common + ["fidelity=\($0)"]).value("hit_ratio") }
+    #expect(ratios[0] > 0.2 && abs(ratios[0] - ratios[1]) < 0.02, "\(ratios)")
+  }
+
   @Test("a cache that counts uses, or forgets after some time, begins with what such viewers leave in it")
   func products() throws {
     // A clip every ten seconds: three of four want the same one.

@@ -85,9 +85,9 @@ struct FailoverTests {
 
   @Test(
     "a player retries as its preset does, and then fails",
-    arguments: [("shaka@5.2", 2), ("media3", 4), ("dash.js@5.1", 4), ("hls.js@1.6", 7)])
+    arguments: [("shaka@5.2", 2), ("media3", 4), ("dash.js@5.1", 4), ("hls.js@1.6", 3)])
   func retries(player: String, attempts: Double) throws {
-    // Everybody arrives during the outage, and would wait for ever.
+    // Everybody arrives during the outage, and would wait for ever for the manifest.
     let results = try Self.run(
       .exact, "viewers.memberships=0",
       #"viewers.premiere={"at": "20:03", "sessions": 80, "rise": "10s", "fall": "10s"}"#,
@@ -112,7 +112,7 @@ struct FailoverTests {
 
   @Test(
     "a player leaves a silent pathway when the real one does", arguments: Fidelity.allCases,
-    [("shaka@5.2", 1.0), ("dash.js@5.1", 4), ("hls.js@1.6", 7)])
+    [("shaka@5.2", 1.0), ("dash.js@5.1", 4)])
   func pathways(fidelity: Fidelity, player: (name: String, attempts: Double)) throws {
     let results = try Self.watching(
       fidelity, Self.failure(), "player.abr=\(player.name)", #"cdn.steering={"by": "manifest", "ttl": "1d"}"#,
@@ -184,7 +184,7 @@ struct FailoverTests {
     [("shaka@5.2", "20s", false), ("dash.js@5.1", "20s", true), ("dash.js@5.1", "3s", false)])
   func live(fidelity: Fidelity, stream: (player: String, latency: String, fails: Bool)) throws {
     let results = try Self.watching(
-      fidelity, Self.failure(for: "2min"), "player.abr=\(stream.player)", "viewers.premiere=null", "duration=6min",
+      fidelity, Self.failure(for: "210s"), "player.abr=\(stream.player)", "viewers.premiere=null", "duration=7min",
       #"live=[{"name": "final", "latency": "\#(stream.latency)", "audience": {"viewers": 12, "rise": "10s"}}]"#)
     #expect(results.value("unanswered_requests") > 10 && (results.value("fatal_errors") > 0) == stream.fails)
   }

@@ -124,7 +124,7 @@ struct FailureTests {
     #expect(keys.count == FailureSettings.kinds.count)
     #expect(
       keys["edge-site"] == [
-        "what", "at", "day", "duration", "which", "keeps_content", "slow", "errors", "remaining", "ramp",
+        "what", "at", "day", "duration", "which", "keeps_content", "refuses", "slow", "errors", "remaining", "ramp",
       ])
     #expect(keys["origin-link"] == ["what", "at", "day", "duration", "remaining", "ramp"])
     #expect(keys["workers"] == ["what", "at", "day", "duration", "share", "ramp"])

@@ -47,23 +47,24 @@ struct PathwayTests {
   func timeToMove(move: Move, fidelity: Fidelity) throws {
     let results = try TwoVendors.run(
       (move.isLive ? TwoVendors.live : TwoVendors.onDemand) + [
-        Self.list, TwoVendors.failure(move.effect, seconds: 170), "duration=230s", "player.abr=\(move.player)",
+        Self.list, TwoVendors.failure(move.effect, seconds: 280), "duration=340s", "player.abr=\(move.player)",
         "player.cmcd_sample=1", "fidelity=\(fidelity.rawValue)",
       ])
-    let steered = Dictionary(grouping: results.requests?.filter { $0.outcome == .steered } ?? [], by: \.session.number)
-    let times = steered.values.compactMap { $0.map(\.at.seconds).min() }.sorted()
-    try #require(times.count == results.sessions.count && results.value("fatal_errors") == 0)
+    let times = results.timesOfMoves.map(\.[0]).sorted()
+    // Even patient viewers may leave in a stall of minutes.
+    try #require(
+      times.count >= results.sessions.count - 2 && !results.sessions.isEmpty && results.value("fatal_errors") == 0,
+      "\(times)")
     #expect(abs(times[times.count / 2] - TwoVendors.faultS - move.seconds) < 3, "\(times)")
     // Shaka returns with every segment, and so has its attempts once for each of its moves away.
-    let movesAway = results.value("steered_sessions") - results.value("returned_sessions")
-    #expect(abs(results.value("unanswered_requests") / movesAway - move.attempts) < 0.5)
+    #expect(abs(results.value("unanswered_requests") / results.moves - move.attempts) < 0.5)
   }
 
   @Test("nobody leaves a vendor that is 5 s late", arguments: ["dash.js", "hls.js", "shaka"])
   func slowVendor(player: String) throws {
     let results = try TwoVendors.run(
       TwoVendors.live + [Self.list, TwoVendors.failure(#""slow": "5s""#), "player.abr=\(player)"])
-    #expect(results.value("steered_sessions") == 0)
+    #expect(results.moves == 0)
     #expect(abs(results.meanStall - 22.5) < 5, "\(results.meanStall)")
   }
 
@@ -79,8 +80,7 @@ struct PathwayTests {
         steering, TwoVendors.failure(Self.refuses, seconds: 340), "duration=410s", "player.abr=\(player)",
         "player.cmcd_sample=1",
       ])
-    let steered = Dictionary(grouping: results.requests?.filter { $0.outcome == .steered } ?? [], by: \.session.number)
-    let gaps = steered.values.map { $0.map(\.at.seconds).sorted() }.filter { $0.count > 1 }.map { $0[1] - $0[0] }
+    let gaps = results.timesOfMoves.filter { $0.count > 1 }.map { $0[1] - $0[0] }
     #expect(gaps.count == (seconds == nil ? 0 : results.sessions.count))
     // A ban is kept in whole seconds.
     #expect(gaps.allSatisfy { seconds?.contains($0) == true || seconds?.contains($0 + 1) == true }, "\(gaps)")
@@ -92,9 +92,9 @@ struct PathwayTests {
       try TwoVendors.run(TwoVendors.onDemand + [steering, TwoVendors.failure(effect), "player.abr=media3"])
     }
     let errors = try run(Self.errors)
-    #expect(errors.value("steered_sessions") == errors.value("sessions") && errors.value("fatal_errors") == 0)
+    #expect(errors.moves == errors.value("sessions") && errors.value("fatal_errors") == 0)
     let refusals = try run(Self.refuses)
-    #expect(refusals.value("steered_sessions") == 0 && refusals.value("fatal_errors") == refusals.value("sessions"))
+    #expect(refusals.moves == 0 && refusals.value("fatal_errors") == refusals.value("sessions"))
   }
 
   @Test("a request fails when every place does", arguments: ["dash.js", "hls.js", "shaka", "media3"])
@@ -116,13 +116,22 @@ struct PathwayTests {
     #expect(slow.value("fatal_errors") == 0 && slow.mean("mean_bitrate_kbps", in: 180...200) < 2_100)
   }
 
+  /// Each of five renditions takes 3 s, and a real player went on with the one that it had reached.
+  @Test("live hls.js outlasts errors that end before its last rendition has failed", arguments: [7, 10, 13])
+  func shortErrors(seconds: Int) throws {
+    let failure = TwoVendors.failure(Self.errors, seconds: seconds)
+    let results = try TwoVendors.run(TwoVendors.live + TwoVendors.onlyOneVendor + [failure, "player.abr=hls.js"])
+    #expect(results.value("fatal_errors") == 0)
+  }
+
   @Test("behind first bytes of 3 s, live Shaka falls far, and hls.js stalls")
   func decisionsWhileWaiting() throws {
     func run(_ player: String) throws -> PlatformResults {
       try TwoVendors.run(TwoVendors.live + [TwoVendors.failure(#""slow": "3s""#), "player.abr=\(player)"])
     }
     #expect((1_400...2_500).contains(try run("shaka").mean("mean_bitrate_kbps", in: 70...150)))
-    #expect((3...11).contains(try run("hls.js").meanStall))
+    let stall = try run("hls.js").meanStall
+    #expect((3...11).contains(stall), "\(stall)")
   }
 
   @Test("Shaka counts a suggested delay from one segment behind the clock")

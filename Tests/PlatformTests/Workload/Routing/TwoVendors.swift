@@ -38,11 +38,16 @@ enum TwoVendors {
       #"catalog={"manifest": "none", "titles": 1, "complexity_cv": 0, "lengths": [{"share": 1, "mean": "30min"}], "#
         + #""rungs": ["500kbit/s", "1Mbit/s", "2Mbit/s", "3500kbit/s", "6Mbit/s"]}"#,
       "cdn.edge.sites=0", "cdn.providers=[\(vendors.joined(separator: ", "))]", "network.origin_link=10Gbit/s",
+      "network.tcp.header_bytes=0",
     ] + overrides
   }
 
   static func run(_ overrides: [String]) throws -> PlatformResults {
-    try TestPlatform.run(settings(overrides), tolerance: 1)
+    let sizes = [500, 1_000, 2_000, 3_500, 6_000].map { [Int64($0) * 500] }
+    let pattern = SegmentPattern(segmentDuration: .seconds(4), videoBytes: sizes, audioBytes: [0])
+    let scenario = try TestPlatform.scenario(settings(overrides))
+    return try PlatformResults(
+      World(scenario: scenario, pattern: pattern, identity: RunIdentity(seed: 1)).run(.cutShort()))
   }
 }
 
@@ -52,6 +57,15 @@ extension PlatformResults {
     let rows = timeseries.filter { $0.metric == metric && $0.entity == entity && period.contains($0.timeS ?? -1) }
     let values = rows.map(\.value).filter(\.isFinite)
     return values.reduce(0, +) / Double(values.count)
+  }
+
+  /// The moves away from a vendor; the first choice of one counts as steering too.
+  var moves: Double { value("steered_sessions") - value("sessions") }
+
+  /// For each session that has moved, when it did, in seconds.
+  var timesOfMoves: [[Double]] {
+    let moved = (requests ?? []).filter { $0.outcome == .steered && $0.at.seconds >= TwoVendors.faultS }
+    return Dictionary(grouping: moved, by: \.session.identifier).values.map { $0.map(\.at.seconds).sorted() }
   }
 
   /// The mean over the sessions, in seconds.

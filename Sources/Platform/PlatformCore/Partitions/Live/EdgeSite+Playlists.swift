@@ -80,7 +80,8 @@ extension EdgeSiteState {
         viewer, until: min(pending ?? reloads.sentAt, steering.nextManifest(of: viewer.state, after: now)), at: now)
       return true
     }
-    if !hindersPlaylists(during: min(listedAt, reloads.dueAt)...now) { reloads = PlaylistReloads() }
+    // Until the follower has reloaded after the fault too, a new start from its last reload would repeat the failures.
+    if !hindersPlaylists(during: min(listedAt, reloads.dueAt, lastReload)...now) { reloads = PlaylistReloads() }
     guard viewer.player.segment < stream.firstInWindow(at: now) else { return false }
     audience.resend(viewer, at: now)
     return true

@@ -13,6 +13,13 @@ struct RetryState: BitwiseCopyable {
   var action: RetryAction?
   /// Whether `SiteAudience.exclusions` has renditions that this viewer avoids.
   var hasExclusions = false
+
+  /// The response for a segment begins.
+  @inline(always)
+  mutating func noteResponse() {
+    counts.segmentArrives()
+    action = nil
+  }
 }
 
 extension Viewer {

@@ -76,8 +76,10 @@ final class SessionHandover {
     return layers
   }
 
-  /// Hands over those who have left, in the order of the sites.
-  func handOver() {
+  /// Hands over those who have left, in the order of the sites; returns whether there were any.
+  @discardableResult
+  func handOver() -> Bool {
+    var hasMoved = false
     for site in sites + providers {
       guard let leaving = site.state.windows?.leaving, !leaving.isEmpty else { continue }
       site.state.windows?.leaving.removeAll(keepingCapacity: true)
@@ -85,15 +87,19 @@ final class SessionHandover {
         let target = passage.to < sites.count ? sites[passage.to] : providers[passage.to - sites.count]
         target.state.windows?.coming.append(passage)
       }
+      hasMoved = true
     }
+    return hasMoved
   }
+
+  /// Shaka with a list of CDNs moves twice for each segment, or at low latency for each chunk.
+  private static let mostMovesInWindow = 1_000
 
   /// Everybody is at `border` but those who came to a site that was there already; then plans are made.
   func settle(at border: SimTime) {
-    // Who is sent on again and again would come late in the end.
-    for _ in 0..<4 {
+    for _ in 0..<Self.mostMovesInWindow {
       for site in sites + providers { site.state.catchUp(to: border) }
-      handOver()
+      guard handOver() else { break }
     }
     for site in sites + providers {
       for episode in site.state.windows?.goingHome.takeAll() ?? [] {

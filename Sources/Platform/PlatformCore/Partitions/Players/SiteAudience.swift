@@ -208,8 +208,7 @@ struct SiteAudience {
   /// The edge has the segment that a viewer asked for.
   mutating func serve(_ viewer: ViewerHandle, at now: SimTime) {
     noteResponse(to: viewer, at: now)
-    viewer.download.errors.counts.segmentArrives()
-    viewer.download.errors.action = nil
+    viewer.download.errors.noteResponse()
     if let live, live.holds(viewer.choice) { return serveLive(viewer, at: now, live) }
     viewer.download.serve(
       route: linkClass(of: viewer, at: now), owner: viewer.slot, roundTrip: viewer.roundTrip, profile: profile.tcp,

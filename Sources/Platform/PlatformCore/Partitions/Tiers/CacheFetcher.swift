@@ -140,6 +140,8 @@ final class CacheFetcher {
       finding.source = answer.isInMemory ? .memory : .disk
       finding.readyAfter = answer.isInMemory || request.isConditional ? .zero : cache.diskLatency
     } else if !answer.outcome.isHit, cache.isBelowMinUses(key), !fetches.isInFlight(key) {
+      // The cache refuses the object, but counts the uses of one that it has not seen before only from this offer on.
+      cache.store(key, bytes: catalog.bytes(of: key), at: now)
       separate.start(key, waiter: Waiter(waiter, isConditional: request.isConditional).raw, precedesLock: true)
       finding.source = send(SegmentRequest(key: key), at: now, &outbox)
     } else {

@@ -72,12 +72,12 @@ extension Steering {
   /// The places that have failed at a time, and those to which their viewers may move.
   func placesInFailover(at time: SimTime) -> Set<Int> {
     if followsActions(at: time) { return Set(availability.places) }
-    let lost = availability.places.filter { availability.isLost($0, at: time) }
-    guard let last = lost.last else { return [] }
+    let failed = availability.places.filter { availability.isLost($0, at: time) }
+    guard let last = failed.last else { return [] }
     // The viewers of a provider may come from any site.
     guard last < siteCount else { return Set(availability.places) }
     return Set(
-      lost + lost.flatMap { fallbacks(of: $0) { !availability.isLost($0, at: time) } }
+      failed + failed.flatMap { fallbacks(of: $0) { !availability.isLost($0, at: time) } }
         + (siteCount..<availability.places.count))
   }
 
