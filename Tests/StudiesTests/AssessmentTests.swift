@@ -87,7 +87,8 @@ struct AssessmentTests {
   func viewers() {
     let today = [row(Metrics.live.median, 24), row(Metrics.startupDelays.mean, 1)]
     let changed = [row(Metrics.live.median, 8), row(Metrics.startupDelays.mean, 1.1)]
-    #expect(sentence(played: today, changed).contains("live latency falls from 24 s to 8 s, start-up time rises"))
+    #expect(
+      sentence(played: today, changed).contains("median live latency falls from 24 s to 8 s, mean start-up time rises"))
     #expect(sentence(played: today, changed, isAlike: false) == "With it, the month costs the same.")
   }
 

@@ -133,7 +133,9 @@ extension RequestRetries {
     return rule
   }
 
-  /// Its number of retries is a minimum. It has content steering only for HLS, and a list of CDNs is taken to be DASH.
+  /// Its number of retries is a minimum.
+  ///
+  /// It has content steering only for HLS, and a list of CDNs is taken to be DASH.
   private func ofMedia3(_ attempt: Attempt) -> RetryRule {
     var rule = RetryRule(retries: statedRetries ?? 3, backoff: .linear(limit: .seconds(5)), lastResort: .failIfStarved)
     guard attempt.failure == .error, attempt.request != .manifest else { return rule }

@@ -317,8 +317,7 @@ struct LiveTests {
   func lostSite() throws {
     let results = try Self.run(
       #""latency": "3s""#, "cdn.edge.sites=3", #"cdn.steering={ "detection": "1s", "ttl": "1s" }"#,
-      "player.request_timeout=1s",
-      #"failures=[{ "at": "20:02", "what": "edge-site", "which": [0], "duration": "1min" }]"#)
+      #"failures=[{ "at": "20:02", "what": "edge-site", "which": [0], "duration": "1min", "refuses": true }]"#)
     #expect(results.value("left_in_stall") == 0 && results.value("latency_p95_s") < 8)
     #expect(results.played[0].snapshots.last?.totals.steeredAway ?? 0 > 15)
   }

@@ -77,7 +77,7 @@ struct StreamedMissTests {
 
   @Test("a live crowd does not outlast an outage, and failed fetches are no traffic", arguments: [[], tiers])
   func crowd(tiers: [String]) throws {
-    let crowd = Self.live(viewers: 200) + tiers + ["player.request_retries=3"]
+    let crowd = Self.live(viewers: 200) + tiers + ["player.abr=throughput", "player.request_retries=3"]
     let failed = try TestPlatform.run(crowd + [#"failures=[{"at": "20:02", "what": "origin", "duration": "10s"}]"#])
     #expect(failed.value("fatal_errors") > 170, "\(failed.value("fatal_errors"))")
     #expect(abs(failed.value("fetched_gbps") / failed.value("origin_gbps") - 1) < 0.05)

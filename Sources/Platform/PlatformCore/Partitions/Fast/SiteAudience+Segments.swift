@@ -122,7 +122,7 @@ extension SiteAudience {
       viewer.download.rest()
       viewer.download.forecast = forecast
       viewer.download.hindrance = .none
-      viewer.download.errors.noteResponse()
+      viewer.download.errors.noteArrival()
       if let request { send(quality: request.quality, for: viewer, at: request.sentAt) }
       viewer.patience.cancelTimer()
       scheduleTimer(for: viewer, at: viewer.counted.at)

@@ -14,9 +14,9 @@ struct RetryState: BitwiseCopyable {
   /// Whether `SiteAudience.exclusions` has renditions that this viewer avoids.
   var hasExclusions = false
 
-  /// The response for a segment begins.
+  /// A segment has arrived; one that has only begun may still time out.
   @inline(always)
-  mutating func noteResponse() {
+  mutating func noteArrival() {
     counts.segmentArrives()
     action = nil
   }

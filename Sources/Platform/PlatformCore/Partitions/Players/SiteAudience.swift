@@ -208,7 +208,7 @@ struct SiteAudience {
   /// The edge has the segment that a viewer asked for.
   mutating func serve(_ viewer: ViewerHandle, at now: SimTime) {
     noteResponse(to: viewer, at: now)
-    viewer.download.errors.noteResponse()
+    viewer.download.errors.action = nil
     if let live, live.holds(viewer.choice) { return serveLive(viewer, at: now, live) }
     viewer.download.serve(
       route: linkClass(of: viewer, at: now), owner: viewer.slot, roundTrip: viewer.roundTrip, profile: profile.tcp,
@@ -250,6 +250,7 @@ struct SiteAudience {
   /// segment.
   mutating func windowSent(_ viewer: ViewerHandle, at now: SimTime) -> PlaybackBuffer.Transition? {
     guard !awaitsFetch(viewer, at: now), let wireBytes = viewer.download.windowSent(at: now) else { return nil }
+    viewer.download.errors.noteArrival()
     if let live, live.holds(viewer.choice) {
       return chunkSent(viewer, wireBytes: wireBytes, at: now, live)
     }
