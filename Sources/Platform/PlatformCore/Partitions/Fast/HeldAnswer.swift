@@ -46,3 +46,10 @@ extension SiteAudience {
     }
   }
 }
+
+extension VendorDraw {
+  init(of name: RequestRecord.Session) {
+    let process = UInt64(name.home) << 8 | UInt64(name.process)
+    self.init(process: process, viewer: EpisodeChains.number(name.number, episode: 0))
+  }
+}

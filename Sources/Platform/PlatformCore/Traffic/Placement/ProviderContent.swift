@@ -148,9 +148,11 @@ struct VendorDraw: BitwiseCopyable {
 
   init() {}
 
-  init(of name: RequestRecord.Session) {
-    let start = StreamKey.mixed(UInt64(name.home) << 8 | UInt64(name.process))
-    let position = start &+ EpisodeChains.number(name.number, episode: 0) &* 0x9E37_79B9_7F4A_7C15
+  /// - Parameters:
+  ///   - process: tells the sequences of viewers apart.
+  ///   - viewer: the position in that sequence.
+  init(process: UInt64, viewer: UInt64) {
+    let position = StreamKey.mixed(process) &+ viewer &* 0x9E37_79B9_7F4A_7C15
     bits = UInt16(position >> 48)
   }
 }
