@@ -55,13 +55,13 @@ struct OneScreenTests {
     Self.check(try scratch.shell("COLUMNS=\(width) \(headroom) 2>&1").output, width: width)
   }
 
-  @Test("the help leads with six verbs, names all others, and its examples work in an empty folder", .long)
+  @Test("the help leads with seven verbs, names all others, and its examples work in an empty folder", .long)
   func slowTierHelp() throws {
     let lines = Self.check(try Tool.call("--help").output)
     let first = try #require(lines.firstIndex(of: "Verbs:")) + 1
     #expect(
-      lines[first..<first + 7].map { $0.dropFirst(2).prefix { $0 != " " } } == [
-        "init", "fit", "run", "what-if", "compare", "headroom", "",
+      lines[first..<first + 8].map { $0.dropFirst(2).prefix { $0 != " " } } == [
+        "init", "fit", "run", "what-if", "compare", "headroom", "runbook", "",
       ])
     let words = Set(lines.flatMap { $0.split { " ,".contains($0) } })
     let verbs = try Tool.call("man").output.matches(of: #/\n\.SS ([\w\\-]+)/#).map { $0.1.filter { $0 != "\\" }[...] }

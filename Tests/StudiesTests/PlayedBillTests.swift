@@ -27,13 +27,13 @@ struct PlayedBillTests {
       + #" "audience": {"curve": [{"at": "20:00", "viewers": 0}, {"at": "20:03", "viewers": 300}]}}]"#,
   ]
 
-  private func run(_ settings: [String]) throws -> Replication {
+  private func run(_ settings: [String], seed: UInt64 = 1) throws -> Replication {
     let overrides = settings.map { setting in
       let parts = setting.split(separator: "=", maxSplits: 1).map(String.init)
       return ScenarioOverride(path: parts[0], value: parts[1], origin: setting)
     }
     let file = try ScenarioFile(JSONText(parsing: Self.site, source: "site.json"), overrides: overrides)
-    return Replication(try file.run(RunIdentity(seed: 1), jobs: 1))
+    return Replication(try file.run(RunIdentity(seed: seed), jobs: 1))
   }
 
   private func value(_ name: String, _ run: Replication) -> Double {
@@ -156,9 +156,12 @@ struct PlayedBillTests {
 
   @Test("a channel that collapses behind its origin link is billed for what is delivered and fetched", .long)
   func slowTierCollapse() throws {
-    let collapsed = try run(Self.channel + ["cdn.edge.live.coalescing=none", "network.origin_link=20Mbit/s"])
-    #expect(value("month_traffic_bytes", collapsed) < 0.3 * value("month_traffic_bytes", try run(Self.channel)))
-    #expect(abs(ratio(of: "month_origin_bytes", to: "origin_bytes", collapsed) - 1) < 0.25)
+    let settings = Self.channel + ["cdn.edge.live.coalescing=none", "network.origin_link=20Mbit/s"]
+    let collapsed = try (1...3).map { try run(settings, seed: $0) }
+    #expect(value("month_traffic_bytes", collapsed[0]) < 0.3 * value("month_traffic_bytes", try run(Self.channel)))
+    // In a collapse, the ratio of one run has a standard deviation of about 0.12.
+    let ratios = collapsed.map { ratio(of: "month_origin_bytes", to: "origin_bytes", $0) }
+    #expect(abs(ratios.reduce(0, +) / Double(ratios.count) - 1) < 0.25, "\(ratios)")
   }
 
   @Test("viewers whom the back end turns away on every day are not billed", .long)
