@@ -81,6 +81,14 @@ struct RunbookTests {
     #expect(rows.map { $0["effect"] } == ["harms", "unclear"])
   }
 
+  @Test("a slice stands for many equal sites")
+  func slice() throws {
+    let many = "--set cdn.edge.sites=60 --set cdn.shield=null --set viewers.memberships=6000"
+    let text = try answer("runbook films.json \(many) --only gateway --for 3min -o o")
+    #expect(text.unwrapped.contains("all 60 sites; 20 stand for them"), "\(text)")
+    #expect(try scratch.shell("grep -c 'scale.fraction=0.33' o/report.html").status == 0)
+  }
+
   @Test(
     "what-if fails a region, a service and a node by their names",
     arguments: [

@@ -40,9 +40,13 @@ enum RunbookVerb {
     var given = commandLine.omitting(ScenarioOptions.options)
     try SummaryOption.begin(given)
     let path = given.required("SCENARIO")
-    for setting in RunbookStudy.settingsWithoutTrouble(of: try WhatIfVerb.read(path, given).scenario) {
-      given = given.adding("set", setting)
+    let written = try WhatIfVerb.read(path, given).scenario
+    var settings = RunbookStudy.settingsWithoutTrouble(of: written)
+    let statesSlice = try given.assignments("set").contains { $0.path.hasPrefix("scale") }
+    if !statesSlice, let slice = RunbookStudy.settingOfSlice(of: written, with: given.texts("only")) {
+      settings.append(slice)
     }
+    for setting in settings { given = given.adding("set", setting) }
     let (today, invocation) = try WhatIfVerb.readAsCacheRun(path, given)
     var study = RunbookStudy(today)
     study.only = given.texts("only")

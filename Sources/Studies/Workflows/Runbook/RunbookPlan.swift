@@ -50,6 +50,10 @@ struct RunbookPlan {
     let timed = simulated.map { Self.timing($0, in: scenario, load: load, peak: peak, length: length) }
     let busy = timed.filter { $0.size > 0 }
     omit(all.filter { !$0.part.isSimulated(in: scenario) }, "outside the slice")
+    if scenario.simulatedEdgeSites < scenario.cdn.edge.sites {
+      omissions.append(
+        "all \(scenario.cdn.edge.sites) sites; \(scenario.simulatedEdgeSites) stand for them (--set scale.fraction=1)")
+    }
     omit(timed.filter { !($0.size > 0) }, "no traffic")
     guard only.isEmpty else {
       items = busy

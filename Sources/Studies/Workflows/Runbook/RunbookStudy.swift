@@ -29,6 +29,9 @@ package struct RunbookStudy {
   /// A link keeps this share of its load, and a service this share of its capacity.
   private static let remaining = (ofLoad: 0.5, ofService: 0.01)
 
+  /// A slice has enough sites for the viewers of a failed one, and for those that it displaces in turn.
+  private static let leastSites = 20
+
   /// - Parameter today: a cache run without failures or actions.
   package init(_ today: ScenarioFile) { self.today = today }
 
@@ -36,6 +39,23 @@ package struct RunbookStudy {
   package static func settingsWithoutTrouble(of scenario: Scenario) -> [String] {
     let counts = [scenario.failures.count, scenario.actions.count, scenario.cluster?.events.count ?? 0]
     return zip(["failures=[]", "actions=[]", "cluster.events=[]"], counts).filter { $0.1 > 0 }.map(\.0)
+  }
+
+  /// The value of `--set` that simulates only some of many equal sites, with whole regional caches; `nil` for all.
+  ///
+  /// - Parameter names: the parts that it must have.
+  package static func settingOfSlice(of scenario: Scenario, with names: [String]) -> String? {
+    let edge = scenario.cdn.edge
+    let regionals = scenario.regionalCount
+    guard scenario.scale.fraction == 1, edge.ownsSites, edge.listed.isEmpty, scenario.network.sharedLinks.isEmpty,
+      scenario.viewers.recording == nil, regionals == 0 || edge.sites.isMultiple(of: regionals)
+    else { return nil }
+    let group = regionals > 0 ? edge.sites / regionals : 1
+    let kept = (leastSites + group - 1) / group * group
+    var slice = scenario
+    slice.scale.fraction = Double(kept) / Double(edge.sites)
+    let lacksPart = FailurePart.all(in: slice).contains { names.contains($0.name) && !$0.isSimulated(in: slice) }
+    return 2 * kept <= edge.sites && !lacksPart ? "scale.fraction=\(slice.scale.fraction)" : nil
   }
 
   package func run(on scheduler: RunScheduler, writer: ResultWriter) throws -> Runbook {
