@@ -36,6 +36,9 @@ extension Runbook {
   private var unnoticedBrownout: String {
     for entry in harmfulEntries where entry.worst.helpfulRemedies.contains(.check) {
       guard let down = entry.down, entry.worst.hoursLost >= Self.notableRatio * down.hoursLost else { continue }
+      if entry.part == entries[0].part {
+        return " If it is down, only \(down.hours(of: 0)) are lost, because health checks then drop it."
+      }
       return
         " With \(entry.event), \(entry.worst.hours(of: 0)) hours are lost, against \(down.hours(of: 0)) with it down, "
         + "because no health check drops it."

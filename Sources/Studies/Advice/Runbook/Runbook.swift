@@ -33,7 +33,8 @@ package struct Runbook {
       .number("hours_lost", "The viewing hours that this fault loses if nobody acts."),
       .number("mean_bitrate_kbps", "The mean bit rate of the platform in the simulated time of that fault."),
       .number("hours_lost_down", "The hours lost while the part is down."),
-      .number("survives_slow_s", "The longest delay that loses under 1 % of its viewing hours; empty if not searched."),
+      .number(
+        "survives_slow_s", "The longest delay that does not clearly lose over 1 % of its hours; empty if not searched."),
       .number("survives_errors", "The same for the share of errors."),
       .text("remedy", "The options of what-if for the best action; empty if waiting wins."),
       .number("hours_lost_with_remedy", "The hours lost with it."),

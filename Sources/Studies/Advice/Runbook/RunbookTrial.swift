@@ -62,7 +62,11 @@ package struct RunbookTrial {
   var waiting: Outcome { ranking.candidates[0].outcomes[0] }
   var hoursLost: Double { ranking.value(.hours, of: 0) }
   package var isHarmful: Bool { !harms.isEmpty }
-  package var isSurvived: Bool { hoursLost <= Self.survivedShare * waiting.viewingInTrouble.hours }
+
+  /// A loss within its noise is no finding.
+  package var isSurvived: Bool {
+    hoursLost <= Self.survivedShare * waiting.viewingInTrouble.hours || !harms.contains(.hours)
+  }
 
   /// The mean bit rate without the fault.
   package var usualKbps: Double { waiting.usualFigures.bitRateKbps.mean }

@@ -125,7 +125,10 @@ struct RunbookPlan {
     guard let own = load.busiestStart(of: exposure, in: .demand, for: length) else { return item }
     var item = item
     let most = exposure.meanRate(from: own, for: length)
-    item.start = peak.flatMap { exposure.meanRate(from: $0, for: length) >= nearPeak * most ? $0 : nil } ?? own
+    // These serve all viewers, and their own peak may be that of pre-positioning.
+    let servesAll = item.part.target == .origin || item.part.target == .shield
+    let isNearPeak = peak.map { servesAll || exposure.meanRate(from: $0, for: length) >= nearPeak * most } ?? false
+    item.start = isNearPeak ? peak ?? own : own
     let rates = [MonthLoad.Column.weeklyDemand, .demand].map { load.series($0).meanRate(from: item.start, for: length) }
     item.statesDay = rates[0] >= nearPeak * rates[1]
     if item.canBrownOut {
