@@ -31,8 +31,10 @@ struct RunbookReport {
       let chart = RemedyReport(ranking: ranking, folder: runs, scenario: last.scenario).chart
       let picture = Picture("part-\(rank + 1)", "What viewers see", chart, data: [Runbook.faultSchema.fileName])
       let card = runbook.card(of: entry)
+      var remedies = ranking.table
+      remedies.isNarrow = false
       var section = ReportPage.Section(
-        "\(rank + 1) \(card.title)", [.facts(card.facts), .markedTable(ranking.table), .picture(picture)])
+        "\(rank + 1) \(card.title)", [.facts(card.facts), .markedTable(remedies), .picture(picture)])
       section.isCard = true
       sections.append(section)
       pictures.append(picture)
