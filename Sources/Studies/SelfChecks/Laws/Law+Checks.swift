@@ -9,7 +9,7 @@ extension Law {
     ["fidelity=caches"],
   ]
 
-  /// The first place has a brownout of five minutes from 20:20, and the drains are worked out from the documented rules.
+  /// The first place has a brownout of five minutes from 20:20, and the drains are computed from the documented rules.
   private static func checkEqualsFixedDrains(_ trial: LawTrial) throws {
     let question = TroubleQuestion(trial)
     var stream = RandomStream(

@@ -141,7 +141,7 @@ struct RunbookPlan {
   }
 }
 
-/// Tells whether the failures of two parts are the same but for chance.
+/// Decides whether the failures of two parts differ only by chance.
 private struct PartLikeness {
   private let scenario: Scenario
   private let shares: [Double]

@@ -149,7 +149,7 @@ struct VendorDraw: BitwiseCopyable {
   init() {}
 
   /// - Parameters:
-  ///   - process: tells the sequences of viewers apart.
+  ///   - process: identifies the sequence of viewers.
   ///   - viewer: the position in that sequence.
   init(process: UInt64, viewer: UInt64) {
     let position = StreamKey.mixed(process) &+ viewer &* 0x9E37_79B9_7F4A_7C15
