@@ -38,6 +38,16 @@ struct CheckAnswerTests {
     #expect(try scratch.shell("grep -c 'checks drop ash' o/report.html").status == 0)
   }
 
+  @Test("with two failures, each drain is named once")
+  func twoFailures() throws {
+    let failures = [("20:01", "ash", "2min"), ("20:06", "elm", "1min")].map {
+      #"{"at": "\#($0)", "what": "provider", "which": ["\#($1)"], "duration": "\#($2)", "slow": "15s"}"#
+    }
+    let settings = "--set 'failures=[\(failures.joined(separator: ", "))]' --set cdn.steering.max_delay=2s"
+    let text = try answer("derby.json \(settings) --set cdn.steering.detection=45s")
+    #expect(["ash", "elm"].map { text.ranges(of: "dropped \($0)").count } == [1, 1], "\(text)")
+  }
+
   @Test("where no check reacts, the advice names one")
   func advice() throws {
     #expect(try answer("what-if derby.json --outage ash:slow=6s,at=20:02,for=5min").contains("cdn.steering.max_delay"))

@@ -48,7 +48,10 @@ struct FailureEffects {
     let scope = failure.isScaled && failure.gaveUp >= 0.5 ? "on the whole platform, " : ""
     let size = failure.size.map { scope + $0 } ?? (failure.isUnnoticed ? "viewers did not notice" : nil)
     let clauses = [failure.lateTitles, size].compactMap(\.self).joined(separator: "; ")
-    let reaction = checks.drains(beginningIn: failure.period).words.map { ", and health checks \($0)" } ?? ""
+    // `otherChecks` has the drains of the other failures.
+    let isWorst = failure.period == worst?.period && failure.event == worst?.event
+    let drains = checks.drains(beginningIn: isWorst ? failure.period : nil)
+    let reaction = drains.words.map { ", and health checks \($0)" } ?? ""
     return "At \(failure.start), \(failure.event)\(reaction)" + (clauses.isEmpty ? "" : ": \(clauses)")
   }
 
