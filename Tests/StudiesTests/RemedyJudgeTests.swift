@@ -85,6 +85,28 @@ struct RemedyJudgeTests {
     #expect(ranking.sentence.hasSuffix("It is harmful to cap, which lowers the bit rate from 5 Mbit/s to 2.5 Mbit/s."))
   }
 
+  @Test(
+    "half of the bit rate is worth a twentieth of the hours or of the people, or 1.7 points of rebuffering",
+    arguments: [
+      (Side(name: "wait", hours: 450), "wait"), (Side(name: "wait", hours: 550), "cap"),
+      (Side(name: "wait", people: 4_500), "wait"), (Side(name: "wait", people: 5_500), "cap"),
+      (Side(name: "wait", rebuffering: 0.015), "wait"), (Side(name: "wait", rebuffering: 0.018), "cap"),
+    ], [1.0, 0.1])
+  func worthOfBitRate(question: (wait: Side, winner: String), exposure: Double) {
+    let ranking = rank(question.wait, Side(name: "cap", kbps: 2_500), exposure: exposure)
+    #expect(names(ranking)[0] == question.winner)
+    let harm = "It is harmful to cap, which lowers the bit rate from 5 Mbit/s to 2.5 Mbit/s for too small a gain."
+    #expect(ranking.sentence.hasSuffix(harm) == (question.winner == "wait"))
+  }
+
+  @Test("a cap for everybody is not added to a drain to keep a few more viewers")
+  func needlessCap() {
+    let wait = Side(name: "wait", hours: 900, people: 9_000)
+    let drain = Side(name: "drain", hours: 260, people: 3_000)
+    let both = Side(name: "both", hours: 250, people: 2_000, kbps: 3_200)
+    #expect(names(rank(wait, drain, both)) == ["drain", "both", "wait"])
+  }
+
   @Test("a cap gets no credit for the viewers whom it keeps on any day")
   func beyondCalm() {
     let ranking = rank(Side(name: "wait"), Side(name: "cap", hours: -400, people: -2_000, kbps: 2_500))

@@ -7,7 +7,8 @@ import TextFormats
 /// Ranks the ways through some trouble, for `what-if` and for `compare` (docs/reference/ranking.md).
 ///
 /// No candidate stands above one that is clearly better in one figure and clearly worse in none. Among the others, hours
-/// decide, then people, then rebuffering, and then the number of actions. Only clear differences count.
+/// decide, then people, then rebuffering, and then the number of actions. Only clear differences count, and a gain that
+/// costs bit rate counts only if it is worth that price.
 struct RemedyJudge {
   typealias Criterion = RemedyFigures.Criterion
 
@@ -35,6 +36,10 @@ struct RemedyJudge {
 
   /// Replications stop at the first order that is settled, so chance needs a stricter test there.
   private static let settledConfidence = 0.995
+  /// The share of the hours or of the people that is worth the whole bit rate: halving it must keep one viewer in twenty.
+  private static let worthOfBitRate = 0.1
+  /// One point of rebuffering costs about three per cent of the viewing time (Dobrian et al., SIGCOMM 2011).
+  private static let viewingLostPerStall = 3.0
 
   init(_ candidates: [Candidate], reference: Int, trouble: ViewingInTrouble) {
     self.candidates = candidates
@@ -51,19 +56,44 @@ struct RemedyJudge {
   /// The figures in which one candidate is clearly better than another, in the order in which they decide.
   func advantages(of one: Int, over other: Int) -> [Criterion] { advantages(of: one, over: other, by: .clear) }
 
+  /// Those of its advantages that are worth the bit rate that they cost.
+  func gains(of one: Int, over other: Int) -> [Criterion] { gains(of: one, over: other, by: .clear) }
+
   func differClearly(_ one: Int, _ other: Int) -> Bool {
     !advantages(of: one, over: other).isEmpty || !advantages(of: other, over: one).isEmpty
   }
 
   /// The first figure in which a candidate differs clearly from the reference, and whether it is better in that.
   func effect(of candidate: Int) -> (criterion: Criterion, helps: Bool)? {
-    let gains = advantages(of: candidate, over: reference)
-    let losses = advantages(of: reference, over: candidate)
+    let gains = gains(of: candidate, over: reference)
+    let losses = self.gains(of: reference, over: candidate)
     return Criterion.allCases.first(where: (gains + losses).contains).map { ($0, gains.contains($0)) }
   }
 
   private func advantages(of one: Int, over other: Int, by standard: Standard) -> [Criterion] {
     Criterion.allCases.filter { isBetter(one, than: other, in: $0, by: standard) }
+  }
+
+  private func gains(of one: Int, over other: Int, by standard: Standard) -> [Criterion] {
+    let all = advantages(of: one, over: other, by: standard)
+    guard isBetter(other, than: one, in: .bitRate, by: standard) else { return all }
+    let own = candidates[one].figures
+    let others = candidates[other].figures
+    let lostBitRate = 1 - own.bitRateKbps.mean / others.bitRateKbps.mean
+    return all.filter { criterion in
+      let gain = others.creditedMean(of: criterion) - own.creditedMean(of: criterion)
+      return shareOfViewing(gain, in: criterion) > Self.worthOfBitRate * lostBitRate
+    }
+  }
+
+  /// A gain as a share of all viewing, because the mean bit rate covers all viewing too.
+  private func shareOfViewing(_ gain: Double, in criterion: Criterion) -> Double {
+    switch criterion {
+    case .hours: trouble.hours > 0 ? gain * trouble.share / trouble.hours : 0
+    case .people: trouble.people > 0 ? gain * trouble.share / trouble.people : 0
+    case .rebuffering: gain * Self.viewingLostPerStall
+    case .bitRate: 0
+    }
   }
 
   private func isBetter(_ one: Int, than other: Int, in criterion: Criterion, by standard: Standard) -> Bool {
@@ -94,7 +124,7 @@ struct RemedyJudge {
 
   private func order(by standard: Standard) -> [Int] {
     let all = candidates.indices
-    let advantages = all.map { one in all.map { self.advantages(of: one, over: $0, by: standard) } }
+    let advantages = all.map { one in all.map { gains(of: one, over: $0, by: standard) } }
     var left = Array(all)
     var ranked: [Int] = []
     while !left.isEmpty {
@@ -105,7 +135,7 @@ struct RemedyJudge {
     return ranked
   }
 
-  /// - Parameter advantages: those of each candidate over each other one.
+  /// - Parameter advantages: the gains of each candidate over each other one.
   private func best(among left: [Int], _ advantages: [[[Criterion]]]) -> Int {
     let unbeaten = left.filter { one in
       !left.contains { !advantages[$0][one].isEmpty && advantages[one][$0].isEmpty }

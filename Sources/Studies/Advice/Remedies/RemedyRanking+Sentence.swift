@@ -18,7 +18,7 @@ extension RemedyRanking {
     if actions.allSatisfy({ !judge.differClearly($0, 0) }) {
       return "wait: \(loss), and \(actions.count > 1 ? "no action makes a" : "the action makes no") clear difference"
     }
-    guard let rival = order.first(where: { !judge.advantages(of: $0, over: 0).isEmpty }) else {
+    guard let rival = order.first(where: { !judge.gains(of: $0, over: 0).isEmpty }) else {
       return "wait: \(loss), and \(actions.count > 1 ? "no action helps" : "the action does not help")"
     }
     return "wait, and do not \(candidates[rival].words): waiting \(outcome(of: 0, insteadOf: rival))"
@@ -26,7 +26,7 @@ extension RemedyRanking {
 
   /// Its first clear gain, and all its clear losses.
   func outcome(of candidate: Int, insteadOf other: Int) -> String {
-    let gain = change(in: judge.advantages(of: candidate, over: other).first ?? .hours, to: candidate, from: other)
+    let gain = change(in: judge.gains(of: candidate, over: other).first ?? .hours, to: candidate, from: other)
     let prices = judge.advantages(of: other, over: candidate).map { change(in: $0, to: candidate, from: other) }
     return prices.isEmpty ? gain : "\(gain), but \(Purchase.list(prices))"
   }
@@ -35,7 +35,10 @@ extension RemedyRanking {
   private var harm: String {
     for candidate in order.dropFirst() {
       guard let (criterion, helps) = judge.effect(of: candidate), !helps else { continue }
-      return " It is harmful to \(candidates[candidate].words), which \(change(in: criterion, to: candidate, from: 0))."
+      let loss = change(in: criterion, to: candidate, from: 0)
+      let isBadBargain = criterion == .bitRate && !judge.advantages(of: candidate, over: 0).isEmpty
+      return
+        " It is harmful to \(candidates[candidate].words), which \(loss)\(isBadBargain ? " for too small a gain" : "")."
     }
     return ""
   }

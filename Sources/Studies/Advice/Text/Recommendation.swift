@@ -30,7 +30,7 @@ package struct Recommendation {
   /// The first figure in which the best remedy is clearly better than the reference, or else than another one.
   private var decidingFigure: RemedyJudge.Criterion? {
     guard let judge = decision.remedyJudge, let best = decision.winner else { return nil }
-    return ([reference] + judge.order).lazy.compactMap { judge.advantages(of: best, over: $0).first }.first
+    return ([reference] + judge.order).lazy.compactMap { judge.gains(of: best, over: $0).first }.first
   }
   package var assumptionWords: String {
     SettingWords.list(decision.assumptions.map { (decision.candidates.configurations[0].named($0.path), $0.value) })
