@@ -78,6 +78,18 @@ final class SiteVisits {
     for batch in drawn where routes[batch.place].notesSamples {
       sessions.noteLastSamples(of: batch, on: routes[batch.place])
     }
+    for index in drawn.indices where routes[drawn[index].place].wasHindered { lookUpSessions(inBatch: index) }
+  }
+
+  /// Gives the drawn runs at a provider the answers of their sessions.
+  func lookUpSessions(inBatch index: Int) {
+    guard let content = routes[drawn[index].place].caches[0].providerContent else { return }
+    var runs = drawn[index].runs.takeAll()
+    for position in runs.indices {
+      let name = sessions.sessions[Int(runs[position].session.slot)].name
+      runs[position].vendor = content.answer(to: VendorDraw(of: name), title: runs[position].next.title)
+    }
+    drawn[index].runs = runs
   }
 
   /// From now on the visits depend on this run's caches.

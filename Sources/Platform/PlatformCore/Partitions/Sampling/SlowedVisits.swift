@@ -35,7 +35,7 @@ final class SlowedVisits: @unchecked Sendable {
     fetchedBytes = fetchedBytes.map { _ in 0 }
     misses = site.drawn.map { _ in [] }
     for index in site.drawn.indices where routes[site.drawn[index].place].isWatched {
-      lookUpSessions(inBatch: index)
+      site.lookUpSessions(inBatch: index)
       let batch = site.drawn[index]
       let route = routes[batch.place]
       var sum = ByHop.zero
@@ -68,17 +68,6 @@ final class SlowedVisits: @unchecked Sendable {
         visits.replaceWithLast(at: index)
       }
     }
-  }
-
-  /// Gives the runs at a provider the answers of their sessions.
-  private func lookUpSessions(inBatch index: Int) {
-    guard let content = routes[site.drawn[index].place].caches[0].providerContent else { return }
-    var runs = site.drawn[index].runs.takeAll()
-    for position in runs.indices {
-      let name = site.sessions.sessions[Int(runs[position].session.slot)].name
-      runs[position].vendor = content.answer(to: VendorDraw(of: name), title: runs[position].next.title)
-    }
-    site.drawn[index].runs = runs
   }
 
   /// Makes slowed visits of the sessions whose misses are hindered, and takes their runs out of the batches.

@@ -197,6 +197,7 @@ final class UpstreamTiers {
     applyRates()
     eachSite { $0.advance(through: window, places: places) }
     for (site, route) in zip(sites, routes) where route.shortHops != 0 || route.isImpaired {
+      route.wasHindered = true
       site.state.visits?.stopSharing()
       site.state.audience.dropHeldAnswers()
     }
