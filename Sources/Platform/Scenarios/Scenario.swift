@@ -139,7 +139,7 @@ public struct Scenario: SettingsGroup, Equatable {
       .choice(
         "fidelity", \.mode,
         "exact: every request is an event. fast: viewers are simulated one at a time against sampled caches, with a "
-          + "fallback to exact mode where links are full. caches: a cache run, which has no players and "
+          + "fallback to exact mode where links are full. caches: cache-only mode, which has no players and "
           + "may last weeks. If omitted, a command takes exact mode where that needs about half a CPU minute at most, "
           + "and otherwise fast mode (docs/modes.md)."
       )
@@ -343,7 +343,7 @@ package struct ScaleSettings: SettingsGroup, Equatable {
 
   /// The table of `scale`.
   package static var settings: SettingsTable<ScaleSettings> {
-    SettingsTable<ScaleSettings>("A slice of the platform: fewer sites at full detail, shared tiers scaled alike.")
+    SettingsTable<ScaleSettings>("A subset of the sites, each at full detail, with shared tiers scaled alike.")
       .fraction(
         "fraction", \.fraction, 0.000_001...1,
         "Share of the edge sites to simulate, each with all its viewers; at least one site. Ingest is always "
@@ -377,7 +377,7 @@ package struct OutputSettings: SettingsGroup, Equatable {
       .duration(
         "interval", \.interval.nanoseconds, 1_000_000_000...86_400_000_000_000,
         "Width of the windows of timeseries.csv; rounded up to a multiple of five minutes with \"fidelity\": \"caches\". "
-          + "A long comparison of cache runs widens an interval of under five minutes, unless --set gives it."
+          + "A long comparison of cache-only runs widens an interval of under five minutes, unless --set gives it."
       )
       .fraction("session_sample", \.sessionSample, 0...1, "Share of the sessions that sessions.csv lists.")
       .integer(

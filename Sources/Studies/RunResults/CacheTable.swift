@@ -8,7 +8,7 @@ package enum CacheTable {
 
   package static let schema = TableSchema(
     "cdn", "requests, hits and causes of misses, for each cache and tier",
-    notes: "It covers the measured period. Each tier also has a row for the entity all. What a cache run does not "
+    notes: "It covers the measured period. Each tier also has a row for the entity all. What a cache-only run does not "
       + "simulate is empty, and so are the disks of vendors and of the origin.",
     fields: columns(isCacheRun: false).flatMap(\.fields))
 

@@ -14,7 +14,7 @@ enum CompareVerb {
     "compare", "Compare cache policies, other designs or whole scenarios, and recommend one.",
     discussion: """
       Without --vary, it takes the scenario's own vary, or else ranks the scenario's cache policy, LRU, a tuned nginx, \
-      S3-FIFO, video-aware and nightly placement by cache runs. \
+      S3-FIFO, video-aware and nightly placement in cache-only mode. \
       Every configuration gets the same viewers (common random numbers). Differences from the baseline are paired by \
       replication, with 95 % Student intervals and Holm-corrected p-values. Where viewers.sample_rate is above 1, a \
       single replication is enough: the intervals then come from its subsamples. The saving is against today's \
@@ -32,18 +32,18 @@ enum CompareVerb {
       .value(
         "replications", "N",
         "Replications of each configuration; by default the scenario's or 10, but 1 where viewers are sampled or only caches are simulated. "
-          + "Without this option, the finalists of a cache run are repeated with up to three other catalogs."
+          + "Without this option, the finalists in cache-only mode are repeated with up to three other catalogs."
       ),
       .value(
         "baseline", "V", "The baseline configuration, by its value; the first by default."),
       .flag(
         "shadow",
-        "Rank all configurations by a cache run of the same period, and play only the baseline, for its viewer metrics. "
-          + "Far faster; only for cache settings."),
+        "Rank all configurations in cache-only mode over the same period, and simulate players only for the baseline, "
+          + "for its viewer metrics. Far faster; only for cache settings."),
       .flag(
         "bounds",
         "Add an offline bound and an infinite cache for the edge, and each policy's share of the gap between LRU and the "
-          + "bound. For --shadow and cache runs."),
+          + "bound. For --shadow and cache-only runs."),
       .flag(
         "stress",
         "Repeat the finalists with half and twice the audience and the catalog, with slower and faster changes of "

@@ -10,7 +10,7 @@ enum HeadroomVerb {
   static let verb = Verb(
     "headroom", "Size ports, servers, disks and vendors for any single failure.",
     discussion: """
-      Simulates the caches of the scenario, without playing viewers. Then each site, cache and vendor fails in turn \
+      Simulates the caches of the scenario, without players. Then each site, cache and vendor fails in turn \
       at the peak of the week or record, its traffic moves as cdn.steering and the vendors' shares say, and a site returns with an empty disk. \
       It says how many concurrent viewers fit, today and with the worst part down. \
       If several sites of the scenario fail at once, it also says what their neighbours would need. \

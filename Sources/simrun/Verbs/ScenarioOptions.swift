@@ -12,7 +12,7 @@ enum ScenarioOptions {
 
   static let days = Option.value(
     "days", "N",
-    "Make a cache run of N days, in place of the scenario's history and duration. The last week is measured, or "
+    "Run N days in cache-only mode, in place of the scenario's history and duration. The last week is measured, or "
       + "the last half if that is shorter. The run is extended if its events need more.")
 
   static let options: [Option] = [

@@ -16,8 +16,9 @@ enum SwarmVerb {
       Each seed draws a variant of the scenario and runs it on both event queues, in its own process so that crashes \
       are caught. Results must stay within their ranges, and must not change with output options or unused parts. \
       A failure prints the command that reproduces it, and the exit status is 1. With --agree, each seed instead draws an \
-      ordinary platform with the scenario's media, and compares a shortcut with its reference: sampled viewers, a cache \
-      run, a shadow, a slice, an evening's bill or headroom. It fails if they differ by more than a warning explains. With \
+      ordinary platform with the scenario's media, and compares an approximation with its reference: sampled viewers, \
+      cache-only mode, compare --shadow, a subset of the sites, an evening's bill or headroom. It fails if they differ \
+      by more than a warning explains. With \
       --laws, each seed draws an ordinary platform and checks the advice: run, headroom and compare must agree on the bill, \
       the purchase and the winner. A violation counts if it recurs with other viewers, and prints its commands.
       """,
@@ -30,7 +31,7 @@ enum SwarmVerb {
       .choice(
         "fidelity", Fidelity.allCases.map(\.rawValue),
         "With fast, draw scenarios that run in fast mode; exact by default."),
-      .flag("agree", "Check the shortcuts against their references."),
+      .flag("agree", "Check the approximations against their references."),
       .flag("laws", "Check the bill, the purchase and the winner against laws that always hold."),
       .repeated("law", "NAME", "With --laws, check only these laws: \(LawStudy.names.joined(separator: ", "))."),
       .flag("list", "Print the command of each scenario, and run none."),
@@ -41,7 +42,7 @@ enum SwarmVerb {
       Example("simrun swarm --seeds 50", "Around scenarios/smoke.json."),
       Example("simrun swarm --seeds 200 --kind cluster", "Clusters alone: faults, partitions, reshards, restarts."),
       Example("simrun swarm --seeds 200 --fidelity fast", "Scenarios in fast mode."),
-      Example("simrun swarm --agree --seeds 20", "Each of the ten shortcuts on two platforms."),
+      Example("simrun swarm --agree --seeds 20", "Each of the ten approximations on two platforms."),
       Example("simrun swarm --laws --seeds 10", "The advice for ten platforms."),
       Example("simrun swarm --seed 85 --kind cluster", "Reproduce one seed."),
     ], action: run)

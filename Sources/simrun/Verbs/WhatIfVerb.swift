@@ -41,11 +41,13 @@ enum WhatIfVerb {
   static let verb = Verb(
     "what-if", "Show today beside a change: growth, an event, an outage, a codec or a vendor.",
     discussion: """
-      Options can be combined. Both sides are cache runs with the same viewers and days. An event or an outage happens \
+      Options can be combined. Both sides are cache-only runs with the same viewers and days. \
+      An event or an outage happens \
       once a month, by default at the busiest time of the platform or of what fails. Unless only prices change, players are \
       simulated too: through that event or outage, or else in the scenario's own failure and in the busiest hour. \
       Writes difference.csv, the scenarios today.json and changed.json, the tables of both runs, the runs with players \
-      in played/, and report.html, in which prices can be edited. With actions, it plays waiting, each action and all of them \
+      in played/, and report.html, in which prices can be edited. \
+      With actions, it simulates waiting, each action and all of them \
       together, ranks them by the viewing hours lost and then by people, stalls and bit rate, and writes remedies.csv.
       """,
     operands: [

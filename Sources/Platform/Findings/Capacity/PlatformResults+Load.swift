@@ -5,8 +5,8 @@ import SimEngine
 extension TableSchema {
   package static let load = TableSchema(
     "load", "the traffic of the month's busiest day, against the capacities",
-    notes: "Written by cache runs, for the whole platform. The day may lie after the run. what-if lists over a week, "
-      + "and adds each site, each shared link, each cache above the sites, and the origin.",
+    notes: "Written by cache-only runs, for the whole platform. The day may lie after the run. what-if lists over a "
+      + "week, and adds each site, each shared link, each cache above the sites, and the origin.",
     fields: [
       .number("start_s", "The start of the period, since the start of the run."), .number("end_s", "Its end."),
       .text("kind", "platform, edge, provider, shared, regional, shield or origin."),

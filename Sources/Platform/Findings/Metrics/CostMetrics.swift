@@ -29,7 +29,8 @@ package struct MonthlyCostMetrics: MetricGroup {
     when: { $0.basis.repeatsEvents }
   ) { _ in 1 }
   package let playedProviderPeak = Measure<DeliveryBill>(
-    "cost_played_provider_peak_gbps", "peak traffic of the vendors in a live event that was played for the bill",
+    "cost_played_provider_peak_gbps",
+    "peak traffic of the vendors in a live event for which the bill has simulated players",
     unit: "Gbit/s", when: { !$0.basis.playedProviderPeak.isNaN }
   ) { $0.basis.playedProviderPeak / 1e9 }
   package let simulatedShare = Measure<DeliveryBill>(

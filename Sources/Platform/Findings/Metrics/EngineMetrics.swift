@@ -140,7 +140,8 @@ package struct EngineMetrics: MetricGroup {
     .line(.warning, Self.unscalableWarning), .cacheRuns, .quietAtZero, when: { $0.beganFast }
   ) { Double($0.ahead?.run.sampling.unscalableTiers.count ?? 0) }
   package let shadow = Measure<RunExtent>(
-    "shadow", "whether this design of compare --shadow has only a cache run", .cacheRuns, when: { $0.isShadow }
+    "shadow", "whether this design of compare --shadow was run in cache-only mode alone", .cacheRuns,
+    when: { $0.isShadow }
   ) { _ in 1 }
   package let oracle = Measure<RunExtent>(
     "oracle_placement", "whether placement knew the true demand, and filled free of charge",

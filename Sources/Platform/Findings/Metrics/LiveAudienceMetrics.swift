@@ -24,12 +24,12 @@ package struct LiveAudienceMetrics: MetricGroup {
     .chart(.concurrency, as: "stated live audience"), when: { $0.statedS != nil }
   ) { ($0.statedS ?? 0) / $0.seconds }
   package let watching = Measure<LiveAudienceSpan>(
-    "live_concurrency", "simultaneous live viewers in a cache run", in: .series,
+    "live_concurrency", "simultaneous live viewers in a cache-only run", in: .series,
     .chart(.concurrency, as: "watching live"), when: { $0.isCacheRun }
   ) { $0.counters.watchedS / $0.seconds }
   package let missing = Measure<LiveAudienceSpan>(
     "missing_viewers",
-    "live viewers who gave up because the platform hindered them, and do not watch again yet",
+    "live viewers who gave up because the platform delayed or failed their requests, and do not watch again yet",
     better: .less, in: .series, .chart(.concurrency, as: "missing"), when: { $0.mostMissing > 0 }
   ) { $0.missingS / $0.seconds }
   package let mostMissing = Measure<LiveAudienceSpan>(

@@ -19,8 +19,8 @@ package struct ViewerSampleMetrics: MetricGroup {
   package typealias Subject = ViewerSampleSpan
 
   package let rate = Measure<ViewerSampleSpan>(
-    "viewer_sample_rate", "viewer sampling rate: one in this many viewers is played", in: [.summary, .eachSummary],
-    .line(.played, "1 in {} viewers")
+    "viewer_sample_rate", "viewer sampling rate: one in this many viewers has a simulated player",
+    in: [.summary, .eachSummary], .line(.played, "1 in {} viewers")
   ) { Double($0.rate) }
   package let sampledSites = Measure<ViewerSampleSpan>(
     "viewer_sampled_sites", "sites at which viewers were sampled", .line(.played, "at {} site{s}")
@@ -42,7 +42,7 @@ package struct ViewerSampleMetrics: MetricGroup {
   package let exactMode = Self.fullSites("exact_mode", .exactMode, "because exact mode ignores viewers.sample_rate")
   package let export = Self.fullSites("export", .export, "for the export")
   package let playedSessions = Measure<ViewerSampleSpan>(
-    "played_sessions", "sessions that were played, warm-up included", .line(.played, "{} sessions in all")
+    "played_sessions", "sessions with a simulated player, warm-up included", .line(.played, "{} sessions in all")
   ) { ($0.sites.map(\.sampling) + $0.providers).reduce(0) { $0 + Double($1.playedSessions) } }
   package let exceededLinks = Measure<ViewerSampleSpan>(
     "sampled_sites_over_link", "sampled sites whose traffic reached the capacity of their link",
@@ -66,7 +66,7 @@ package struct ViewerSampleMetrics: MetricGroup {
     -> Measure<ViewerSampleSpan>
   {
     Measure(
-      "fully_played_\(name)", "fully played sites \(words)", in: [.summary, .eachSummary],
+      "fully_played_\(name)", "fully simulated sites \(words)", in: [.summary, .eachSummary],
       .line(.played, "everyone at {} site{s} \(words)" + (isNamed ? " (first {where})" : "")), .quietAtZero,
       .namesParts
     ) { $0.count(reason) }

@@ -95,7 +95,7 @@ extension TableSchema {
   package static let causes = TableSchema(
     "causes", "who gave up in each incident and why, the links that filled, and the end of the recovery",
     notes: "People are those of the whole platform. The rows without a failure are of the whole measured period of a "
-      + "played run, and leave out the cause other.",
+      + "run with simulated players, and leave out the cause other.",
     fields: [
       .integer("failure", "The number of the failure in incidents.csv; empty for the whole measured period."),
       .text(

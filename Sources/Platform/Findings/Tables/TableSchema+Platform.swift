@@ -38,7 +38,7 @@ extension TableSchema {
   package static let audience = TableSchema(
     "audience", "viewer metrics of the platform, each region and each site",
     notes: "It is written for several sites. A viewer counts at the site that serves them, and the platform includes "
-      + "those at vendors. A cache run leaves the viewer metrics empty.",
+      + "those at vendors. A cache-only run leaves the viewer metrics empty.",
     fields: [
       .text("level", "platform, region or site."),
       .text("entity", "The name of the region or site, or all."),
@@ -86,7 +86,7 @@ extension TableSchema {
     .number(
       "noise",
       "The larger of two bounds, each at about 99.5 %: the spread of the windows before, and chance among so few "
-        + "played viewers."),
+        + "simulated players."),
     .integer(
       "is_significant",
       "1 if the value is worse by more than the noise, and by enough to matter: for example 2 points of hit ratio, or "
@@ -99,10 +99,11 @@ extension TableSchema {
     .number(
       "sampling_half_width_95",
       "For a count of viewers or positions: half the width of the 95 % interval of observed minus expected, as far as it "
-        + "comes from sampling the viewers. It is 0 if everyone was played."),
+        + "comes from sampling the viewers. It is 0 if every viewer had a simulated player."),
     .number(
       "platform_factor",
-      "The factor from these counts of viewers to those of the whole platform. It is 1 unless `scale` makes a slice."),
+      "The factor from these counts of viewers to those of the whole platform. It is 1 unless `scale` simulates only "
+        + "a part of the platform."),
   ]
 
   package static let effects = TableSchema(

@@ -66,7 +66,7 @@ public import TextFormats
       .group("publishing", \.publishing, "Publication after the last task.")
       .integer(
         "task_weight", \.taskWeight, 0...1_000,
-        "In a cache run, one simulated task and worker stand for this many, and ingest.csv lists only planned and "
+        "In a cache-only run, one simulated task and worker stand for this many, and ingest.csv lists only planned and "
           + "released titles. 1 simulates every task. 0 chooses a number if there are over a million tasks."
       )
       .marked(.assumption)

@@ -8,8 +8,9 @@ package import TextFormats
 package enum SessionTables {
   package static let sessions = TableSchema(
     "sessions", "a sample of the sessions, with what was requested and the outcome",
-    notes: "It lists the share output.session_sample, but only played sessions: none in a cache run, and fewer where "
-      + "viewers are sampled. The share then differs by site, so weight each row. The warm-up is included.",
+    notes: "It lists the share output.session_sample, but only sessions with a simulated player: none in a cache-only "
+      + "run, and fewer where viewers are sampled. The share then differs by site, so weight each row. The warm-up is "
+      + "included.",
     fields: sessionColumns(sites: [], weights: []).flatMap(\.fields))
 
   package static let requests = TableSchema(

@@ -101,7 +101,7 @@ public import TextFormats
         "sample_rate", \.chosenSampleRate, 0...1_000,
         "Except in exact mode, caches see one in this many segments, with disks scaled to match. Use a prime; 1 gives "
           + "exact caches. 0 chooses the largest prime that leaves the smallest disk 15,000 samples: up to 61 (499 in large runs with sampled viewers), or up to "
-          + "997 with \"fidelity\": \"caches\". Busy small disks need only 3,000 samples in a cache run."
+          + "997 with \"fidelity\": \"caches\". Busy small disks need only 3,000 samples in a cache-only run."
       )
       .marked(.assumption)
       .clock(

@@ -46,8 +46,8 @@ package struct ProviderSettings: SettingsGroup, Equatable {
       .duration(
         "extra_round_trip", \.extraRoundTrip.nanoseconds, 0...10_000_000_000,
         """
-        Round-trip time added to that of the viewer's own site. A visit draws it by the vendors' shares, so the \
-        traffic of vendors at very different distances is divided inexactly.
+        Round-trip time added to that of the viewer's own site. A request-only session draws it by the vendors' \
+        shares, so the traffic of vendors at very different distances is divided inexactly.
         """
       )
       .duration(

@@ -105,7 +105,8 @@ extension SettingsTable {
     value(
       "day", path, .optional(.numberOrName(1...3_660), initial: .number(1)),
       "Day on which it begins: a weekday such as \"saturday\", or the number of a day of the table of sessions or else of "
-        + "the run, from 1. If omitted, it is on the first day of a played run and the last day of a cache run.")
+        + "the run, from 1. If omitted, it is on the first day of a run with simulated players and the last day of "
+        + "a cache-only run.")
   }
 }
 

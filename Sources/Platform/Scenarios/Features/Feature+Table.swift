@@ -25,10 +25,11 @@ extension Feature {
         "replications", "format_version", "today", "viewers.tolerated_quality_loss",
       ]),
     Feature(
-      "Slices", keys: ["scale"], exact: .approximated(warnings: ["unlike-sites", "partial-slice", "fewer-viewers"])),
+      "A subset of the sites or viewers", keys: ["scale"],
+      exact: .approximated(warnings: ["unlike-sites", "partial-slice", "fewer-viewers"])),
     Feature(
       "Sampling of viewers", keys: ["viewers.sample_rate"], exact: notSampled, fast: .simulated, cacheRun: notModelled),
-    Feature("Weighted live visits", keys: ["viewers.live_weight"], exact: notSampled, fast: .simulated),
+    Feature("Weighted live sessions", keys: ["viewers.live_weight"], exact: notSampled, fast: .simulated),
     Feature("Sampling of caches", keys: ["cdn.sample_rate"], exact: notSampled, fast: .simulated),
     Feature(
       "Titles and demand",

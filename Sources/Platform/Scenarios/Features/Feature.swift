@@ -5,7 +5,7 @@ package struct Feature: Sendable {
     case exact = "exact mode"
     case fast = "fast mode"
     case sampledViewers = "sampled viewers"
-    case cacheRun = "cache run"
+    case cacheRun = "cache-only mode"
   }
 
   package enum Support: Equatable, Sendable {
@@ -93,8 +93,8 @@ package struct Feature: Sendable {
       ## Features by mode
 
       A run falls back from a mode that refuses one of its features to the column before it. The codes are those of the
-      warnings that say when an approximation matters. The monthly bill of every mode rests on a cache run, which
-      players correct where visits cannot stand for them.
+      warnings that say when an approximation matters. The monthly bill of every mode rests on a cache-only run, which
+      simulated players correct where request-only sessions cannot stand for them.
 
       \(table.joined())
       """

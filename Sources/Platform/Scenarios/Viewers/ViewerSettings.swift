@@ -124,14 +124,15 @@ import ViewingData
       )
       .value(
         "sample_rate", \.chosenSampleRate, .numberOrName(1...highestSampleRate),
-        "In fast mode, one viewer in this many is played, and the others only load caches and links. \"auto\" plays "
-          + "24,000 to 280,000 sessions of a large platform, and at least 20,000 of a slice or a short run. "
-          + "It plays more at the sites whose links may fill, or that call the back end (docs/modes.md)."
+        "In fast mode, one viewer in this many has a simulated player, and the others only load caches and links. "
+          + "\"auto\" simulates players for 24,000 to 280,000 sessions of a large platform, and for at least 20,000 in "
+          + "a subset of the sites or a short run. It simulates more players at the sites whose links may fill, or "
+          + "that call the back end (docs/modes.md)."
       )
       .value(
         "live_weight", \.chosenLiveWeight, .numberOrName(1...highestSampleRate),
-        "Live viewers that one visit stands for. \"auto\" keeps about 100,000 simultaneous visits and a million "
-          + "in all, but at least 1,000 at each site."
+        "Live viewers that one request-only session stands for. \"auto\" keeps about 100,000 such sessions at a time "
+          + "and a million in all, but at least 1,000 at each site."
       )
       .number(
         "tolerated_quality_loss", \.toleratedQualityLoss, 0...100,
@@ -209,7 +210,8 @@ package struct PatienceSettings: SettingsGroup, Equatable {
       )
       .duration(
         "return_delay", \.returnDelay.nanoseconds, 1_000_000_000...86_400_000_000_000,
-        "Mean time until such a viewer, or a live viewer whom the platform has hindered, tries again (exponential).")
+        "Mean time until such a viewer, or a live viewer who gave up after delays or failures, tries again "
+          + "(exponential).")
   }
 }
 
