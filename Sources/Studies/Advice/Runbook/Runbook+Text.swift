@@ -59,12 +59,13 @@ extension Runbook {
       let worst = entry.worst
       let fall = entry.trials.map(\.fallOfBitRate).max() ?? 0
       let action = worst.bestAction.map { "\(worst.remedies[$0 - 1]): \(worst.hours(of: $0))" }
-      let cells = [
-        "\(rank + 1) \(entry.label)", times.count == 1 ? "" : entry.time, worst.hours(of: 0),
-        worst.ranking.halfWidth(.hours, of: 0).map { Criterion.hours.text($0) } ?? "",
+      let interval: String = worst.ranking.halfWidth(.hours, of: 0).map { Criterion.hours.text($0) } ?? ""
+      let checked: String = worst.check.map(worst.hours(of:)) ?? ""
+      let cells: [String] = [
+        "\(rank + 1) \(entry.label)", times.count == 1 ? "" : entry.time, worst.hours(of: 0), interval,
         Criterion.hours.text(hoursPerMinute(of: worst)), entry.down?.hours(of: 0) ?? "",
         fall > 0 ? "-\(DisplayNumber.percent(fall, digits: 2))" : "", entry.limits.joined(separator: ", "),
-        action ?? "no remedy", worst.check.map(worst.hours(of:)) ?? "",
+        action ?? "no remedy", checked,
       ]
       table.append(cells.map { .init($0) })
     }

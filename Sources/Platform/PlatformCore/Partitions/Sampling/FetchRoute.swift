@@ -81,7 +81,7 @@ final class FetchRoute: @unchecked Sendable {
     brownouts = (numbers.dropFirst() + [plan.topology.origin]).map {
       plan.scenario.health(ofLink: $0, in: plan.topology).brownouts
     }
-    isAlwaysLate = plan.scenario.hasLateFirstBytes
+    isAlwaysLate = plan.scenario.hasLateFirstBytes || plan.scenario.hasSlowMisses(pattern: plan.pattern)
     for (hop, number) in numbers.enumerated() {
       latencies[hop + 1] = latencies[hop] + 2 * plan.latency(above: number).seconds
     }
