@@ -40,6 +40,26 @@ struct VendorMissTests {
     #expect(try down > 10 && gaveUp(errors: 0.99) > 0.8 * down)
   }
 
+  /// The origin's traffic with one player for four viewers, relative to that with a player for each.
+  private func sampledOriginTraffic(_ settings: [String]) throws -> Double {
+    let common = FullLinkTests.platform + Self.bought + ["cdn.providers.0.hit_ratio=0.6"] + settings
+    let runs = try [4, 1].map { try TestPlatform.run(common + ["viewers.sample_rate=\($0)"]) }
+    return runs[0].value("origin_bytes") / runs[1].value("origin_bytes")
+  }
+
+  @Test("after an outage of the origin, the sampled sessions that are left are those that hit")
+  func survivors() throws {
+    let outage = #"failures=[{"at": "20:00:30", "what": "origin", "duration": "3min"}]"#
+    let ratio = try sampledOriginTraffic([outage, "warmup=5min", "duration=8min", "viewers.patience.return_share=0"])
+    #expect(abs(ratio - 1) < 0.2)
+  }
+
+  @Test("sampled sessions that miss a slow origin throughout choose lower renditions too")
+  func slowOrigin() throws {
+    let ratio = try sampledOriginTraffic(["cdn.origin.service=2500ms", "player.abr=shaka", "duration=6min"])
+    #expect(abs(ratio - 1) < 0.15)
+  }
+
   @Test("a premiere adds nothing to the origin's traffic", arguments: modes)
   func premiere(fidelity: String) throws {
     // A session hits or misses as a whole, so it takes many to see a change of 3 %.
