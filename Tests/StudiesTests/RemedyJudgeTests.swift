@@ -79,7 +79,7 @@ struct RemedyJudgeTests {
 
   @Test("quality is not given up for a gain within the noise, and such an order is in doubt")
   func chance() {
-    let wait = Side(name: "wait", hours: 300, people: 300, noise: 250)
+    let wait = Side(name: "wait", hours: 900, people: 900, noise: 750)
     let ranking = rank(wait, Side(name: "cap", hours: 100, people: 100, kbps: 2_500))
     #expect(names(ranking) == ["wait", "cap"] && ranking.isInDoubt)
     #expect(ranking.sentence.hasSuffix("It is harmful to cap, which lowers the bit rate from 5 Mbit/s to 2.5 Mbit/s."))

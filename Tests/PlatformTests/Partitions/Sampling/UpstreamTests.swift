@@ -1,3 +1,4 @@
+import CDNModel
 import NetModel
 import Scenarios
 import SimEngine
@@ -62,8 +63,10 @@ struct UpstreamTests {
     let plan = WorldPlan(testing: try TestPlatform.scenario(Self.platform + overrides))
     let caches = try plan.cachePlan().hierarchy(sites: [0, 1], includesProviders: false)
     let route = FetchRoute(place: 0, backhaul: nil, in: caches, of: plan)
-    // Two round trips of 20 and 400 ms, and the service time.
-    #expect(abs(route.latencies[2] - 0.47) < 1e-9)
+    // Two round trips of 20 and 400 ms, and the service time of that segment.
+    let keys = (0..<20).map { SegmentKey(title: 0, representation: 0, segment: $0) }
+    let roundTrips = keys.map { route.latency(of: $0, fromTier: 2) - plan.firstByteTimes.time(of: $0) }
+    #expect(roundTrips.allSatisfy { $0 == .milliseconds(420) })
   }
 
   @Test("recorded viewers behind a full link watch for as long as their table says")

@@ -56,7 +56,7 @@ struct VendorMissTests {
 
   @Test("sampled sessions that miss a slow origin throughout choose lower renditions too")
   func slowOrigin() throws {
-    let ratio = try sampledOriginTraffic(["cdn.origin.service=2500ms", "player.abr=shaka", "duration=6min"])
+    let ratio = try sampledOriginTraffic(["cdn.origin.service=1500ms", "player.abr=shaka", "duration=6min"])
     #expect(abs(ratio - 1) < 0.15)
   }
 

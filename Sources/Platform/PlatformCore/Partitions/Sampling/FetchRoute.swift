@@ -46,8 +46,9 @@ final class FetchRoute: @unchecked Sendable {
   private static let drawStep = SimDuration.milliseconds(1)
   let catalog: Catalog
   let sample: SegmentSample
-  /// The time to the first byte from each tier, in seconds.
-  private(set) var latencies = ByHop.zero
+  /// The time to the first byte from each tier, in seconds, without the origin's own time.
+  private var latencies = ByHop.zero
+  private let originTimes: FirstByteTimes
 
   /// Whether the visits here are looked up in this window, and whether they keep their `LastSample` for a later one.
   var isWatched = false
@@ -81,12 +82,19 @@ final class FetchRoute: @unchecked Sendable {
     brownouts = (numbers.dropFirst() + [plan.topology.origin]).map {
       plan.scenario.health(ofLink: $0, in: plan.topology).brownouts
     }
+    originTimes = plan.firstByteTimes
     isAlwaysLate = plan.scenario.hasLateFirstBytes || plan.scenario.hasSlowMisses(pattern: plan.pattern)
     for (hop, number) in numbers.enumerated() {
       latencies[hop + 1] = latencies[hop] + 2 * plan.latency(above: number).seconds
     }
     for (tier, cache) in caches.enumerated() { latencies[tier] += cache.diskLatency.seconds }
-    latencies[caches.count] += plan.scenario.cdn.origin.service.seconds
+  }
+
+  /// The time to the first byte of a segment from a tier, without brownouts.
+  ///
+  /// The origin's time differs by segment, and one long wait can make a player switch down for good.
+  func latency(of key: SegmentKey, fromTier tier: Int) -> SimDuration {
+    SimDuration(nearestToSeconds: latencies[tier]) + (tier == caches.count ? originTimes.time(of: key) : .zero)
   }
 
   /// Live segments are not looked up: a cache fetches each of them once.

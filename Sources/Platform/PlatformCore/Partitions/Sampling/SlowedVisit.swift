@@ -203,7 +203,7 @@ struct SlowedVisit {
         servedAt = next
         download(settings, title, &requests)
       } else {
-        beginFetch(on: route, settings, title)
+        beginFetch(of: key, on: route, settings, title)
         if prefetch.leadS > 0 { takePrefetched(on: route, &requests) }
       }
     }
@@ -222,16 +222,16 @@ struct SlowedVisit {
   }
 
   /// The time for which the present request waits for its first byte.
-  private func firstByte(on route: FetchRoute) -> SimDuration {
-    SimDuration(nearestToSeconds: route.latencies[Int(source.tier)])
+  private func firstByte(of key: SegmentKey, on route: FetchRoute) -> SimDuration {
+    route.latency(of: key, fromTier: Int(source.tier))
       + route.impairment(upTo: Int(source.reached), at: next + shift).delay
   }
 
   /// The edge sends the first byte as soon as it has it.
   private mutating func beginFetch(
-    on route: FetchRoute, _ settings: UnsafePointer<PlayerModel.PlayerSettings>, _ title: TitleView
+    of key: SegmentKey, on route: FetchRoute, _ settings: UnsafePointer<PlayerModel.PlayerSettings>, _ title: TitleView
   ) {
-    let wait = firstByte(on: route)
+    let wait = firstByte(of: key, on: route)
     let delay = smallFiles.load(ofQuality: quality, segmentWait: wait)
     (sentAt, next) = (sentAt + delay, next + delay + wait)
     (servedAt, unfetched, checkAt) = (next, 1, .distantFuture)
@@ -371,7 +371,7 @@ struct SlowedVisit {
     guard videoFails || audioFails else { return givesUpWaiting(for: key, on: route, rules, &requests) }
     // After an error, the player's retry policy chooses the rendition.
     (hinderedAt, source.end, dip) = (next, 0, nil)
-    let wait = rules.silence.wait(at: now) + .seconds(route.latencies[route.caches.count]) + delay
+    let wait = rules.silence.wait(at: now) + route.latency(of: key, fromTier: route.caches.count) + delay
     if let pause = rules.cacheRetry, next + wait + pause - sentAt >= timeout {
       timeOut(at: sentAt + timeout, rules)
       return true
@@ -408,7 +408,7 @@ struct SlowedVisit {
     let title = rules.profile.title(of: choice)
     let timeout = settings.pointee.retries.timeout(of: fetchedRequest(rules))
     let first = (quality: quality, sentAt: sentAt, next: next)
-    let arrival = next + firstByte(on: route)
+    let arrival = next + firstByte(of: key, on: route)
     let isWatched = excluded == nil && settings.pointee.watchedLevel > .zero
     var abandonedAt: SimTime?
     while next < arrival, quality == first.quality {
