@@ -56,7 +56,9 @@ final class FetchRoute: @unchecked Sendable {
   /// A bit for each hop that is asked for more than it carries.
   var shortHops: UInt8 = 0
   var originFails = false
-  /// Whether misses have been slow or have failed here. The sessions that are left then hit more often than a draw would.
+  /// Whether misses have been slow or have failed here.
+  ///
+  /// The sessions that are left then hit more often than a draw would.
   var wasHindered = false
   /// The lowest tier that is slow or fails some requests in this window, the origin's errors aside.
   private var firstImpaired = UInt8.max
