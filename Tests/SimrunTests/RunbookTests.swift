@@ -38,6 +38,19 @@ struct RunbookTests {
 
   private func number(_ column: String, _ row: [String: String]) -> Double { row[column].flatMap(Double.init) ?? .nan }
 
+  @Test(
+    "a scenario from a pipe gives the same answer as its file",
+    arguments: [
+      ("runbook", "--only elm --for 3min", "runbook.csv"),
+      ("what-if", "--outage elm:at=20:05,for=3min --top-rung 1Mbps:at=20:06", "remedies.csv"),
+    ])
+  func piped(verb: String, options: String, table: String) throws {
+    try answer("\(verb) derby.json \(options) -o file")
+    try answer("\(verb) - \(options) -o pipe < derby.json")
+    let hours = try ["file", "pipe"].map { try scratch.rows("\($0)/\(table)").map { $0["hours_lost"] } }
+    #expect(!hours[0].isEmpty && hours[0] == hours[1])
+  }
+
   @Test("it ranks the parts, finds their limits and remedies, and what-if replays a row")
   func ranking() throws {
     let text = try answer("runbook derby.json --for 5min --react 1min -o o")

@@ -3,6 +3,7 @@ import ScenarioFiles
 import Scenarios
 import Reporting
 import SimEngine
+import Synchronization
 import TextFormats
 
 /// The options that every verb with a scenario takes, and the scenario that they lead to.
@@ -111,13 +112,24 @@ enum ScenarioOptions {
 
   /// Shared by all scenarios of the command.
   private static let inputs = InputCache()
+  /// A pipe can be read only once, and some verbs apply several sets of overrides to its text.
+  private static let pipedDocuments = Mutex<[String: JSONText]>([:])
+
+  private static func document(at path: String) throws -> JSONText {
+    guard path == "-" || path.hasPrefix("/dev/") else { return try ScenarioFile.document(at: path) }
+    return try pipedDocuments.withLock { documents in
+      let document = try documents[path] ?? ScenarioFile.document(at: path)
+      documents[path] = document
+      return document
+    }
+  }
 
   private static func read(
     _ path: String, _ overrides: [ScenarioOverride], varying variations: [ExperimentDesign.Variation]
   )
     throws -> ScenarioFile
   {
-    let document = try ScenarioFile.document(at: path)
+    let document = try document(at: path)
     do {
       return try ScenarioFile(document, overrides: overrides, inputs: inputs)
     } catch {
