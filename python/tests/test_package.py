@@ -349,7 +349,7 @@ def test_the_demo_ends_with_its_pages() -> None:
 
 
 def test_a_comparison_passes_its_warnings_on() -> None:
-    cold = {"cdn.edge.disk": "100TB", "cdn.edge.prefill": "empty"}
+    cold = {"cdn.edge.disk": "100TB", "cdn.edge.prefill": "empty", "cdn.history": "0s"}
     with pytest.warns(simrun.SimrunWarning, match="had not filled") as caught:
         choice = simrun.compare(simrun.example("smoke"), {"cdn.edge.policy": ["lru", "fifo"]}, cold, until="7min", replications=1)
     assert list(choice.warnings.code) == ["cold-cache", "cold-cache"]
