@@ -25,7 +25,7 @@ struct CacheRunVerbTests {
     let scratch = try Scratch()
     let result = try Tool.call(["run"] + Self.platform + ["--days", "4", "-o", "out"], in: scratch.path)
     #expect(result.status == 0, "\(result.errors)")
-    #expect(result.output.contains("cache run of 4 d") && result.output.contains("Not modelled"))
+    #expect(result.output.contains("cache-only run of 4 d") && result.output.contains("Not modelled"))
     #expect(!result.output.contains("start-up") && !result.output.contains("rebuffering"))
     let files = try scratch.files("out")
     #expect(files["summary.csv"]?.contains("cost_hours,h,48") == true)
@@ -67,7 +67,7 @@ struct CacheRunVerbTests {
         + ["--vary", "cdn.edge.disk=10GB,50TB", "--no-html"])
     let row = try #require(result.output.firstMatch(of: #/\n(\d)  50TB/#)).1
     #expect(result.output.contains("warning for row \(row): 2 disks had not filled"), "\(result.output)")
-    #expect(result.output.unwrapped.contains("d of history; hit ratios may be too low (lengthen --days"))
+    #expect(result.output.unwrapped.contains("d of pre-warming; hit ratios may be too low (lengthen --days"))
   }
 
   @Test("the shipped scenarios of weeks run", arguments: ["library", "ugc"])
@@ -77,7 +77,7 @@ struct CacheRunVerbTests {
       "catalog.releases.per_day=30", "cdn.history=0s",
     ]
     let result = try Tool.call([Tool.path("scenarios/\(name).json"), "--no-html"] + small.flatMap { ["--set", $0] })
-    #expect(result.status == 0 && result.output.contains("cache run"), "\(result.errors)")
+    #expect(result.status == 0 && result.output.contains("cache-only run"), "\(result.errors)")
   }
 
   /// Each day, title `a` is watched five times and `c` once; from the third day on, `b` is watched twenty times.

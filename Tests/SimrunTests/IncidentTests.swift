@@ -101,7 +101,7 @@ struct IncidentTests {
     #expect(try (330...640).contains(value("people_gave_up")))
     #expect(try (470...620).contains(value("missing_viewers_peak")))
     #expect(try value("people_gave_up", of: "back_end") == value("people_gave_up"))
-    #expect(summary.matches(of: /([\d.]+) % never played/).allSatisfy { Double($0.1) ?? 0 <= 100 })
+    #expect(summary.matches(of: /([\d.]+) % exited before video start/).allSatisfy { Double($0.1) ?? 0 <= 100 })
   }
 
   @Test(

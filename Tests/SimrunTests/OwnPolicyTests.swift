@@ -201,7 +201,7 @@ struct OwnPolicyTests {
     let smoke = Tool.path("scenarios/smoke.json")
     for (arguments, words) in [
       (["--days", "1", "--set", "cdn.edge.policy=plugin:mine.py"], "only the option --plugin"),
-      (["--plugin", "mine.py", "--set", "cdn.edge.policy=plugin:mine"], "cannot serve played viewers"),
+      (["--plugin", "mine.py", "--set", "cdn.edge.policy=plugin:mine"], "cannot serve simulated players"),
       (["--plugin", "mine.py"], "no cache has this policy"), (["--plugin", "other.py"], "other.py"),
     ] {
       let result = try Tool.call(["run", smoke] + arguments, in: scratch.path)

@@ -59,7 +59,7 @@ struct RecordedSavingTests {
   func slowTierAssumedRange() throws {
     let failure = #"--set 'failures=[{"at": "21:00", "what": "edge-link", "remaining": 0.9, "duration": "1h"}]'"#
     let text = try recommendation(fitted(), failure).text.unwrapped
-    #expect(text.contains("assumed, because this run cannot compare two weeks of the record"), "\(text)")
+    #expect(text.contains("assumed, because this run cannot compare two weeks of the recording"), "\(text)")
   }
 
   @Test("at the audience that it names, nothing is saved", .long)

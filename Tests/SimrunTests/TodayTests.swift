@@ -93,7 +93,7 @@ struct TodayTests {
 
     let guess = "simrun compare new/m.json --set catalog.popularity.exponent=0.6 --vary cdn.edge.disk_factor=2 --stress"
     let guessed = try call(guess + " -v -o g").unwrapped
-    #expect(guessed.contains("an unmatched Zipf exponent of 0.6") && guessed.contains("+-"))
+    #expect(guessed.contains("an uncalibrated Zipf exponent of 0.6") && guessed.contains("+-"))
     #expect(try scratch.rows("g/stress.csv").count { $0["stress"]?.hasSuffix("-exponent") == true } == 2)
   }
 

@@ -200,7 +200,7 @@ struct WhatIfTests {
       #"--change cdn.hot_titles={"share":0.1,"hot":"oak","rest":"origin"} --set live=[] --set cdn.edge.owned=false"#
         + " --set catalog.popularity.exponent=0.9 --verbose"
     ).unwrapped
-    #expect(answer.contains("an unmatched Zipf exponent of 0.9") && answer.contains("Origin peak to viewers"))
+    #expect(answer.contains("an uncalibrated Zipf exponent of 0.9") && answer.contains("Origin peak to viewers"))
   }
 
   @Test("the headline names a loss of video quality that is not tolerated", arguments: [1, 50])

@@ -83,7 +83,7 @@ struct FailureEffectTests {
     let failure = cut(to: 0.9)
     #expect(
       report(try run(["fidelity=caches", failure], seed: 1))
-        == "Effect unknown, because a cache run has no simulated players: edge link of edge-1.")
+        == "Effect unknown, because cache-only mode has no simulated players: edge link of edge-1.")
     #expect(
       report(try run(["viewers.memberships=500", "output.interval=6min", failure], seed: 1))
         == "Effect unknown, because output.interval is longer than the failure: edge link of edge-1.")

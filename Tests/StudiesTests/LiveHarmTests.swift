@@ -67,7 +67,7 @@ struct LiveHarmTests {
     let failed = try run(Self.onlyVendor + mode + [outage("provider")], viewers: 200, audience: audience)
     #expect(abs(bytes(failed) / bytes(normal) - 26.0 / 29) < 0.04)
     let worst = try #require(effects(failed).worst)
-    #expect(worst.isNoticed && worst.advice(drained: []).contains { $0.hasPrefix("Give the viewers another place") })
+    #expect(worst.isNoticed && worst.advice(drained: []).contains { $0.hasPrefix("Give the viewers another site") })
   }
 
   @Test("the traffic that a site loses is no noise while the audience rises")

@@ -223,7 +223,7 @@ public struct Scenario: SettingsGroup, Equatable {
       object("fidelity", "a cluster-only scenario has no caches", suggestion: "remove the key")
     }
     if mode != .caches, duration > .day * 30 {
-      object("duration", "only a cache run may last more than 30 days", suggestion: "\"fidelity\": \"caches\"")
+      object("duration", "over 30 days needs cache-only mode", suggestion: "\"fidelity\": \"caches\"")
     }
     // A run of the caches has at most a year of five-minute windows, and 30 days have 43200 minutes.
     if !runsCachesOnly, duration <= .day * 30, duration / windowLength > 100_000 {

@@ -86,7 +86,7 @@ package struct UnusedKeys {
       add([key], reason)
     }
     add(
-      ["playlist_ttl", "not_found_ttl"], in: "cdn.edge.live", "a cache run does not model it",
+      ["playlist_ttl", "not_found_ttl"], in: "cdn.edge.live", "cache-only mode does not model it",
       if: scenario.runsCachesOnly && scenario.hasLiveViewers)
     add(
       ["extra_round_trip", "contract"], in: "cdn.origin", "cdn.hot_titles sends nobody to the origin",
@@ -164,7 +164,7 @@ package struct UnusedKeys {
     add(["candidates"], in: group, "there is only one other site", if: scenario.simulatedEdgeSites == 2)
     add(
       ["detection", "max_delay", "max_errors", "hold"], in: group, "a list has no health checks", if: method == .list)
-    add(["ttl"], in: group, "the place is chosen only when a session starts", if: !method.reachesPlayingSessions)
+    add(["ttl"], in: group, "the site or CDN is chosen only when a session starts", if: !method.reachesPlayingSessions)
     add(["max_delay"], in: group, "no site or vendor is slow", if: !brownouts.contains { $0.delay > .zero })
     add(["max_errors"], in: group, "no site or vendor returns errors", if: !brownouts.contains { $0.has(.errors) })
     add(["detection", "hold"], in: group, "no site or vendor fails", if: !hasDowntime && brownouts.isEmpty)
@@ -183,7 +183,7 @@ package struct UnusedKeys {
         "it has no share, and cdn.overflow sends nobody there",
         if: !isUsed && cdn.hotTitles?.uses(provider.name) != true)
       add(
-        ["extra_round_trip"], in: key, "a cache run counts it only for a vendor with a share",
+        ["extra_round_trip"], in: key, "cache-only mode counts it only for a vendor with a share",
         if: scenario.runsCachesOnly
           && !sites.flatMap(scenario.providerShares).contains { points[$0.point].number == number })
       add(["capacity_per_gbps"], in: key, "it has no 'capacity'", if: provider.capacityBitsPerSecond == nil)
@@ -300,7 +300,7 @@ package struct UnusedKeys {
       let key = "live[\(number)]"
       add(
         ["start", "audience.at", "audience.half_time"], in: key,
-        "in a cache run, a channel without a length has its audience from the start",
+        "in cache-only mode, a channel without a length has its audience from the start",
         if: scenario.runsCachesOnly && !channel.isEvent)
       add([key], "the channel has no viewers", if: channel.audience.viewers == 0)
       let hasCurve = channel.audience.hasCurve

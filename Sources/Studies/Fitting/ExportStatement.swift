@@ -61,7 +61,7 @@ struct ExportStatement {
     let period = record.period
     let hours = DisplayNumber.significant(period.zoneS / 3_600)
     let zone = period.zoneS == 0 ? "UTC" : "UTC\(period.zoneS > 0 ? "+" : "")\(hours)"
-    let cut = period.cutFrom.map { "cut to its last part: the record begins on \($0), and a run has 365 days (--to)" }
+    let cut = period.cutFrom.map { "cut to its last part: the data begins on \($0), and a run has 365 days (--to)" }
     return ["\(period.dates), \(fitted.keys.days)" + (period.isConverted ? ", in \(zone) (--time-zone)" : "")]
       + [cut].compactMap(\.self)
   }
@@ -181,9 +181,9 @@ struct ExportStatement {
       (record.period.lengthS < 86_400, "the rest of the day, with a peak at 21:00 (--time-zone)"),
       (
         record.period.lengthS < 3 * 86_400,
-        "how popularity changes in longer runs, because the record has under three days"
+        "how popularity changes in longer runs, because the recording has under three days"
       ),
-      (3 * 86_400..<7 * 86_400 ~= record.period.lengthS, "equal weekdays, because the record is shorter than a week"),
+      (3 * 86_400..<7 * 86_400 ~= record.period.lengthS, "equal weekdays, because the recording is under a week"),
       (
         lengths.estimated > 0,
         "the lengths of \(Self.counted(lengths.estimated, "title")), from their watch times (--length)"
@@ -198,7 +198,7 @@ struct ExportStatement {
       (!knowsPositions, "every play starts at the beginning; resumed ones would lower the hit ratio"),
       (
         !fitted.ladder.isMeasured && fitted.options.kbps == nil,
-        "the ladder and the viewers' lines (--bitrate)" + (record.hasPhones ? "; phones stop at 3000 kbit/s" : "")
+        "the ladder and the access links (--bitrate)" + (record.hasPhones ? "; phones stop at 3000 kbit/s" : "")
       ),
       (
         record.has(.country) && record.sites.merged == 0,

@@ -102,7 +102,7 @@ struct FitPage {
   private var dailyCurve: LineChart {
     let daily = record.assumesDailyCurve ? ArrivalCurves.typicalDay : curves.daily
     let mean = daily.reduce(0, +) / 24
-    let note = record.assumesDailyCurve ? ", assumed" : curves.lengthS < 86_400 ? ", assumed outside the record" : ""
+    let note = record.assumesDailyCurve ? ", assumed" : curves.lengthS < 86_400 ? ", assumed outside the data" : ""
     return LineChart(
       "The daily curve" + note, x: ChartAxis("time of day", scale: .clock(startSeconds: 0)),
       y: ChartAxis("plays that begin, against the mean of the day"),

@@ -20,7 +20,7 @@ struct FittedRecord {
   }
 
   func addKeys(to viewers: inout JSONValue) {
-    viewers["//record"] = "a longer run extends the record; audience scales it, for a sample or for growth"
+    viewers["//record"] = "a longer run extends the recording; audience scales it, for a sample or for growth"
     let date = String(DateText.isoText(microseconds: Int64(curves.localStart * 1e6)).prefix(10))
     viewers["record"] = [
       "date": .text(date), "start": start, "length": Self.duration(lengthS), "audience": .number(audience),
@@ -50,10 +50,10 @@ struct FittedRecord {
       "measured, Monday to Sunday: " + $0.map { NumberText.shortest($0) }.joined(separator: ", ")
     }
     var lines = [
-      "daily curve \(dailyText)", "weekdays    \(weekly ?? "assumed equal, because the record is shorter than a week")",
+      "daily curve \(dailyText)", "weekdays    \(weekly ?? "assumed equal, because the recording is under a week")",
     ]
     if lengthS < 3 * 86_400 {
-      lines.append("assumed     changes of popularity in longer runs, because the record is shorter than three days")
+      lines.append("assumed     changes of popularity in longer runs, because the recording is under three days")
     }
     return lines
   }

@@ -222,7 +222,7 @@ struct FittedScenario {
         ? "transfer rates of large responses" : "assumed, because the log has no durations of large responses",
       "access": .array(access),
       "//devices": "the highest rung that players requested", "devices": .array(devices),
-      "//sample_rate": "in fast mode, a large audience is played by a sample", "sample_rate": "auto",
+      "//sample_rate": "in fast mode, a large audience is sampled", "sample_rate": "auto",
     ]
     record.addKeys(to: &audience)
     scenario["viewers"] = audience

@@ -36,12 +36,12 @@ extension TableSchema {
   static let fittedSessions = TableSchema(
     "sessions", "the recorded sessions on demand", notes: "Only an access log gives access_mbps and actions.",
     fields: [
-      .number("arrived_s", "The arrival, since the start of the record."),
+      .number("arrived_s", "The arrival, since the start of the recording."),
       site,
       .text("title", "The name of the title in titles.csv; empty if the simulation draws it."),
       .number("from_s", "The position in the title at which playback starts."),
       .number("watch_s", "The media time that is watched."),
-      .number("access_mbps", "The rate of the viewer's line.", unit: "Mbit/s"),
+      .number("access_mbps", "The rate of the viewer's access link.", unit: "Mbit/s"),
       .integer("top_rung", "The highest rendition that the player may choose, from 0."),
       .integer("first_rung", "The rendition that it starts with, from 0."),
       .text("actions", "Pauses and seeks in seconds, as pause@POSITION:LENGTH;seek@POSITION:TARGET."),

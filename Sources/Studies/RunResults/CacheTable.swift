@@ -60,7 +60,7 @@ package enum CacheTable {
       .number("cost_usd", "Its cost in the measured period, in the scenario's currency.", unit: "$") { $0.cost },
       played("refused", "The fetches that the next tier refused; for the origin, the failed requests.") { $0.refused },
       played("broken_downloads", "The downloads that a failure of a server or site broke off.") { $0.brokenDownloads },
-      played("steered_away", "The sessions that were steered to another place.") { $0.steeredAway },
+      played("steered_away", "The sessions that were steered to another site or CDN.") { $0.steeredAway },
       played("steered_here", "The sessions that were steered here.") { $0.steeredHere },
       played("prefetched_bytes", "What was prefetched.") { $0.prefetchedBytes },
       played("prefetch_used_bytes", "The part of that which was requested in time.") { $0.prefetchUsedBytes },

@@ -59,7 +59,7 @@ enum InitVerb {
       printText("  the cost?     simrun \(file)")
       printText("  what to add?  simrun headroom \(file)")
       printText("  which disks?  simrun compare \(file) --vary cdn.edge.disk_factor=1,2,4")
-      printText("  If it states today's figures, match them first, and ask about matched.json instead:")
+      printText("  If it states today's figures, calibrate it first, and use matched.json instead:")
       printText("                simrun fit \(file) -o matched.json")
     } else if let starter = StarterScenario.all.first(where: { $0.name == name }) {
       printText("  Put your own numbers into it, and then ask:")

@@ -128,7 +128,7 @@ enum WhatIfVerb {
     let invocation = implied.map { given.adding($0.name, $0.value) } ?? given
     if implied != nil { file = try read(path, invocation) }
     guard file.scenario.runsCachesOnly else {
-      throw given.error("set", "both sides are cache runs", suggestion: "'simrun run' takes changed.json in any mode")
+      throw given.error("set", "both sides are cache-only", suggestion: "'simrun run' takes changed.json in any mode")
     }
     return (file, invocation)
   }

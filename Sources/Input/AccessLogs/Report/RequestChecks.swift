@@ -83,7 +83,7 @@ struct RequestChecks {
     let rate = rates[rates.count / 2]
     let text = rate > 1e9 ? "\(NumberText.shortest((rate / 1e8).rounded() / 10)) Gbit/s" : "\(Int(rate / 1e3)) kbit/s"
     warn(
-      "viewers' lines would have \(text), so \(duration.place) is probably not a duration in "
+      "viewers' access links would have \(text), so \(duration.place) is probably not a duration in "
         + "\(duration.role.label.unit)",
       option)
   }

@@ -178,13 +178,13 @@ struct Delivery {
         ExplanationRow(
           "regional_hit_ratio", "", hit,
           "the same model for a regional cache, on the misses of its sites"
-            + (share < 1 ? "; in the slice, with \(Int((share * 100).rounded())) % of its sites" : ""),
+            + (share < 1 ? "; in the subset, with \(Int((share * 100).rounded())) % of its sites" : ""),
           source: .init("regional", "regional_byte_hit_ratio", per: .none), caution: caution))
     }
     rows.append(
       ExplanationRow(
         "origin_traffic", "Gbit/s", (egress * slice.originShare + vendorMisses) / 1e9,
-        path + (slice.regionalHit != nil && share < 1 ? ", for the slice, divided by the kept share" : ""),
+        path + (slice.regionalHit != nil && share < 1 ? ", for the subset, divided by the kept share" : ""),
         source: .init("origin", "origin_gbps", per: .share),
         caution: caution + "; a full origin link makes players request less"))
     guard slice.regionalHit != nil, share < 1 else { return rows }

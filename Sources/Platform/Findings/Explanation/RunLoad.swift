@@ -57,8 +57,8 @@ struct RunLoad {
         "run_events", "",
         (sessions * Self.eventsAhead.session + sessionSeconds / 60 * Self.eventsAhead.minute)
           * sample.playedShare(of: scenario),
-        "played sessions x 40 + minutes watched x 2, warm-up included", source: .init("engine", "events", per: .none),
-        caution: "full links and slow access lines need more")
+        "simulated players x 40 + minutes watched x 2, warm-up included", source: .init("engine", "events", per: .none),
+        caution: "full links and slow access links need more")
     } else {
       row = ExplanationRow(
         "run_events", "", events,

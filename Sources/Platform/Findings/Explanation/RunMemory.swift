@@ -67,8 +67,9 @@ package struct RunMemory {
         history + caches / Double(rate) + viewers + Double(scale.keptSites) * perSite, of: scenario)
       row = ExplanationRow(
         "run_memory", "GB", gigabytes,
-        "segments stored / \(rate) x \(Int(perSample)) bytes + played viewers x \(sessionBytes) bytes + visits x "
-          + "\(Int(Self.bytesPerVisit)) bytes + sites x \(Int((perSite / 1e6).rounded())) MB + history, with a margin",
+        "segments stored / \(rate) x \(Int(perSample)) bytes + simulated players x \(sessionBytes) bytes + "
+          + "request-only sessions x \(Int(Self.bytesPerVisit)) bytes + sites x \(Int((perSite / 1e6).rounded())) MB + "
+          + "pre-warming, with a margin",
         caution: "full disks are assumed")
     } else {
       gigabytes =
@@ -77,7 +78,8 @@ package struct RunMemory {
           of: scenario)
       row = ExplanationRow(
         "run_memory", "GB", gigabytes,
-        "segments stored x \(Int(Self.bytesPerSegment)) bytes + sessions x \(sessionBytes) bytes + history, in the slice",
+        "segments stored x \(Int(Self.bytesPerSegment)) bytes + sessions x \(sessionBytes) bytes + pre-warming, at the "
+          + "simulated sites",
         caution: "tables grow by doubling, and full disks are assumed")
     }
   }

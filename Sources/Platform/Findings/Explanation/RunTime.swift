@@ -75,10 +75,11 @@ package struct RunTime {
     secondsWhenShared = scenario.runsCachesOnly ? run.seconds - run.sharedSeconds : seconds - shared
     row = ExplanationRow(
       "run_time", "CPU s", seconds,
-      "segments, visits, cache requests, channels, the back end and the runs for the bill, each at its cost on one server core",
+      "segments, request-only sessions, cache requests, channels, the back end and the runs for the bill, each at its "
+        + "cost on one server core",
       caution: scenario.runsCachesOnly
         ? "machines differ; forecasters that refill by the hour take far longer on a large catalog"
-        : "machines differ; failures, and full links with everyone played, run exactly and take several times as long")
+        : "machines differ; failures, and full links with all players, run exactly and take several times as long")
   }
 
   /// The time of a run, and the part of it that another run can do for it.

@@ -44,7 +44,7 @@ struct ServiceLoad {
         source: .init("gateway", "requests_per_s", per: .share), caution: "retries add calls"),
       ExplanationRow(
         "gateway_utilisation", "", gatewayLoad / Double(gateway.servers), "calls x service / servers",
-        source: .init("gateway", "utilisation", per: .none), caution: "a slice keeps whole servers"),
+        source: .init("gateway", "utilisation", per: .none), caution: "a subset keeps whole servers"),
       ExplanationRow(
         "account_reads", "1/s", starts, "sessions",
         source: .init("relational", "requests_per_s", per: .share), caution: "payments are additional transactions"),
@@ -66,7 +66,7 @@ struct ServiceLoad {
       ExplanationRow(
         "history_utilisation", "", (writeLoad + readLoad) / threads,
         "(writes x replicas x write + reads x replicas x (read + rows)) / (nodes x threads)",
-        source: .init("history", "utilisation", per: .none), caution: "a slice keeps whole nodes and threads"),
+        source: .init("history", "utilisation", per: .none), caution: "a subset keeps whole nodes and threads"),
       ExplanationRow(
         "history_storage", "TB",
         Double(scenario.viewers.memberships) * Self.memberBytes(history.growth) * replicas / 1e12,
@@ -82,7 +82,7 @@ struct ServiceLoad {
           "gateway_latency", "s", (1 + wait) * gateway.service.mean.seconds,
           "service x (1 + Erlang C wait, corrected by (1 + cv^2) / 2)",
           source: .init("gateway", "latency_mean_s", per: .none),
-          caution: "a slice has fewer servers, so it waits longer"))
+          caution: "a subset has fewer servers, so it waits longer"))
     }
     self.rows = rows
   }

@@ -66,7 +66,7 @@ package struct DayMetrics: MetricGroup {
 
 /// The caches that had not warmed up when the measured period began.
 package struct ColdCaches: Sendable {
-  /// Those whose disks were still filling, and the occupancy of the one that needs the most history.
+  /// Those whose disks were still filling, and the occupancy of the one that needs the longest pre-warming.
   var unfilled = 0
   var occupancy = Double.nan
   /// By tier: the rise of the daily byte hit ratio.
@@ -86,7 +86,7 @@ package struct ColdCacheMetrics: MetricGroup {
     .line(.coldCache, "{} disk{s} had not filled in the warm-up"), .quietAtZero
   ) { Double($0.unfilled) }
   package let occupancy = Measure<ColdCaches>(
-    "cold_disk_occupancy", "occupancy at that time of the disk that needs the most history",
+    "cold_disk_occupancy", "occupancy at that time of the disk that needs the longest pre-warming",
     in: [.summary, .eachSummary], .namesParts
   ) { $0.occupancy }
   package let rises = ["edge", "regional", "shield"].map { tier in
@@ -97,9 +97,9 @@ package struct ColdCacheMetrics: MetricGroup {
     ) { ($0.rises[tier] ?? .nan) * 100 }
   }
   package let neededDays = Measure<ColdCaches>(
-    "history_needed_days", "estimate of the history and warm-up that the caches need", unit: "d",
+    "history_needed_days", "estimate of the pre-warming and warm-up that the caches need", unit: "d",
     in: [.summary, .eachSummary],
-    .line(.coldCache, "{where} needs about {} of history"), .quietAtZero,
+    .line(.coldCache, "{where} needs about {} of pre-warming"), .quietAtZero,
     .namesParts
   ) { $0.neededDays }
   package let billedGrowth = Measure<ColdCaches>(

@@ -14,7 +14,7 @@ package struct CacheRunMetrics: MetricGroup {
   package typealias Subject = CacheRunExtent
 
   package let cachesOnly = Measure<CacheRunExtent>(
-    "caches_only", "whether this is a cache-only run", .line(.fidelity, "cache run; players are not simulated"),
+    "caches_only", "whether this is a cache-only run", .line(.fidelity, "cache-only; players are not simulated"),
     when: { !$0.omissions.isEmpty }
   ) { _ in 1 }
   package let omissions = Omission.allCases.map { omission in

@@ -22,7 +22,7 @@ package struct MonthlyCostMetrics: MetricGroup {
     "cost_simulated_days", "whole simulated days that the monthly cost rests on"
   ) { $0.basis.simulatedDays }
   package let usesOtherDays = Measure<DeliveryBill>(
-    "cost_days_outside_run", "whether those days are of the history, or simulated beside the run"
+    "cost_days_outside_run", "whether those days are of the pre-warming, or simulated beside the run"
   ) { $0.basis.usesOtherDays ? 1 : 0 }
   package let repeatsEvents = Measure<DeliveryBill>(
     "cost_month_repeats_events", "whether one-off events cover the whole run, and so count on every day",

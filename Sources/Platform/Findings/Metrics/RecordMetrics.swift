@@ -46,7 +46,7 @@ package struct RecordMetrics: MetricGroup {
     .line(.demand, "edge caches prefilled by similar sessions"), when: { $0.startsWarm }
   ) { _ in 1 }
   package let assumedChanges = Measure<RecordUse>(
-    "assumes_popularity_changes", "whether the record was too short to show how popularity changes",
+    "assumes_popularity_changes", "whether the recording was too short to show how popularity changes",
     .line(.warning, Self.assumedWarning), when: { $0.period.assumesChanges || $0.assumesPast }
   ) { _ in 1 }
   package let unplaced = Measure<RecordUse>(
@@ -55,8 +55,8 @@ package struct RecordMetrics: MetricGroup {
   ) { $0.unplaced.seconds }
 
   private static let assumedWarning =
-    "a record of less than three days does not show how popularity changes, so that is assumed, and it decides between "
-    + "placement and eviction; fit a longer record, or set catalog.releases"
+    "a recording of less than three days does not show how popularity changes, so that is assumed, and it decides "
+    + "between placement and eviction; fit a longer recording, or set catalog.releases"
   private static let unplacedWarning =
     "the measured period begins before the nightly forecast has sessions to count, so nothing is placed yet and no "
     + "title is hot; use a warm-up of two days, or viewers.record.skip_days"

@@ -35,13 +35,13 @@ package struct ShortcutMetrics: MetricGroup {
     .line(
       .warning,
       "a live channel waits {} for a first byte, so the rebuffering of sampled viewers may be off by a factor of three "
-        + "or more (check a slice with --exact)"), when: { $0.slowLiveOriginS != nil }
+        + "or more (check a few sites with --exact)"), when: { $0.slowLiveOriginS != nil }
   ) { $0.slowLiveOriginS ?? 0 }
   package let shadowOutage = Measure<ShortcutReport>(
     "shadow_origin_outage_s", "time in which the origin was down, with compare --shadow", unit: "s",
     .line(
       .warning,
-      "the origin is down for {} ('failures'), and a cache run does not show which viewers stall and leave; "
+      "the origin is down for {} ('failures'), and cache-only mode does not show which viewers stall and leave; "
         + "compare without --shadow"), when: { $0.shadowOutageS > 0 }
   ) { $0.shadowOutageS }
 }

@@ -153,14 +153,14 @@ package struct FailureMeasure: Sendable {
     return Sample(sum: Double(waitNs) / 1e9, base: starts, units: starts / $0.weight)
   }
   static let exits = FailureMeasure(
-    name: "left_at_startup", unit: "", words: "sessions never played", concernsViewers: true, better: .less,
+    name: "left_at_startup", unit: "", words: "exits before video start", concernsViewers: true, better: .less,
     kind: .count, least: (0, 0.25)
   ) {
     let lost = Double($0.totals.lostAtStartup)
     return Sample(sum: lost, base: lost + Double($0.totals.starts), units: lost / $0.weight)
   }
   static let abandonment = FailureMeasure(
-    name: "left_in_stall", unit: "", words: "viewers left while waiting", concernsViewers: true, better: .less,
+    name: "left_in_stall", unit: "", words: "exits while rebuffering", concernsViewers: true, better: .less,
     kind: .count, least: (0, 0.25)
   ) {
     let lost = Double($0.totals.lostInStall + $0.totals.lostAfterJump)

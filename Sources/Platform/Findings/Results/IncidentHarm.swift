@@ -85,7 +85,7 @@ extension IncidentHarm.People {
 extension TableSchema {
   package static let healthChecks = TableSchema(
     "health_checks", "when the health checks of steering drained a site or a vendor",
-    notes: "A place that is only dropped while it is down has no row.",
+    notes: "One that is only dropped while it is down has no row.",
     fields: [
       .text("entity", "The name of the site or the vendor."),
       .number("start_s", "When it was dropped, since the start of the run."),

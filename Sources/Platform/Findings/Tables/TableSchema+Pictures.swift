@@ -9,7 +9,7 @@ extension TableSchema {
     ),
     .number("start_s", "Its start, since the viewer pressed play."),
     .number("end_s", "Its end; a moment ends at its start."),
-    .number("value", "The bit rate of playing, a request or the line in kbit/s, or the buffer or latency in seconds."),
+    .number("value", "The bit rate of playing, a request or the link in kbit/s, or the buffer or latency in seconds."),
     .text("outcome", "Of a request: hit, miss, aborted, or completed if there is no cache."),
     .number("first_byte_s", "When the first byte of a request arrived."),
     .integer("received_bytes", "The size of a completed request."),

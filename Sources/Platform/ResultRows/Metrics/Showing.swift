@@ -89,7 +89,7 @@ package enum SummaryLine: String, CaseIterable, Sendable {
   case demand
   case viewers
   case startup
-  case neverPlayed = "never played"
+  case neverPlayed = "failed to start"
   case rebuffering
   case bitrate
   case quality

@@ -36,7 +36,7 @@ package enum SessionTables {
       },
       .number("arrived_s", "Its start, since the start of the run.") { $0.arrivedAt.seconds },
       .count("title", "The number of the title, from 0.") { $0.title },
-      .count("access_class", "The position of its line in viewers.access, from 0.") { $0.accessClass },
+      .count("access_class", "The position of its class in viewers.access, from 0.") { $0.accessClass },
       .number("rtt_ms", "The round-trip time to the edge.") { $0.roundTrip.milliseconds },
       .number("offset_s", "The position in the title at which it began.") { $0.offset.seconds },
       .number("startup_s", "The start-up time; empty if nothing was played.") { $0.startupDelay?.seconds },

@@ -88,7 +88,7 @@ public import TextFormats
       .marked(.prefix("vendor"))
       .optionalGroup("overflow", \.givenOverflow, "Which viewers overflow to one of 'providers'; if omitted, none do.")
       .optionalGroup(
-        "hot_titles", \.hotTitles, "Serves the popular titles and the long tail from different places; optional."
+        "hot_titles", \.hotTitles, "Serves the popular titles and the long tail from different sites or CDNs; optional."
       )
       .group("origin", \.origin, "The origin that holds every title.")
       .value(

@@ -35,7 +35,7 @@ extension Scenario {
         ))
     }
     if runsCachesOnly, ingest != nil, !publishesIntoCatalog {
-      unused.append(("ingest", "a cache run does not model it unless it publishes releases or the premiere"))
+      unused.append(("ingest", "cache-only mode omits it unless it publishes releases or the premiere"))
     }
     let highlights = "ingest.publishing.watch_highlights"
     if ingest != nil, !ingestsPremiere, !uploadsReleases {

@@ -84,7 +84,7 @@ package struct Action: SettingsGroup, Equatable {
       cdn.steering != nil && sites.count < cdn.edge.sites
       || hasOtherVendor && (cdn.overflow != nil || cdn.providers.contains(where: \.takesShare))
     guard sites.isEmpty ? rest < 1e-9 || hasOtherVendor || cdn.edge.ownsSites : takesSites else {
-      return objection("which", "the viewers have no other place to go to", "add cdn.steering and a site, or a vendor")
+      return objection("which", "the viewers have no other site or CDN", "add cdn.steering and a site, or a vendor")
     }
     return []
   }

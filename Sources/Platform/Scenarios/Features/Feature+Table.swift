@@ -6,7 +6,7 @@ import SimEngine
 extension Feature {
   package static let all: [Feature] = demand + live + network + caches + routing + backEnd + foundDuringRun
 
-  private static let notModelled = Support.omitted("a cache run does not model it")
+  private static let notModelled = Support.omitted("cache-only mode does not model it")
   private static let notSampled = Support.omitted("exact mode samples nothing")
   /// Played for the bill where that matters, and fits the budget of work.
   private static let playedForBill = Support.approximated(warnings: ["not-played"])
@@ -38,7 +38,7 @@ extension Feature {
           "viewers", "memberships", "sessions_per_day", "diurnal", "weekly", "complete_share", "partial",
           "resume_share", "devices", "premiere", "earlier", "sessions", "like", "record", "next_episode")),
     Feature(
-      "Players and their lines",
+      "Players and their access links",
       keys: ["player", "network.tcp"] + inGroup("viewers", "access", "round_trip", "seeks", "startup")
         + inGroup("viewers.patience", "startup_grace", "lost_per_second", "stall_mean"),
       sampled: .approximate, omission: .viewers
@@ -152,14 +152,14 @@ extension Feature {
     Feature("The round trip to a vendor", keys: ["cdn.providers[].extra_round_trip"], sampled: .approximate),
     Feature(
       "The time that a vendor's miss takes", keys: ["cdn.providers[].origin_latency"], sampled: .approximate,
-      cacheRun: .omitted("a cache run has no latencies")),
+      cacheRun: .omitted("cache-only mode has no latencies")),
     Feature(
       "Overflow and steering by load",
       keys: inGroup("cdn.overflow", "above", "of") + inGroup("cdn.steering", "above", "candidates", "prefer"),
       cacheRun: playedForBill),
     Feature(
       "The delay of steering", keys: inGroup("cdn.steering", "detection", "by", "ttl", "interval", "extra_round_trip"),
-      sampled: .approximate, cacheRun: .omitted("in a cache run, viewers move at once")),
+      sampled: .approximate, cacheRun: .omitted("in cache-only mode, viewers move at once")),
     Feature(
       "Health checks of brownouts", keys: inGroup("cdn.steering", "max_delay", "max_errors", "hold"),
       sampled: .approximate, cacheRun: playedForBill),
@@ -180,7 +180,7 @@ extension Feature {
       cacheRun: notModelled, omission: .backEnd
     ) { $0.hasBackEnd ? "services" : nil },
     Feature(
-      "Weighted encoding tasks", keys: ["ingest.task_weight"], exact: .omitted("it applies to cache runs only"),
+      "Weighted encoding tasks", keys: ["ingest.task_weight"], exact: .omitted("it applies only in cache-only mode"),
       cacheRun: .simulated),
     Feature("Ingest", keys: ["ingest"], cacheRun: .approximate, omission: .backEnd) {
       $0.ingest != nil && !$0.publishesIntoCatalog ? "ingest" : nil

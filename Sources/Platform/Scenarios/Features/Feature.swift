@@ -159,7 +159,7 @@ extension Scenario {
   package var objectionToPlugins: String? {
     guard !runsCachesOnly, let plugin = pluginSetting else { return nil }
     return
-      "\(plugin) cannot serve played viewers; use --days, or 'compare --shadow' with another policy as the baseline"
+      "\(plugin) cannot serve simulated players; use --days, or 'compare --shadow' with another policy as the baseline"
   }
 
   /// What a cache run leaves out of this scenario; empty for other runs.

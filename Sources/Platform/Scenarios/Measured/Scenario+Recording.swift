@@ -38,7 +38,8 @@ extension Scenario {
       found.append(
         (
           ["duration"],
-          "\(period.repetitions) repetitions of a record with \(catalog.titles) titles are more than the limit of 50 million",
+          "\(period.repetitions) repetitions of a recording with \(catalog.titles) titles are more than the "
+            + "limit of 50 million",
           "a shorter run"
         ))
     }

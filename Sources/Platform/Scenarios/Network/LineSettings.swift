@@ -14,13 +14,13 @@ package struct LineSettings: SettingsGroup, Equatable {
   package init(_ preset: Preset) { self.preset = preset }
 
   package static var settings: SettingsTable<LineSettings> {
-    SettingsTable<LineSettings>("A Markov model of a line's rate, with outages; simrun network fit-line fits one.")
-      .choice("preset", \.preset, "fixed: home lines and Wi-Fi. mobile: 4G and 5G. custom: only the keys below.")
+    SettingsTable<LineSettings>("A Markov model of an access link, with outages; simrun network fit-line fits one.")
+      .choice("preset", \.preset, "fixed: home broadband and Wi-Fi. mobile: 4G and 5G. custom: only the keys below.")
       .list("states", \.states, 0...16, "Rate levels; if omitted, those of the preset.")
       .optionalGroup("outages", \.outages, "Periods without throughput; if omitted, those of the preset.")
       .check { line, places in
         if line.preset == .custom, line.states.isEmpty, line.outages == nil {
-          return [places.finding("preset", "a line needs a preset, states or outages", suggestion: "\"fixed\"")]
+          return [places.finding("preset", "the model needs a preset, states or outages", suggestion: "\"fixed\"")]
         }
         if !line.states.isEmpty, line.states.allSatisfy({ $0.share == 0 }) {
           return [places.finding("states", "at least one state needs a share above 0")]
@@ -70,7 +70,7 @@ package struct LineSettings: SettingsGroup, Equatable {
   }
 }
 
-/// One rate level of a line.
+/// One rate level of an access link.
 package struct LineStateSettings: SettingsGroup, Equatable {
   package var factor = 1.0
   package var share = 1.0
@@ -84,8 +84,8 @@ package struct LineStateSettings: SettingsGroup, Equatable {
   }
 
   package static var settings: SettingsTable<LineStateSettings> {
-    SettingsTable<LineStateSettings>("One rate level of a line.")
-      .number("factor", \.factor, 0.001...100, "The rate in this state, relative to the line's mean rate.")
+    SettingsTable<LineStateSettings>("One rate level of an access link.")
+      .number("factor", \.factor, 0.001...100, "The rate in this state, relative to the link's mean rate.")
       .number("share", \.share, 0...1_000_000, "Weight of the state at the start of a session: its share of the time.")
       .duration("dwell", \.dwell.nanoseconds, 100_000_000...86_400_000_000_000, "Mean time of one stay (exponential).")
       .numbers("next", \.next, count: 0...16, 0...1_000_000, "Weight of each state as the next one.")
@@ -114,7 +114,7 @@ package struct LineOutageSettings: SettingsGroup, Equatable {
 
   package static var settings: SettingsTable<LineOutageSettings> {
     SettingsTable<LineOutageSettings>("Periods without throughput, as a Poisson process.")
-      .number("per_hour", \.perHour, 0...3_600, "Outages per hour on a line with a mean rate of 10 Mbit/s.")
+      .number("per_hour", \.perHour, 0...3_600, "Outages per hour on a link with a mean rate of 10 Mbit/s.")
       .number(
         "rate_exponent", \.rateExponent, -3...3, "Their frequency is proportional to this power of the mean rate."
       )

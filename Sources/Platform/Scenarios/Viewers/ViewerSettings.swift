@@ -221,7 +221,7 @@ package struct AccessSettings: SettingsGroup, Equatable {
   package var share = 1.0
   /// Downstream rate.
   package var bitsPerSecond: Int64 = 25_000_000
-  /// Round-trip time that the line adds to that of the path.
+  /// Round-trip time that the link adds to that of the path.
   package var roundTrip = SimDuration.zero
   /// Probability that a segment is lost on the line; it bounds what one connection reaches.
   package var loss = 0.0
@@ -246,10 +246,10 @@ package struct AccessSettings: SettingsGroup, Equatable {
       .number("share", \.share, 0...1_000_000, "Weight of the class; the weights need not add up to 1.")
       .bitRate(
         "rate", \.bitsPerSecond, 1_000...1_000_000_000_000,
-        "Mean downstream rate of the line; required unless there are traces."
+        "Mean downstream rate of the access link; required unless there are traces."
       )
       .duration(
-        "round_trip", \.roundTrip.nanoseconds, 0...10_000_000_000, "Round-trip time that the line adds to the path's."
+        "round_trip", \.roundTrip.nanoseconds, 0...10_000_000_000, "Round-trip time that the link adds to the path's."
       )
       .fraction(
         "loss", \.loss, 0...0.5,
@@ -260,7 +260,7 @@ package struct AccessSettings: SettingsGroup, Equatable {
         "line", \.line, .optional(LineSettings.codec, initial: LineSettings()),
         "How the rate varies: a preset (fixed, mobile) or a Markov model of your own; if omitted, it is constant."
       )
-      .assumed("lines of constant speed", under: .bitRate, .purchase, unless: "traces")
+      .assumed("access links of constant speed", under: .bitRate, .purchase, unless: "traces")
       .text(
         "traces", \.traces,
         "Folder of throughput traces, relative to the scenario file. It replaces rate: each viewer draws one trace."

@@ -54,7 +54,7 @@ package enum AdviceFiles {
       ofBills("payback_months", "The time until the savings have paid for it.") { $0.paybackMonths(from: $1) },
       .number(
         "saving_low",
-        "The lower end of the saving in other weeks of recorded demand, or with other shapes of matched popularity. "
+        "The lower end of the saving in other weeks of recorded demand, or with other shapes of calibrated popularity. "
           + "This range is no confidence interval.", unit: yearly
       ) { $0.savingRange?.lowerBound },
       .number("saving_high", "Its upper end.", unit: yearly) { $0.savingRange?.upperBound },

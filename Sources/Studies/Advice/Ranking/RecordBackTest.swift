@@ -89,8 +89,8 @@ package struct RecordBackTest: Sendable, Equatable {
   }
 
   package static let schema = TableSchema(
-    "back_test", "the hit ratio of the record's second part, and what its first part predicts",
-    notes: "It is written if a run extends a record of two weeks or more.", fields: columns.flatMap(\.fields))
+    "back_test", "the hit ratio of the recording's second part, and what its first part predicts",
+    notes: "It is written if a run extends a recording of two weeks or more.", fields: columns.flatMap(\.fields))
 
   private static var columns: [RecordColumn<RecordBackTest>] {
     [
@@ -115,14 +115,15 @@ package struct RecordBackTest: Sendable, Equatable {
     let days = [knownDays, predictedDays].map { DisplayNumber.amount($0, "d") }
     return Fact(
       Self.label,
-      "the byte hit ratio is \(errorText) too \(error > 0 ? "high" : "low") when the record's first \(days[0]) predict its next "
-        + days[1])
+      "the byte hit ratio is \(errorText) too \(error > 0 ? "high" : "low") when the recording's first "
+        + "\(days[0]) predict its next \(days[1])")
   }
 
   package var warnings: [RunWarning] {
     guard abs(error) > Self.toleratedError else { return [] }
     let text =
-      "the record predicts its own hit ratio poorly, so this forecast may be off by \(errorText) or more (fit more weeks)"
+      "the recording predicts its own hit ratio poorly, so this forecast may be off by \(errorText) or more "
+      + "(fit more weeks)"
     return [RunWarning("unsteady-record", text)]
   }
 }

@@ -131,7 +131,7 @@ package struct RecordedSaving {
   package var facts: [Fact] {
     let ends = [range.lowerBound, range.upperBound].map { currency.text($0, digits: 2) }.joined(separator: " to ")
     let isShort = parts[0].old[0].value(Metrics.record.recordedDays) ?? 0 < 14
-    let reason = isShort ? "fewer than two weeks are recorded" : "this run cannot compare two weeks of the record"
+    let reason = isShort ? "fewer than two weeks are recorded" : "this run cannot compare two weeks of the recording"
     let basis = parts.count == 2 ? "from how the halves of \(days) recorded days differ" : "assumed, because \(reason)"
     return [Fact("Other weeks", "may save \(ends) a year, \(basis)"), Fact("Audience", audience)]
   }

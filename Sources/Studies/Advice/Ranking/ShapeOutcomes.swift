@@ -72,7 +72,7 @@ extension Recommendation {
       clauses.insert("\(subject) covers three shapes with today's hit ratio", at: 0)
     }
     return clauses.isEmpty
-      ? nil : (clauses + (shapes.text().isEmpty ? [] : ["a record of plays narrows it"])).joined(separator: "; ")
+      ? nil : (clauses + (shapes.text().isEmpty ? [] : ["recorded plays narrow it"])).joined(separator: "; ")
   }
 }
 

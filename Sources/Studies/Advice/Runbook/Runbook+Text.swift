@@ -101,7 +101,7 @@ extension Runbook {
       helped.first { $0.fault.kind == kind }?.checkSetting
     }
     guard !settings.isEmpty else { return nil }
-    return "let health checks drop such places (\(settings.joined(separator: " and "))); this assumes that they react "
+    return "let health checks drop such targets (\(settings.joined(separator: " and "))); this assumes that they react "
       + "after \(DisplayNumber.duration(detection.seconds)) (cdn.steering.detection)"
   }
 

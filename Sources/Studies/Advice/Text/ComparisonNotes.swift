@@ -20,8 +20,8 @@ extension ComparisonResults {
   package var warnings: [RunWarning] {
     let fullLink = RunWarning(
       "shadow-link-full",
-      "a link was full, so viewers would request less than in the cache runs that rank the designs. Compare without "
-        + "--shadow")
+      "a link was full, so viewers would request less than in the cache-only runs that rank the designs. Compare "
+        + "without --shadow")
     return failures + notPlayed + (hasShadows && wasLinkFull ? [fullLink] : []) + (backTest?.warnings ?? [])
       + configurations.flatMap(\.warnings)
   }
@@ -79,8 +79,8 @@ extension RankedChoices {
       method, results.boundNote,
       showsBill ? BillText.basis(figures).map { "The monthly cost is for the whole platform, \($0)." } : nil,
       results.hasShadows
-        ? "All designs are ranked by a cache run, and only \(settings.label(results.baseline)) was played." : nil,
-      figures.line(.played).map { "Played: \($0)." },
+        ? "All designs are ranked in cache-only mode, and only \(settings.label(results.baseline)) had players." : nil,
+      figures.line(.played).map { "Simulated players: \($0)." },
       oracles.isEmpty ? nil : "Placement is an oracle in \(subject(oracles)): \(EngineMetrics.oracleNote).",
       results.values(of: Metrics.engine.loadsEstimated).joined().contains { $0 > 0 }
         ? "Fast mode applies load_factor to estimated server loads." : nil,

@@ -93,7 +93,7 @@ extension Incident.Cause {
   package func advice(_ figures: MetricSummary, hasPurchase: Bool = false, drained: [String] = []) -> String {
     switch kind {
     case .failover: "shorten the failover (cdn.steering.ttl and detection)"
-    case .stranded: "give the viewers another place to go to (cdn.steering, cdn.overflow or a share in cdn.providers)"
+    case .stranded: "give the viewers another site or CDN (cdn.steering, cdn.overflow or a share in cdn.providers)"
     case .outage: "nothing takes over from what fails, so shorten the outage"
     case .errors where drained.contains(entity), .slow where drained.contains(entity):
       "shorten the reaction of the health checks (cdn.steering.detection, ttl and hold)"

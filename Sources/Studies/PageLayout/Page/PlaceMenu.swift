@@ -43,7 +43,7 @@ package struct PlaceMenu: Sendable {
       chart.series = [LineChart.Series(strip.title, windows: ends, start: range.lowerBound)]
       return chart
     }
-    blank = TimelineChart("The chosen place over time", charts: charts, isBlank: true)
+    blank = TimelineChart("The chosen site or CDN over time", charts: charts, isBlank: true)
   }
 
   var html: String {

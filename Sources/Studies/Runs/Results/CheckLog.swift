@@ -37,7 +37,7 @@ package struct CheckLog {
 
   /// `dropped oak 5 times, for 10 min in all`; `nil` if the checks did nothing.
   package var words: String? {
-    guard names.count <= Self.mostNamed else { return "dropped \(names.count) places \(Self.times(drains.count))" }
+    guard names.count <= Self.mostNamed else { return "dropped \(names.count) targets \(Self.times(drains.count))" }
     let clauses = names.map { name in
       let own = drains.filter { $0.name == name }
       let length = DisplayNumber.duration(own.reduce(0) { $0 + $1.period.upperBound - $1.period.lowerBound })

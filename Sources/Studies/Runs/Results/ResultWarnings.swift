@@ -67,7 +67,8 @@ extension MetricSummary {
     }
     guard !unplayed.isEmpty else { return warnings }
     let text =
-      "too large to play in full, and only approximated: \(unplayed.joined(separator: ", ")) (check a slice with --exact)"
+      "too large to simulate in full, and only approximated: \(unplayed.joined(separator: ", ")) "
+      + "(check a few sites with --exact)"
     return warnings + [RunWarning(RunWarning.notPlayed, configuration: configuration, text)]
   }
 

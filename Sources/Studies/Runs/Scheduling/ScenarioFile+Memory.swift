@@ -15,7 +15,7 @@ extension ScenarioFile {
     let cause = "\(found) \(Int(record.reached.sinceStart.seconds / 60)) min after the start, which needs "
     var everyone = viewerSample
     everyone.playEveryone(because: .upstreamLink)
-    _ = try memory(for: scenario, playing: everyone, because: cause + "everyone played; ")
+    _ = try memory(for: scenario, playing: everyone, because: cause + "all players; ")
     let reason = cause + "exact mode; "
     _ = try memory(for: exact, playing: everyone, because: reason)
     throw InputError(InputPlace(source: path, path: "fidelity"), reason + "the platform cannot be built for it")

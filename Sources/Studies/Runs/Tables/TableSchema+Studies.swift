@@ -125,7 +125,7 @@ extension TableSchema {
       .text("path", "The decoded prefix of the paths of its segments; empty if no access log gives one."),
       .text(
         "night",
-        "The date of the morning after the record; a checksum for a record without a date, and empty without a record."),
+        "The date of the morning after the recorded workload; a checksum if that has no date, and empty without one."),
     ])
 
   package static let headroom = TableSchema(

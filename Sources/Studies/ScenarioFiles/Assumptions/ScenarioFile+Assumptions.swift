@@ -25,7 +25,8 @@ extension ScenarioFile {
       let exponent = DisplayNumber.significant(scenario.catalog.popularity.exponent, digits: 3)
       all.append(
         AssumedDefault(
-          key: AssumedDefault.exponentKey, words: "\(staysMatched ? "a" : "an unmatched") Zipf exponent of \(exponent)",
+          key: AssumedDefault.exponentKey,
+          words: "\(staysMatched ? "a" : "an uncalibrated") Zipf exponent of \(exponent)",
           topics: staysMatched ? [.cacheChoice] : [.misses, .cacheChoice]))
     }
     if !hasShapes, scenario.today?.byteHitRatio != nil {

@@ -58,7 +58,7 @@ package struct ModeChoice {
   }
 
   private mutating func set(_ path: String, _ value: String, note: String?, change: (inout Scenario) -> Void) {
-    var override = ScenarioOverride(path: path, value: value, origin: "the budget of work", cause: .chosen(note: note))
+    var override = ScenarioOverride(path: path, value: value, origin: "the compute budget", cause: .chosen(note: note))
     override.isDefault = true
     overrides.append(override)
     for index in runs.indices { change(&runs[index].scenario) }
@@ -81,7 +81,7 @@ package struct ModeChoice {
   private mutating func replaceFastMode() {
     let settings = runs.filter(\.scenario.runsFast).compactMap(\.scenario.settingThatFastModeMisjudges)
     guard let setting = settings.first, work(with: { $0.mode = .exact }) <= budget else { return }
-    set("fidelity", "exact", note: "exact, because fast mode misjudges \(setting)") { $0.mode = .exact }
+    set("fidelity", "exact", note: "exact, because fast mode mispredicts \(setting)") { $0.mode = .exact }
   }
 
   private mutating func replaceSample() {
@@ -89,7 +89,7 @@ package struct ModeChoice {
     guard files.contains(where: { $0.viewerSampleRate > 1 && $0.scenario.hasSlowMisses(pattern: $0.pattern) }),
       !isVaried("viewers.sample_rate"), work(with: playEveryone) <= budget
     else { return }
-    set("viewers.sample_rate", "1", note: "every viewer is played, because misses are slow", change: playEveryone)
+    set("viewers.sample_rate", "1", note: "all players are simulated, because misses are slow", change: playEveryone)
   }
 
   private mutating func chooseCacheRate() {

@@ -59,7 +59,7 @@ package enum SliceCheck {
         continue
       }
       throw InputError(
-        InputPlace(source: "scale.fraction"), "\(part) is varied, but the slice does not simulate it",
+        InputPlace(source: "scale.fraction"), "\(part) is varied, but it is outside the simulated subset of sites",
         suggestion: "--set scale.fraction=1")
     }
   }

@@ -69,7 +69,7 @@ package struct AgreementStudy: Sendable {
   package static func summary(of findings: [String]) -> String {
     let excused = findings.filter { $0.contains(": " + Self.excused) }
     let slices = excused.count { $0.contains(ShortcutPair.Kind.slice.rawValue) }
-    return "\(excused.count) excused by a warning (\(slices) of them slices)"
+    return "\(excused.count) excused by a warning (\(slices) of them subsets of sites)"
   }
 }
 

@@ -11,15 +11,15 @@ import TextFormats
 /// A shortcut and its reference, on the platform of one seed.
 struct ShortcutPair {
   enum Kind: String, CaseIterable {
-    case sampledViewers = "sampled viewers against everyone played"
-    case cacheRun = "a cache run against everyone played"
-    case shadow = "a shadow against its own run"
-    case slice = "a slice against the whole"
+    case sampledViewers = "sampled viewers against all players"
+    case cacheRun = "cache-only mode against all players"
+    case shadow = "a design of --shadow against its own run"
+    case slice = "a subset of sites against the whole"
     case bill = "an evening's bill against a week's"
-    case headroom = "headroom against the played failure"
-    case sampledUnderLoad = "sampled viewers with full links, steering or routing against everyone played"
-    case sampledLive = "sampled live viewers against everyone played"
-    case liveCacheRun = "a cache run with live viewers against everyone played"
+    case headroom = "headroom against the simulated failure"
+    case sampledUnderLoad = "sampled viewers with full links, steering or routing against all players"
+    case sampledLive = "sampled live viewers against all players"
+    case liveCacheRun = "cache-only mode with live viewers against all players"
     case longEvent = "the bill of a run that an event outlasts against a week's"
     case liveTrouble = "sampled viewers with a live channel in trouble and backhauls against exact mode"
     case brownout = "sampled viewers in a brownout or under an action against exact mode"

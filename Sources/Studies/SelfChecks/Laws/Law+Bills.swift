@@ -41,7 +41,7 @@ extension Law {
     guard try loads.allSatisfy({ try reference.metric($0) ?? 0 < 1 }) else {
       return
     }
-    try trial.expectBill("of a played evening", trial.simrun("run", days: nil), equals: reference)
+    try trial.expectBill("of an evening with players", trial.simrun("run", days: nil), equals: reference)
   }
 
   private static func sameBillWithOtherNames(_ trial: LawTrial) throws {

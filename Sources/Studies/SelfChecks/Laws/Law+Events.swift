@@ -20,7 +20,7 @@ extension Law {
     platform.spare = try ample.spare * trial.simrun("run", ample).value("edge_utilisation_peak") / 1.3
     let whole = try trial.simrun("run", platform).value("overload_utilisation")
     let played = try trial.simrun("run", platform, days: nil).metric("overload_utilisation") ?? 0
-    trial.expect("the overload of a run that plays the first minutes", played, equals: whole, within: 0.15)
+    trial.expect("the overload of a run that simulates the first minutes", played, equals: whole, within: 0.15)
   }
 
   /// The event is on one of the busiest days, so no other day has a higher peak.

@@ -121,8 +121,8 @@ extension Law {
     guard let winner = try trial.simrun("compare", platform, set: settings, with: options).winner else { return }
     let played = try trial.simrun("compare", platform, days: nil, set: settings, with: options).rows("ranking")
     guard let objection = played.first(where: { $0["configuration"] == winner })?["objection"] else {
-      return trial.expect(false, "the played comparison lacks \(winner)")
+      return trial.expect(false, "the comparison with players lacks \(winner)")
     }
-    trial.expect(objection.isEmpty, "the winner \(winner) is ruled out when played: \(objection)")
+    trial.expect(objection.isEmpty, "the winner \(winner) is ruled out with players: \(objection)")
   }
 }

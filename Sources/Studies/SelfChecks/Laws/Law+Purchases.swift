@@ -105,7 +105,7 @@ extension Law {
     let slice = try trial.simrun("headroom", platform, days: nil, set: [fraction]).edgeLinks
     let same = whole.filter { link in slice.contains { $0["link"] == link["link"] } }
     let peaks = [slice, same].map { links in links.reduce(0) { $0 + $1.number("worst_peak_gbps") } }
-    trial.expect("the sum of the worst peaks in a slice", peaks[0], equals: peaks[1], within: 0.15)
+    trial.expect("the sum of the worst peaks in a subset of sites", peaks[0], equals: peaks[1], within: 0.15)
   }
 
   private static func growthBuysWhenNeeded(_ trial: LawTrial) throws {

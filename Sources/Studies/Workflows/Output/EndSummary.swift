@@ -113,7 +113,7 @@ package struct EndSummary: Sendable {
     if case .clock = timeline.axis.scale, reached < 86_400 {
       period = "\(timeline.text(0)) to \(timeline.text(reached))"
     }
-    if scenario.runsCachesOnly { period = "cache run of " + DisplayNumber.duration(reached) }
+    if scenario.runsCachesOnly { period = "cache-only run of " + DisplayNumber.duration(reached) }
     let scale = PlatformScale(scenario: scenario)
     let hasSites = scenario.kind == .platform && scenario.cdn.edge.ownsSites
     let parts = [period, hasSites ? "\(scale.keptSites) of \(scale.allSites) edge sites" : nil, summary.audience]
@@ -132,7 +132,7 @@ package struct EndSummary: Sendable {
       reused > 0 ? "Reused \(reused) of \(count) replications from the output folder" : nil,
       scenario.settingThatNeedsExactMode.map { "Mode: exact, because fast mode does not support \($0)" },
       modeNotes.first.map { "Mode: \($0)" },
-      isVerbose ? figures.line(.playedForBill).map { "Played for the bill: \($0)" } : nil,
+      isVerbose ? figures.line(.playedForBill).map { "Players were simulated for the bill: \($0)" } : nil,
       figures.line(.fidelity, of: fallbacks).map { "Mode: \($0)" },
       (isVerbose ? played(figures) : sample(figures)).map { "Simulated players: \($0)" },
       "The run took \(DisplayNumber.duration(machine.wallSeconds))",

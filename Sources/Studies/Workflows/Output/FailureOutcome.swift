@@ -41,7 +41,7 @@ struct FailureOutcome {
 
   /// Why a run cannot show what viewers notice of a failure; the words follow "because".
   enum Obstacle: String, CaseIterable {
-    case noPlayers = "a cache run has no simulated players"
+    case noPlayers = "cache-only mode has no simulated players"
     case longWindows = "output.interval is longer than the failure"
     case noReference = "nobody watched both during and outside the failure"
   }

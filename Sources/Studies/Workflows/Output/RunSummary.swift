@@ -110,8 +110,8 @@ struct RunSummary {
 
   private var losses: String? {
     guard playback != nil, let people = People(figures), people.lost + people.returned > 0 else { return nil }
-    return "\(DisplayNumber.percent(people.neverPlayedShare, digits: 2)) never played, "
-      + "\(DisplayNumber.percent(people.leftShare, digits: 2)) left while waiting"
+    return "\(DisplayNumber.percent(people.neverPlayedShare, digits: 2)) exited before video start, "
+      + "\(DisplayNumber.percent(people.leftShare, digits: 2)) during playback"
       + (people.returned > leastCount
         ? "; \(DisplayNumber.count(people.returned.rounded(toDigits: 3))) returned after giving up" : "")
   }
@@ -187,7 +187,7 @@ struct RunSummary {
       ("{} viewer{s} \(areLost ? "lost" : "turned away")", lost),
       ("{} acknowledged commit{s} lost", Metrics.relational.lostCommits),
       ("{} object{s} lost", Metrics.objectStore.objectsLost),
-      ("{} unsaved position{s}", Metrics.viewers.failedOffsetWrites),
+      ("{} failed resume-position write{s}", Metrics.viewers.failedOffsetWrites),
       ("a circuit breaker refused {} request{s}", Metrics.gatewayCalls.refusedByBreaker),
     ].filter { figures.mean($0.1) ?? 0 > 0 }
     let parts = [failed, phrases(troubles), wait].compactMap(\.self)

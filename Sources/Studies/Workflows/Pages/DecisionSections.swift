@@ -75,7 +75,7 @@ struct DecisionSections {
     let sessions = new.mean(Metrics.arrivals.sessions) / new.mean(Metrics.monthlyCost.simulatedShare) * 24 / hours
     let bytes = new.total / new.perGB * 1e9
     let demand = [
-      designs.last?.equipment.first { $0.label == Equipment.members }.map { "\($0.text) members" },
+      designs.last?.equipment.first { $0.label == Equipment.members }.map { "\($0.text) subscribers" },
       hours >= 24 && sessions.isFinite ? "\(DisplayNumber.count(sessions)) sessions a day" : nil,
       bytes.isFinite ? "\(Equipment.bytes(bytes)) delivered a month" : nil,
     ].compactMap(\.self)

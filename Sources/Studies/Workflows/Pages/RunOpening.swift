@@ -17,9 +17,9 @@ struct RunOpening {
   let isOverlay: Bool
 
   private static let incidentKey =
-    "Lost viewers quit or never played, and are among the affected, like those at sites that took over. A fatal error "
-    + "ends a session, so it is no rebuffering. Red marks failures that viewers noticed, and grey the events that they "
-    + "did not."
+    "Lost viewers quit or failed to start, and are among the affected, like those at sites that took over. A fatal "
+    + "error ends a session, so it is no rebuffering. Red marks failures that viewers noticed, and grey the events "
+    + "that they did not."
 
   /// The pictures of the session cluster in the first run.
   let cluster: [Picture]

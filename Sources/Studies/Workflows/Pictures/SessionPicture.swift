@@ -120,7 +120,7 @@ package struct SessionPicture {
     if request.outcome == .miss, let first = request.firstByte {
       words += ", which missed the cache and waited \(ClusterLog.text(seconds: first - request.start))"
     }
-    return words + ". The line offered \(Self.rate(carried / during.length)) meanwhile."
+    return words + ". The access link offered \(Self.rate(carried / during.length)) meanwhile."
   }
 
   private var misses: String? {
@@ -158,7 +158,7 @@ package struct SessionPicture {
         ChartPoint(request.start, request.bytes.map { Double($0) * 8e-6 / request.length } ?? .nan)
       } + requests.suffix(1).map { ChartPoint($0.end, .nan) }
     let rates = [
-      steps("available on the line", trace[.line]).drawn(in: .paleGrey, as: .area),
+      steps("access link capacity", trace[.line]).drawn(in: .paleGrey, as: .area),
       LineChart.Series("throughput of each request", changes: measured, over: focus).drawn(in: .grey, as: .thinLine),
       steps("rendition on the screen", trace[.playing]).drawn(in: .blue),
     ]

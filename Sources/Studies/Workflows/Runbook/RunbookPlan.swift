@@ -49,7 +49,7 @@ struct RunbookPlan {
     let peak = load.busiestStart(in: .demand, for: length)
     let timed = simulated.map { Self.timing($0, in: scenario, load: load, peak: peak, length: length) }
     let busy = timed.filter { $0.size > 0 }
-    omit(all.filter { !$0.part.isSimulated(in: scenario) }, "outside the slice")
+    omit(all.filter { !$0.part.isSimulated(in: scenario) }, "outside the simulated sites")
     if scenario.simulatedEdgeSites < scenario.cdn.edge.sites {
       omissions.append(
         "all \(scenario.cdn.edge.sites) sites; \(scenario.simulatedEdgeSites) stand for them (--set scale.fraction=1)")

@@ -26,7 +26,7 @@ package struct ExportStudy {
     let scenario = file.scenario
     guard !scenario.runsCachesOnly else {
       throw Refusal(
-        option: "set", reason: "an export plays every viewer, and a cache run plays none",
+        option: "set", reason: "an export simulates every player, and cache-only mode has none",
         suggestion: "--set fidelity=fast --set duration=4h --set warmup=0s, with --history for the days before")
     }
     let names = scenario.kind == .platform ? (0..<scenario.simulatedEdgeSites).map(scenario.cdn.edge.name) : []
@@ -48,7 +48,7 @@ package struct ExportStudy {
       throw Refusal(option: "out", reason: "each site needs a file of its own", suggestion: "-o '{site}.csv'")
     }
     guard !includesHistory || scenario.cdn.history > .zero else {
-      throw Refusal(option: "history", reason: "the scenario has no history", suggestion: "--set cdn.history=3d")
+      throw Refusal(option: "history", reason: "the scenario has no pre-warming", suggestion: "--set cdn.history=3d")
     }
     (self.file, self.sites, self.path, self.exporter) = (file, chosen, path, exporter)
     self.includesHistory = includesHistory

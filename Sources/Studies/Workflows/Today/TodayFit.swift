@@ -68,7 +68,7 @@ package struct TodayFit {
       let cacheRun = file.scenario.runsCachesOnly ? file : try file.with(Self.comparedDays(of: other ?? file))
       if count == 0 { try scheduler.announce(cacheRun, runs: Self.typicalRuns) }
       let coarse = isCoarse ? Self.coarse(cacheRun) : nil
-      let results = try scheduler.results(of: coarse ?? cacheRun, title: "matching today, run \(count + 1)")
+      let results = try scheduler.results(of: coarse ?? cacheRun, title: "calibrating, run \(count + 1)")
       return TodayRun(file, results: results, isCoarse: coarse != nil)
     }
     (self.targets, self.output, before) = (targets, output, try run(file))
@@ -126,7 +126,7 @@ package struct TodayFit {
     if !scenario.runsCachesOnly {
       let days = Self.comparedDays(of: matched.run.file).first { $0.cause == .days }
       let period = days.map { "with \($0.origin), as in compare" } ?? "of the scenario's period"
-      screen.paragraph("These are cache runs \(period); simulated players may differ a little.")
+      screen.paragraph("These are cache-only runs \(period); simulated players may differ a little.")
     }
     let warnings = ResultFiles.Configuration(matched.run.file, replications: [matched.run.replication]).warnings
     let said = earlyWarnings.map(\.code)

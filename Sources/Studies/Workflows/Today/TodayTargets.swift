@@ -44,10 +44,10 @@ struct TodayTargets {
     ofPeak = ofSessions == peak || scalesLive ? nil : peak
     ofExponent = first(.byteHitRatio, if: scenario.hasZipfPopularity)
     let place = InputPlace(source: file.path, path: "today")
-    guard scenario.kind == .platform else { throw InputError(place, "a cluster has no viewers to match") }
+    guard scenario.kind == .platform else { throw InputError(place, "a cluster has no viewers to calibrate") }
     guard !values.isEmpty else {
       throw InputError(
-        place, "the scenario states no figures to match",
+        place, "the scenario states no figures to calibrate to",
         suggestion: #"add "today": {"traffic": "7200TB", "viewing_hours": 4200000, "peak_traffic": "84Gbps"}"#)
     }
     try checkArithmetic()

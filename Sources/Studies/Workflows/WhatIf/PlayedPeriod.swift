@@ -83,7 +83,7 @@ struct PlayedPeriod {
 
   var remarks: [String] {
     (postponed.isEmpty ? [] : ["Players see the outage as if it began at \(clock(measured.lowerBound))."])
-      + (isCutShort ? ["The played run was cut short at \(clock(measured.upperBound)), before the overload ends."] : [])
+      + (isCutShort ? ["The run with players stopped at \(clock(measured.upperBound)), before the overload ends."] : [])
   }
 
   private static func peak(of demand: RateSeries, in span: Range<SimTime>) -> Double {

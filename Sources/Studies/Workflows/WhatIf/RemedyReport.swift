@@ -27,7 +27,7 @@ struct RemedyReport {
     let notes =
       [.facts(ranking.facts)] + ranking.remarks.map(ReportPage.Item.remark) + ranking.shownWarnings.pageItems()
     let scenarios = [
-      ("changed.json", "the played period with the best remedy"), ("today.json", "the same without the failure"),
+      ("changed.json", "the simulated period with the best remedy"), ("today.json", "the same without the failure"),
     ]
     let sections: [ReportPage.Section] = [
       .init("", [.lead(ranking.sentence), .picture(picture), .markedTable(ranking.table)] + notes),
