@@ -6,3 +6,6 @@
 //   Codecs/     codec names and decoder configurations
 //   Inspection/ the description of a file as JSON
 //   Writing/    boxes, initialisation segments, fragments, byte-exact rewriting
+//
+// Each box is one struct whose `visit` function names its fields, for both reading and writing. Files are
+// memory-mapped, and the payload is never touched. Counts and offsets are checked before anything is allocated.

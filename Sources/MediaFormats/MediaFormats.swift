@@ -4,6 +4,7 @@
 //   Ladder/     MediaLadder: segment sizes and durations, measured or estimated, which the players of the simulator consume
 //   Checks/     tables, and the cross-check of manifests with media
 //
-// docs/reference/media.md says what is supported and why it is built this way.
+// docs/reference/media.md says what is supported. XML goes through libexpat, because FoundationXML traps on names that
+// are not UTF-8. scripts/check/fuzz-media.sh fuzzes the parsers with libFuzzer.
 
 @_exported public import MediaContainers

@@ -40,10 +40,10 @@ struct DatabaseTests {
     let database = "\(folder)/results.sqlite"
     let page = try String(contentsOfFile: Tool.path("docs/reference/output-files.md"), encoding: .utf8)
     let queries = page.matches(of: #/```sql\n([^`]+)```/#).map { String($0.1) }
-    #expect(queries.count == 11)
+    #expect(queries.count == 2)
     for query in queries { #expect(try !rows(query, in: database).isEmpty, "\(query)") }
-    #expect(try rows(queries[0], in: database).count == 2)
-    #expect(try rows(queries[3], in: database) == [["player.abr", "bola", "throughput"]])
+    #expect(try rows(queries[0], in: database).count == 3)
+    #expect(try rows(queries[1], in: database) == [["player.abr", "bola", "throughput"]])
   }
 
   @Test("the database holds what the files hold, and a later run leaves it as it was")

@@ -30,12 +30,16 @@ struct LoggedCache {
     var mismatch: Double { Double(errors) / Double(max(1, requests)) }
 
     /// Whether the replay gives the logged hit ratio, and far better answers than always giving the more frequent one.
+    ///
+    /// That takes 97 % of the logged answers, or hits within 4 points and errors under a third of the rarer answer.
     var agrees: Bool {
       errors < leastErrors || mismatch < 0.03
         || abs(falseHits - falseMisses) * 25 < requests && errors * 3 < min(loggedMisses, requests - loggedMisses)
     }
 
     /// Whether it has fewer errors than a simpler model by more than chance.
+    ///
+    /// It must avoid at least a quarter of that model's errors.
     func isClearlyBetter(than other: Score) -> Bool {
       other.errors - errors >= max(leastErrors, requests / 200, other.errors / 4)
     }

@@ -76,6 +76,7 @@ struct FitCheck {
     let choosesRungs = totals.choosesRungs && scenario["viewers"]?["memberships"] != 0
     let atPeak = max(1, max(filePeak, peak.peakViewers / peakFactor) * min(1, peakFactor))
     var figures = totals.figures.map { kind, value in
+      // Totals vary by chance with the number of sessions, and a peak with the viewers at that time.
       let chance =
         kind == .hours || kind == .traffic ? 1 / sessions.squareRoot() : 3 / atPeak.squareRoot()
       let unwatched = simulated(kind) ?? 0 > value ? totals.unwatchedShare : 0

@@ -4,7 +4,8 @@ import SimEngine
 
 /// The Markov model of access lines, fitted to throughput traces.
 ///
-/// docs/reference/media.md gives the method.
+/// Outages are taken out first, and the rest is averaged over blocks, whose states give the chain. Outage counts are
+/// fitted by negative binomial regression, and their lengths by two moments.
 package struct LineFit {
   /// Rates are averaged over blocks of so many seconds, and a block's state is its rate over the trace's mean.
   private static let blockS = 12.0

@@ -12,7 +12,7 @@ struct LoggedHits {
   let ratio: Double
   /// That of the warm cache, which later days should keep; `nil` if the log does not show it.
   private(set) var warmRatio: Double?
-  /// The largest difference that counts as a match.
+  /// The largest difference that counts as a match: 5 points, or 1.5 / sqrt(sessions) if that is more.
   let tolerance: Double
   let sharesTokens: Bool
 

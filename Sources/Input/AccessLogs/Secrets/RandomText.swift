@@ -39,6 +39,12 @@ enum RandomText {
   }
 
   /// Whether a part looks random.
+  ///
+  /// It does if it has one of these:
+  /// - 8 hexadecimal digits in a row, with a letter among them: `3fa9c2d4`, but not `20260131`.
+  /// - 16 letters and digits in a row that are not all letters of one case: `BigBuckBunny1080p`.
+  /// - Irregular capitals, one in 16 characters or more, or three in 8: `Qx7K-p2Zr_T4mW9b`, but not `Big_Buck_Bunny`.
+  /// - 16 characters or more, and a change between letters and digits for every third of these: `x7k2-9fq3-m8z1-p4w6`.
   static func isRandom(_ part: Range<Int>, in text: Bytes) -> Bool {
     guard part.count >= shortLength else { return false }
     var symbols = 0

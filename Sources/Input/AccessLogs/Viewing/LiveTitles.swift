@@ -8,6 +8,8 @@ extension ViewingSessions {
   ///
   /// All viewers of such a title request each segment at about the same time, and a newcomer begins with a segment that
   /// others have just requested. The first also holds for a title that few watch, and the second for a very popular one.
+  /// A title is therefore live if 70 % of its requests come within `liveSpread` of the first one for their segment, and
+  /// 30 % of its viewers, at least three, join where others are watching. Viewers of the log's first 90 s do not count.
   package func liveTitles(in log: ViewingLog.Content) -> Set<Int> {
     let (entries, count) = (log.addresses.entries, log.addresses.titles.count)
     var lowest = [Int32](repeating: .max, count: count)

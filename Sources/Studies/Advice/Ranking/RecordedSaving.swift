@@ -82,6 +82,10 @@ package struct RecordedSaving {
   }
 
   /// The ends of the range of a saving that depends on traffic.
+  ///
+  /// The saving is divided and multiplied by exp(sqrt(leastSpread^2 + (2 d)^2)), where d is the logarithm of its ratio
+  /// between the halves. If one half has under a third of the other, the range is twice their difference on each side.
+  /// Without two halves, the factor is exp(assumedSpread), about 1.8.
   static func ends(of saving: Double, halves: [Double]) -> (Double, Double) {
     var spread = assumedSpread
     if halves.count == 2 {
