@@ -90,7 +90,8 @@ let package = Package(
     module("Input/ViewingExports", ["ViewingData", "AccessLogs", "SimEngine", "TextFormats"]),
     module("MediaContainers", ["TextFormats"]),
     module("MediaFormats", ["MediaContainers", "TextFormats", "CExpat"], isCold: true),
-    module("QuantEval", ["SimEngine", "TextFormats", "CBLAS", "CIntegerKernels", "CMinizip"]),
+    module("QuantKernels", ["SimEngine", "TextFormats", "CBLAS", "CIntegerKernels"]),
+    module("QuantEval", ["QuantKernels", "SimEngine", "TextFormats", "CMinizip"], isCold: true),
 
     // Models: never import each other.
     module("NetModel", ["SimEngine", "TextFormats", "CPrefetch"]),

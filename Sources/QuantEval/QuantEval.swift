@@ -1,10 +1,14 @@
 // QuantEval: measures the accuracy that a model loses when it is quantized or pruned.
 //
-//   Formats/      ONNX, NumPy and JSON files
-//   Graph/        a network of Operators/ over Tensors/: begin with Network.swift
-//   Thresholds/   calibration: from activations to ranges
+//   Formats/      ONNX, NumPy and JSON files; Operators/ has the ONNX form of each operator
+//   Graph/        what reports ask about a network
+//   Thresholds/   the methods that choose a range, by name
 //   Quantizers/   from ranges to an integer network
-//   Inference/    float and integer kernels
-//   Training/     gradients and quantization-aware training; Pruning/ removes weights
-//   Comparison/   the error between two models
+//   Inference/    partial runs, and the precision of a scoring network
+//   Training/     fine-tuning and quantization-aware training; Pruning/ plans what to remove
+//   Comparison/   the outputs that are scored, and the limits of their loss
 //   Study/        what `simrun quant eval` runs
+//
+// This module is not optimised. Loops over weights, activations or rows belong in QuantKernels.
+
+@_exported public import QuantKernels

@@ -3,6 +3,7 @@ import Testing
 import TextFormats
 
 @testable import QuantEval
+@testable import QuantKernels
 
 @Suite("External tensor data stay in the model's folder")
 struct ExternalDataTests {

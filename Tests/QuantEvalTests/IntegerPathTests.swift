@@ -3,6 +3,7 @@ import Testing
 import TextFormats
 
 @testable import QuantEval
+@testable import QuantKernels
 
 /// Integer layers on every path that this processor has, beside plain loops.
 @Suite("Paths of integer products")

@@ -3,6 +3,7 @@ import Testing
 import TextFormats
 
 @testable import QuantEval
+@testable import QuantKernels
 
 @Suite("Integer inference")
 struct IntegerTests {

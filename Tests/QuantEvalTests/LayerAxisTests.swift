@@ -2,6 +2,7 @@ import SimEngine
 import Testing
 
 @testable import QuantEval
+@testable import QuantKernels
 
 /// Methods that change weights must know along which axis a layer has its channels.
 @Suite("Transposed convolutions, and layers with channels on different axes")

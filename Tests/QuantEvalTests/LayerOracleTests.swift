@@ -3,6 +3,7 @@ import SimEngine
 import Testing
 
 @testable import QuantEval
+@testable import QuantKernels
 
 /// Operators beside plain loops over their definitions.
 @Suite("Layers beside slow oracles")

@@ -1,4 +1,5 @@
 @testable import QuantEval
+@testable import QuantKernels
 
 /// Small ONNX models written field by field, for what no exporter at hand writes.
 struct OnnxText {

@@ -2,6 +2,7 @@ import Testing
 import TextFormats
 
 @testable import QuantEval
+@testable import QuantKernels
 
 @Suite("Operators as their opsets define them")
 struct OperatorTests {

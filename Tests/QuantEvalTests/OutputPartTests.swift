@@ -1,6 +1,7 @@
 import Testing
 
 @testable import QuantEval
+@testable import QuantKernels
 
 @Suite("The parts of an output")
 struct OutputPartTests {

@@ -1,6 +1,7 @@
 import Testing
 
 @testable import QuantEval
+@testable import QuantKernels
 
 @Suite("Patch matrices (im2col)")
 struct PatchMatrixTests {

@@ -2,6 +2,7 @@ import Testing
 import TextFormats
 
 @testable import QuantEval
+@testable import QuantKernels
 
 @Suite("DepthToSpace and SpaceToDepth")
 struct PixelShuffleTests {

@@ -2,6 +2,7 @@ import Testing
 import TextFormats
 
 @testable import QuantEval
+@testable import QuantKernels
 
 /// The tiny models that onnxruntime quantized.
 enum FormatFixtures {

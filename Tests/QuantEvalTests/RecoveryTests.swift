@@ -2,6 +2,7 @@ import TestTiers
 import Testing
 
 @testable import QuantEval
+@testable import QuantKernels
 
 @Suite("Methods that recover accuracy")
 struct RecoveryTests {

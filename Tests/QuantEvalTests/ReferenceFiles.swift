@@ -4,6 +4,7 @@ import ReferenceData
 import TextFormats
 
 @testable import QuantEval
+@testable import QuantKernels
 
 /// Networks, digits and what real tools made of them.
 enum ReferenceFiles {

@@ -2,6 +2,7 @@ import Testing
 import TextFormats
 
 @testable import QuantEval
+@testable import QuantKernels
 
 @Suite("Shapes and constants that exporters compute in the graph")
 struct ShapeConstantTests {

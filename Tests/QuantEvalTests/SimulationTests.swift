@@ -3,6 +3,7 @@ import Testing
 import TextFormats
 
 @testable import QuantEval
+@testable import QuantKernels
 
 /// A model with its rows and what calibration says, shared by the tests of one model.
 struct Bench {

@@ -4,6 +4,7 @@ import Testing
 import TextFormats
 
 @testable import QuantEval
+@testable import QuantKernels
 
 @Suite("Histograms and thresholds")
 struct ThresholdTests {

@@ -3,6 +3,7 @@ import Testing
 import TextFormats
 
 @testable import QuantEval
+@testable import QuantKernels
 
 @Suite("Training")
 struct TrainingTests {

@@ -1,6 +1,7 @@
 import Testing
 
 @testable import QuantEval
+@testable import QuantKernels
 
 @Suite("Weights in blocks")
 struct WeightBlockTests {

@@ -32,7 +32,7 @@ package struct ReferenceOutputs: Sendable {
     labels = rows.labels
     let layouts = network.scoredLayouts
     for (layout, values) in zip(layouts, Forward(network).outputs(layouts, of: rows.inputs)) {
-      guard outputs.isEmpty || values.count > 0 && values.values.allSatisfy(\.isFinite) else { continue }
+      guard outputs.isEmpty || values.count > 0 && values.firstNonFinite == nil else { continue }
       let selected = network.selecting(layout)
       let inferred = selected.outputKind(hasLabels: outputs.isEmpty && !labels.isEmpty)
       outputs.append(
@@ -51,7 +51,7 @@ package struct ReferenceOutputs: Sendable {
     let tensor = outputs[0].values
     let place = InputPlace(source: source, path: "output '\(outputs[0].name)'")
     guard tensor.count > 0 else { throw InputError(place, "it is empty for these data") }
-    if let index = tensor.values.firstIndex(where: { !$0.isFinite }) {
+    if let index = tensor.firstNonFinite {
       throw InputError(place, "it is \(tensor.values[index]) for row \(index / tensor.rowCount)")
     }
   }

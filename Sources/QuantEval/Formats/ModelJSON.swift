@@ -39,12 +39,7 @@ package struct ModelJSON {
       guard offset >= 0, offset <= bytes.count / 4, count <= bytes.count / 4 - offset else {
         throw InputError(item.place, "'\(name)' is outside the \(bytes.count / 4) floats of weights.f32")
       }
-      let values = bytes.withUnsafeBytes { raw in
-        (offset..<offset + count).map { index in
-          Float(bitPattern: UInt32(littleEndian: raw.loadUnaligned(fromByteOffset: 4 * index, as: UInt32.self)))
-        }
-      }
-      parameters[name] = Tensor(shape: shape, values: values)
+      parameters[name] = Tensor.reading(bytes, floats: offset..<offset + count, shape: shape)
     }
   }
 

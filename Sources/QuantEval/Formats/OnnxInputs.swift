@@ -28,7 +28,6 @@ struct OnnxInputs {
 
   /// Works out extents from what the file declares and what the user says.
   /// - Throws: `InputError` naming every extent that is still open.
-  @_optimize(none)
   init(_ values: [OnnxValue], settings: ModelSettings, source: String) throws(InputError) {
     func place(_ name: String) -> InputPlace { InputPlace(source: source, path: "input '\(name)'") }
     let names = values.map(\.name)
@@ -36,7 +35,7 @@ struct OnnxInputs {
     if let expected = settings.originalInputs {
       try ModelPair.checkNames("input", expected, open.map(\.name), source: source)
     }
-    for name in Array(settings.shapes.keys).sortedOutOfLine() + settings.values.keys.sortedOutOfLine()
+    for name in Array(settings.shapes.keys).sorted() + settings.values.keys.sorted()
     where !names.contains(name) && !(name.isEmpty && open.count == 1) {
       throw InputError(
         InputPlace(source: source),

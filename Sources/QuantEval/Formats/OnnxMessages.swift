@@ -151,7 +151,6 @@ struct OnnxValue {
   /// Names of symbolic extents, aligned with ``extents``.
   var symbols: [String?] = []
 
-  @_optimize(none)
   init(_ message: WireReader) throws(InputError) {
     var reader = message
     while let field = try reader.next() {

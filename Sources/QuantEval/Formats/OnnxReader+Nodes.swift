@@ -114,7 +114,7 @@ extension OnnxReader {
       results.append(own.compute(inputs))
     }
     if !type.isFloating, own is Pairwise,
-      results.contains(where: { $0.values.contains { $0.magnitude >= 0x1p24 && $0.magnitude < 0x1p60 } })
+      results.contains(where: \.hasInexactIntegers)
     {
       throw error(node, "whole numbers from 2^24 on are not supported in arithmetic")
     }

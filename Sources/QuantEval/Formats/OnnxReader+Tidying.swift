@@ -2,7 +2,6 @@
 
 extension OnnxReader {
   /// Dense or convolution without bias followed by the addition of a constant for each channel: it becomes the bias.
-  @_optimize(none)
   mutating func fuseBiases(keeping outputs: [String]) {
     var readers: [String: Int] = [:]
     for node in nodes { for name in node.inputs { readers[name, default: 0] += 1 } }

@@ -39,7 +39,6 @@ public struct OnnxReader {
   /// The network in bytes.
   /// - Parameter source: The file that they are from: weights in other files lie beside it.
   /// - Throws: `InputError` as for a file.
-  @_optimize(none)
   package static func network(
     bytes: [UInt8], source: String, settings: ModelSettings = ModelSettings()
   ) throws -> Network {
@@ -71,7 +70,6 @@ public struct OnnxReader {
     (self.source, self.opset, self.settings) = (source, opset, settings)
   }
 
-  @_optimize(none)
   private mutating func network(_ graph: OnnxGraph) throws -> (network: Network, inputs: OnnxInputs) {
     try checkOperators(graph)
     addConstants(graph)
@@ -114,7 +112,7 @@ public struct OnnxReader {
       }
     }
     guard let first = missing.first else { return }
-    let list = missing.sortedOutOfLine { $0.count > $1.count }.map {
+    let list = missing.sorted { $0.count > $1.count }.map {
       "\($0.type.isEmpty ? "without a name" : $0.type) (\($0.count) times)"
     }
     throw error(
@@ -139,7 +137,11 @@ public struct OnnxReader {
     } else {
       try form.read(node, &self)
     }
-    format.record(node, self)
+    // The format is taken out of the reader meanwhile, or each node would copy its tables.
+    var recorded = StoredFormat()
+    swap(&recorded, &format)
+    recorded.record(node, self)
+    format = recorded
   }
 
   /// Puts the nodes of a branch in the place of the node that chose it.
@@ -180,7 +182,6 @@ public struct OnnxReader {
   }
 
   /// Lets computed outputs have the names that the file gives them.
-  @_optimize(none)
   private mutating func nameOutputs(_ outputs: [OnnxValue]) throws -> [String] {
     var names: [String] = []
     for output in outputs where edges[output.name] != nil {

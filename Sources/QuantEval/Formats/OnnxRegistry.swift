@@ -46,7 +46,7 @@ enum OnnxRegistry {
   }()
 
   /// Names of all operators, in order.
-  static let types = forms.flatMap { $0.types }.sortedOutOfLine()
+  static let types = forms.flatMap { $0.types }.sorted()
 
   /// How an operator is read.
   static func form(_ node: OnnxNode) -> (any OnnxForm.Type)? {

@@ -1,6 +1,5 @@
 extension OnnxWriter {
   /// Writes a dense layer as onnxruntime's MatMulNBits.
-  @_optimize(none)
   mutating func addBlockwise(_ index: Int, _ blocks: WeightBlocks, as output: String) {
     let node = network.nodes[index]
     let name = node.weight ?? ""

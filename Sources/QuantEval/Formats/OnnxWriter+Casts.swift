@@ -8,7 +8,6 @@ extension OnnxWriter {
   ]
 
   /// Lets what casts a tensor back to the type that it had read the tensor itself.
-  @_optimize(none)
   mutating func leaveOutDetours(_ inputs: [(name: String, type: Int64)]) {
     var types: [String: Int] = [:]
     for (name, type) in inputs { types[name] = Int(type) }

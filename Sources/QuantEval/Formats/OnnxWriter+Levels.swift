@@ -107,7 +107,7 @@ extension OnnxWriter {
     func stored(_ what: String, _ levels: Tensor) -> OnnxConstant {
       isNarrow
         ? OnnxConstant(
-          "\(name)/\(what)", shape: levels.shape, type: .int4, raw: PackedInt4(levels.values.map { Int8($0) }).bytes)
+          "\(name)/\(what)", shape: levels.shape, type: .int4, raw: levels.packedInt4)
         : OnnxConstant("\(name)/\(what)", levels: levels, isUnsigned: isUnsigned)
     }
     let inputs = [add(stored("quantized", tensor)), scale, add(stored("zero_point", Tensor(shape: extents)))]

@@ -1,8 +1,6 @@
 // Writing ONNX: the float network, or with QuantizeLinear / DequantizeLinear pairs where it is quantized, from which
 // runtimes take what runs in integers.
 
-import TextFormats
-
 /// Writes a network as an ONNX model, in the oldest opset from 13 on that has all its operators.
 package struct OnnxWriter {
   let network: Network
@@ -64,16 +62,15 @@ package struct OnnxWriter {
   }
 
   /// The nodes and constants of a float network alone, without the extents of its inputs and outputs.
-  static func steps(_ network: Network) -> (nodes: [UInt8], constants: [OnnxConstant]) {
+  static func steps(_ network: Network) -> (nodes: WireWriter, constants: [OnnxConstant]) {
     var writer = OnnxWriter(network, plan: [:], weights: [:], deployed: nil, encoding: WeightEncoding())
     _ = writer.addInputs()
     for index in network.nodes.indices { writer.add(index) }
     var steps = WireWriter()
     for node in writer.nodes { node.write(to: &steps) }
-    return (steps.bytes, writer.constants)
+    return (steps, writer.constants)
   }
 
-  @_optimize(none)
   private mutating func model() -> [UInt8] {
     let inputs = addInputs()
     for index in network.nodes.indices { add(index) }
@@ -101,14 +98,14 @@ package struct OnnxWriter {
       message.text(1, "")
       message.integer(2, opset)
     }
-    for domain in Set(nodes.compactMap(\.domain)).sortedOutOfLine() {
+    for domain in Set(nodes.compactMap(\.domain)).sorted() {
       model.message(8) { message in
         message.text(1, domain)
         message.integer(2, 1)
       }
     }
     // determinism: the keys are put in order.
-    for key in network.metadata.keys.sortedOutOfLine() {
+    for key in network.metadata.keys.sorted() {
       model.message(14) { entry in
         entry.text(1, key)
         entry.text(2, network.metadata[key] ?? "")
@@ -160,14 +157,6 @@ package struct OnnxWriter {
     return inputs
   }
 
-  /// Where the size of the batch can be read.
-  private var batch: (tensor: String, axis: Int) {
-    for node in network.nodes {
-      if let axis = node.operation.as(InputPart.self)?.batchAxis { return (node.output, axis) }
-    }
-    return (network.inputName, 0)
-  }
-
   mutating func add(_ constant: OnnxConstant) -> String {
     if constantNames.insert(constant.name).inserted { constants.append(constant) }
     return constant.name
@@ -189,7 +178,7 @@ package struct OnnxWriter {
 
   /// The levels of a constant.
   private mutating func raw(_ name: String, _ tensor: Tensor, _ quantizer: AffineQuantizer) -> String {
-    let raw = tensor.values.map { UInt8(quantizer.level($0)) }
+    let raw = tensor.unsignedLevels(quantizer)
     return add(OnnxConstant("\(name)/quantized", shape: tensor.shape, type: .uint8, raw: raw))
   }
 
@@ -215,7 +204,6 @@ package struct OnnxWriter {
     return result
   }
 
-  @_optimize(none)
   private mutating func add(_ index: Int) {
     let node = network.nodes[index]
     guard !(node.operation.own is InputPart) else { return }
@@ -261,12 +249,11 @@ package struct OnnxWriter {
   /// A node as its operator says it.
   func draft(_ node: Node, _ inputs: [String]) -> OnnxDraft {
     let own = (node.inputs + node.parameters).map { shapes[0][$0] ?? network.parameters[$0]?.shape ?? [] }
-    var draft = OnnxDraft(node, inputs: inputs, shapes: own, opset: opset, batch: batch)
+    var draft = OnnxDraft(node, inputs: inputs, shapes: own, opset: opset, batch: network.batchSource)
     (node.operation.own as? any OnnxOperator)?.write(&draft)
     return draft
   }
 
-  @_optimize(none)
   private mutating func add(_ node: Node, _ inputs: [String], as output: String) {
     let draft = draft(node, inputs)
     for constant in draft.constants { _ = add(constant) }

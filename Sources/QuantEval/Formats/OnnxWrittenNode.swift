@@ -8,31 +8,6 @@ enum OnnxWrittenAttribute {
   case text(String, String)
 }
 
-/// A constant in a file.
-struct OnnxConstant: Equatable {
-  var name: String
-  var shape: [Int]
-  var type: OnnxTensor.ElementType
-  var raw: [UInt8]
-
-  /// Floats.
-  init(_ name: String, _ tensor: Tensor) {
-    (self.name, shape, type) = (name, tensor.shape, .float)
-    raw = tensor.values.withUnsafeBytes { Array($0) }
-  }
-
-  /// 64-bit whole numbers.
-  init(_ name: String, integers: [Int], shape: [Int]? = nil) {
-    (self.name, self.shape, type) = (name, shape ?? [integers.count], .int64)
-    raw = integers.withUnsafeBytes { Array($0) }
-  }
-
-  /// Bytes as they are stored.
-  init(_ name: String, shape: [Int], type: OnnxTensor.ElementType, raw: [UInt8]) {
-    (self.name, self.shape, self.type, self.raw) = (name, shape, type, raw)
-  }
-}
-
 /// A node as it is written.
 struct OnnxWrittenNode {
   var type: String
@@ -45,19 +20,7 @@ struct OnnxWrittenNode {
   var domain: String?
 }
 
-extension OnnxConstant {
-  func write(to graph: inout WireWriter) {
-    graph.message(5) { message in
-      for extent in shape { message.integer(1, Int64(extent)) }
-      message.integer(2, type.rawValue)
-      message.text(8, name)
-      message.data(9, raw)
-    }
-  }
-}
-
 extension OnnxWrittenNode {
-  @_optimize(none)
   func write(to graph: inout WireWriter) {
     graph.message(1) { message in
       for input in inputs { message.text(1, input) }

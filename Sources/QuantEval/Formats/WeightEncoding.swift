@@ -27,19 +27,3 @@ extension OnnxWriter {
     return !Convolution.isDepthwise(weight: network.weight(of: index).shape, groups: convolution.group)
   }
 }
-
-extension OnnxConstant {
-  /// Whole numbers from -128 to 127, as int8 or with 128 added as uint8.
-  init(_ name: String, levels: Tensor, isUnsigned: Bool) {
-    let offset: Int16 = isUnsigned ? 128 : 0
-    let raw = [UInt8](unsafeUninitializedCapacity: levels.count) { raw, filled in
-      levels.values.withUnsafeBufferPointer { levels in
-        for index in levels.indices {
-          raw[index] = UInt8(truncatingIfNeeded: AffineQuantizer.lowBits(of: levels[index]) &+ offset)
-        }
-      }
-      filled = levels.count
-    }
-    self.init(name, shape: levels.shape, type: isUnsigned ? .uint8 : .int8, raw: raw)
-  }
-}

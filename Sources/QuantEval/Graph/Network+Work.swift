@@ -17,3 +17,8 @@ extension Network {
   /// Returns an estimate of the CPU time that the float inference of so many rows takes.
   package func inferenceSeconds(rows: Double) -> Double { rows * workPerRow / Self.workPerSecond }
 }
+
+extension Network {
+  /// How many rows ``ModelPair/layerErrors(_:)`` can compare in roughly half a minute, estimated from the model's size.
+  package var comparableRows: Int { max(2, Int(1e11 / workPerRow)) }
+}

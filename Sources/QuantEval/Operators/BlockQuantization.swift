@@ -23,7 +23,6 @@ enum BlockQuantizationForm: OnnxForm {
   /// Reads a QuantizeLinear or a DequantizeLinear with `block_size`.
   ///
   /// - Parameter type: The type of its integers.
-  @_optimize(none)
   static func readLinear(_ node: OnnxNode, type: OnnxTensor.ElementType, _ reader: inout OnnxReader) throws(InputError)
   {
     let blocks = Blocks(
@@ -37,7 +36,7 @@ enum BlockQuantizationForm: OnnxForm {
     let steps: [(name: String, operation: any Operator, operand: Tensor?)] =
       isQuantizing
       ? [
-        ("scaled", Pairwise.divide, ElementwiseKernel.map(scales) { $0 == 0 ? 1 : $0 }),
+        ("scaled", Pairwise.divide, scales.zerosAsOnes),
         ("rounded", Pointwise.round, nil),
         ("shifted", Pairwise.add, zeroPoints),
         ("clipped", Pointwise.clip(minimum: Float(range.0), maximum: Float(range.1)), nil),
@@ -145,21 +144,14 @@ enum BlockQuantizationForm: OnnxForm {
     _ node: OnnxNode, input: Int, _ what: String, shape: [Int], bits: Int, _ reader: OnnxReader
   ) throws(InputError) -> Tensor {
     try reader.checkConstant(node, shape)
-    let bytes = try reader.required(node, input: input, what).values.compactMap { UInt8(exactly: $0) }
+    let bytes = try reader.required(node, input: input, what).exactBytes
     let width = shape.last ?? 1
     let rows = shape.dropLast().reduce(1, *)
     let rowBytes = (width * bits + 7) / 8
     guard bytes.count == rows * rowBytes, !bytes.isEmpty else {
       throw reader.error(node, "its \(what) has \(bytes.count) bytes, \(rows * rowBytes) are expected")
     }
-    var result = Tensor(shape: shape)
-    for row in 0..<rows {
-      for column in 0..<width {
-        let byte = Int(bytes[row * rowBytes + column * bits / 8])
-        result.values[row * width + column] = Float(byte >> (column * bits % 8) & (1 << bits - 1))
-      }
-    }
-    return result
+    return Tensor.unpacking(bytes, shape: shape, bits: bits)
   }
 }
 
@@ -186,7 +178,7 @@ private struct Blocks {
     guard scales.shape == shape, zeroPoints?.count ?? scales.count == scales.count else {
       throw reader.error(node, "blocks of \(size) need scales and zero points of shape \(shape)")
     }
-    guard scales.values.allSatisfy(\.isFinite) else { throw reader.error(node, "a scale is not finite") }
+    guard scales.firstNonFinite == nil else { throw reader.error(node, "a scale is not finite") }
     let blocks = (0..<whole[axis]).map { $0 / size }
     func expanded(_ values: [Float]) -> Tensor {
       Rearrangement.pick(Tensor(shape: shape, values: values), axis: axis, blocks)

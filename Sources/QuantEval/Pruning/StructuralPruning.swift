@@ -1,7 +1,5 @@
 // Filters really removed: the network becomes smaller, not only emptier.
 
-import TextFormats
-
 /// A plan of structural pruning: what goes, told before it is done.
 package struct PruningPlan: Sendable {
   /// What happens to one layer.
@@ -53,9 +51,9 @@ package struct PruningPlan: Sendable {
     }
     var removed: [Int] = []
     for set in sets {
-      let members = order.filter { set.contains($0) }
+      let members = FilterRanking.members(of: set, in: order)
       // determinism: members is an array here.
-      let ranking = FilterRanking.ascending(members.map { scores[$0] ?? 0 })
+      let ranking = FilterRanking.ascending(scores: members.map { scores[$0] ?? 0 })
       let count = min(members.count - 1, Int(Double(members.count) * rate))
       removed += ranking.prefix(count).map { members[$0] }
     }
@@ -71,14 +69,11 @@ package struct PruningPlan: Sendable {
     for (index, node) in network.nodes.enumerated() {
       let roots = groups.roots(node.inputs[0])
       guard node.operation.isQuantizable else { continue }
-      let weight = network.weight(of: index)
       let isDepthwise = Self.isDepthwise(network, index)
       // Axis 1 of a sequence is protected, and is not what a dense layer multiplies.
       for (channel, root) in roots.enumerated() where groups.isFree(root) {
         seen.insert(root)
-        let slices =
-          isDepthwise ? [] : CrossLayerEqualization.inputSlices(network, index, channel: channel)
-        if slices.contains(where: { $0.contains { weight.values[$0] != 0 } }) { read.insert(root) }
+        if !isDepthwise, FilterPruning.isRead(network, index, channel: channel) { read.insert(root) }
       }
     }
     var removed = seen.subtracting(read).filter { groups.isFree($0) }
@@ -86,7 +81,7 @@ package struct PruningPlan: Sendable {
       let own = groups.roots(network.nodes[index].output)
       if let first = own.first, own.allSatisfy({ removed.contains($0) }) { removed.remove(first) }
     }
-    try self.init(network, groups, removed: removed.sortedOutOfLine())
+    try self.init(network, groups, removed: removed.sorted())
   }
 
   /// - Parameter removed: Classes of channels in the order in which they go.
@@ -106,11 +101,11 @@ package struct PruningPlan: Sendable {
       }
       guard node.operation.isQuantizable, let weightName = node.weight else { continue }
       let weight = network.weight(of: index)
-      let order = FilterRanking.ascending(groups.roots(node.output).map { places[$0] ?? removed.count })
+      let order = FilterRanking.ascending(places: groups.roots(node.output).map { places[$0] ?? removed.count })
       let filters = Array(order.prefix(keptChannels.count { !$0 }))
       // Behind a sequence the channels are its steps, not the filters; none of them goes.
       let keptFilters = filters.isEmpty ? [Bool](repeating: true, count: weight.shape[0]) : keptChannels
-      let smaller = Self.cut(
+      let smaller = FilterPruning.cut(
         weight, keptFilters, kept(node.inputs[0]), isDepthwise: Self.isDepthwise(network, index))
       parameters[weightName] = smaller
       var (before, after) = (weight.count, smaller.count)
@@ -143,20 +138,5 @@ package struct PruningPlan: Sendable {
     guard let group = network.nodes[index].operation.as(Convolution.self)?.group, group > 1 else { return false }
     let shape = network.weight(of: index).shape
     return shape[1] == 1 && shape[0] == group
-  }
-
-  /// A weight without the rows of removed outputs and the slices of removed inputs.
-  private static func cut(_ weight: Tensor, _ outputs: [Bool], _ inputs: [Bool], isDepthwise: Bool) -> Tensor {
-    let taps = weight.shape.dropFirst(2).reduce(1, *)
-    var values: [Float] = []
-    for output in 0..<weight.shape[0] where outputs[output] {
-      for input in 0..<weight.shape[1] where isDepthwise || weight.shape[1] != inputs.count || inputs[input] {
-        let start = (output * weight.shape[1] + input) * taps
-        values += weight.values[start..<start + taps]
-      }
-    }
-    let keptOutputs = outputs.count { $0 }
-    let keptInputs = isDepthwise || weight.shape[1] != inputs.count ? weight.shape[1] : inputs.count { $0 }
-    return Tensor(shape: [keptOutputs, keptInputs] + weight.shape.dropFirst(2), values: values)
   }
 }

@@ -16,22 +16,11 @@ enum BiasCorrection {
       let simulated = SimulatedNetwork(corrected, plan: plan)
       let found = simulated.forward.tensor(ofNode: index, rows, layer: simulated.layer)
       let channels = network.weight(of: index).shape[0]
-      let delta = channelMeans(
+      let delta = SignalComparison.channelMeans(
         expected, channels: channels, isDense: network.nodes[index].operation.isDense, minus: found)
       corrected.setBias(zip(corrected.bias(of: index), delta).map { $0 + $1 }, of: index)
       deltas.append((index, delta))
     }
     return (corrected, deltas)
-  }
-
-  /// Mean difference of each channel; the channels are axis 1, of a dense layer over more axes the last.
-  private static func channelMeans(_ expected: Tensor, channels: Int, isDense: Bool, minus found: Tensor) -> [Float] {
-    let inner = isDense ? 1 : expected.shape.dropFirst(2).reduce(1, *)
-    var sums = [Double](repeating: 0, count: channels)
-    for index in 0..<expected.count {
-      sums[index / inner % channels] += Double(expected.values[index]) - Double(found.values[index])
-    }
-    let terms = Double(max(1, expected.count / channels))
-    return sums.map { Float($0 / terms) }
   }
 }

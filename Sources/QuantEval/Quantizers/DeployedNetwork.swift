@@ -1,8 +1,6 @@
 // What a runtime runs in integers is more than layers: sums, pooled and joined tensors and outputs have levels too. A
 // tensor that stays in float between two integer kernels costs more time than the kernels save.
 
-import TextFormats
-
 /// A network with everything quantized that runtimes have integer kernels for, as its exported file has it.
 ///
 /// Weights are symmetric, and tensors uint8 with a zero point: what the integer kernels for processors want. A rectifier
@@ -42,7 +40,7 @@ package struct DeployedNetwork: Sendable {
       tensors[tensor.name] = method.byteRange(for: tensor)
     }
     var layerInputs: QuantizationPlan = [:]
-    for index in layers.sortedOutOfLine() where branches.contains(network.nodes[index].inputs[0]) {
+    for index in layers.sorted() where branches.contains(network.nodes[index].inputs[0]) {
       layerInputs[index] = LayerQuantization(weight: nil, input: tensors[network.nodes[index].inputs[0]])
     }
     // determinism: filtering does not depend on the order.
@@ -61,7 +59,7 @@ package struct DeployedNetwork: Sendable {
     }
     var quantized = network
     var layerPlan: QuantizationPlan = [:]
-    for index in layers.sortedOutOfLine() {
+    for index in layers.sorted() {
       guard let quantizers = plan[index]?.weight,
         let input = layerInputs[index]?.input ?? tensors[network.nodes[index].inputs[0]]
       else { continue }
@@ -158,30 +156,14 @@ package struct DeployedNetwork: Sendable {
   }
 
   /// The outputs of rows.
-  func outputs(_ rows: Tensor) -> Tensor { model.forward.outputs(rows, layer: model.layer, round: round) }
+  func outputs(_ rows: Tensor) -> Tensor {
+    model.forward.outputs(rows, layer: model.layer, round: SimulatedNetwork.rounding(tensors, except: absorbed))
+  }
 
   func outputs(_ layouts: [OutputLayout], of rows: Tensor) -> [Tensor] {
-    model.forward.outputs(layouts, of: rows, layer: model.layer, round: round)
+    model.forward.outputs(
+      layouts, of: rows, layer: model.layer, round: SimulatedNetwork.rounding(tensors, except: absorbed))
   }
-
-  private func round(_ name: String, _ tensor: Tensor) -> Tensor {
-    guard absorbed[name] == nil, let quantizer = tensors[name] else { return tensor }
-    return quantizer.quantized(tensor)
-  }
-}
-
-extension Operation {
-  /// The limits of a rectifier or clip.
-  var limits: (minimum: Float, maximum: Float)? {
-    switch self.as(Pointwise.self) {
-    case .relu: (0, .infinity)
-    case .clip(let minimum, let maximum): (minimum, maximum)
-    default: nil
-    }
-  }
-
-  /// What quantization does to it.
-  var quantization: QuantizationRule { own.quantization }
 }
 
 extension RangeMethod {

@@ -13,7 +13,6 @@ struct IntegerKernels {
   ///
   /// A sum or product is worth it if what it reads has levels anyway and what reads it wants some: else numbers would be turned
   /// to levels and back for its sake. That also keeps masks, which are as low as floats go, out of every range.
-  @_optimize(none)
   init(_ network: Network, layers: Set<Int>) {
     self.network = network
     let shapes = (try? NetworkCheck.shapes(of: network, batch: network.fixedBatch ?? 1, source: network.name)) ?? [:]

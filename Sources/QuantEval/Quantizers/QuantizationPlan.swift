@@ -17,12 +17,35 @@ extension QuantizationPlan {
       self[index] = LayerQuantization(weight: weight, input: input)
     }
   }
+}
 
-  /// The quantizers of a layer's weight by min-max; `nil` for more than 8 bits.
-  static func weight(_ network: Network, _ index: Int, bits: Int, _ granularity: Granularity) -> [AffineQuantizer]? {
-    guard bits <= 8 else { return nil }
-    return QuantizedWeight.thresholds(network.weight(of: index), granularity).map {
-      .symmetric(threshold: $0, bits: bits)
+extension QuantizationPlan {
+  /// Weights quantized as elsewhere, inputs over the range that each row has.
+  /// - Parameters:
+  ///   - weightBits: 2 to 8, or 32 for float weights.
+  ///   - inputBits: 2 to 8, or 32 for float inputs.
+  init(_ network: Network, weightBits: Int, granularity: Granularity, dynamicInputBits inputBits: Int) {
+    self = [:]
+    let rows = network.fixedBatch ?? 1
+    let shapes = (try? NetworkCheck.shapes(of: network, batch: rows, source: network.name)) ?? [:]
+    for index in network.quantizableNodes {
+      var own = LayerQuantization(
+        weight: Self.weight(network, index, bits: weightBits, granularity), input: nil)
+      let size = shapes[network.nodes[index].inputs[0]]?.reduce(1, *) ?? 0
+      own.dynamic = inputBits > 8 ? nil : DynamicRange(bits: inputBits, rowSize: size / rows)
+      self[index] = own
+    }
+  }
+}
+
+extension QuantizationPlan {
+  /// The weights of all dense layers in blocks; their inputs and all other layers stay in float.
+  init(_ network: Network, weightBits: Int, blockSize: Int) {
+    self = [:]
+    for index in network.quantizableNodes where network.nodes[index].operation.isDense && weightBits <= 8 {
+      var layer = LayerQuantization(weight: nil, input: nil)
+      layer.blocks = WeightBlocks(network.weight(of: index), size: blockSize, bits: weightBits)
+      self[index] = layer
     }
   }
 }

@@ -30,8 +30,7 @@ package enum CalibrationSweep {
       (0..<(size == total ? 1 : draws)).compactMap { draw -> Point? in
         var random = RandomStream(
           StreamKey(seed: seed, replication: UInt64(draw), entity: "calibration", purpose: "rows of \(size)"))
-        var order = Array(0..<total)
-        random.shuffle(&order)
+        let order = random.order(ofRows: total)
         let rows = study.calibrationRows.rows(order.prefix(size).sortedOutOfLine())
         guard
           let calibration = try? Calibration(

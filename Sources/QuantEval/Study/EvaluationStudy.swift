@@ -138,7 +138,7 @@ public struct EvaluationStudy: Sendable {
     calibration = try shared ?? calibrate(inputs)
     self.calibratesExports = shared != nil
     reference = ReferenceOutputs(network, rows: rows)
-    if let index = logits.values.firstIndex(where: { !$0.isFinite }) {
+    if let index = logits.firstNonFinite {
       throw InputError(
         InputPlace(source: "data", path: "row \(index / max(1, logits.rowCount))"),
         "the float model's output for it is \(logits.values[index])")

@@ -1,7 +1,5 @@
 // What would help a configuration that loses too much, tried and not guessed.
 
-import TextFormats
-
 /// Known remedies, each applied to one configuration and scored.
 package struct FixProposal: Sendable {
   /// What is done, in words.
@@ -50,7 +48,7 @@ package struct FixProposal: Sendable {
         score: study.score(simulated))
     }
     if layers.count > 1, let best = spared.max(by: { isWorse($0, $1) }) { found.append(best) }
-    return [FixProposal(fix: "as it is", score: start.score)] + found.sortedOutOfLine { isWorse($1, $0) }
+    return [FixProposal(fix: "as it is", score: start.score)] + found.sorted { isWorse($1, $0) }
   }
 
   private static func isWorse(_ one: FixProposal, _ other: FixProposal) -> Bool {

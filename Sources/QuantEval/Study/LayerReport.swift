@@ -23,7 +23,6 @@ package struct LayerReport: Sendable {
 
   /// Reports of all layers of a plan, in execution order.
   /// - Parameter logits: The float network's outputs for the rows.
-  @_optimize(none)
   package static func reports(
     _ network: Network, plan: QuantizationPlan, rows: DataRows, logits: Tensor
   ) -> [LayerReport] {

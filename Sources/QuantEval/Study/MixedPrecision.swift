@@ -50,8 +50,10 @@ package struct MixedPrecision {
   }
 
   private func size(_ bits: [Int]) -> Int {
-    zip(layers, bits).reduce(0) { $0 + (study.network.weight(of: $1.0).count * $1.1 + 7) / 8 }
+    zip(layers, bits).reduce(0) { $0 + Self.bytes(study.network.weight(of: $1.0).count, bits: $1.1) }
   }
+
+  private static func bytes(_ weights: Int, bits: Int) -> Int { (weights * bits + 7) / 8 }
 
   /// The noise that a layer causes at each precision while all others are in float.
   private func noiseAlone(_ layer: Int) -> [Double] {
@@ -70,12 +72,14 @@ package struct MixedPrecision {
     while levels.contains(where: { $0 + 1 < ladder.count }) {
       var best: (layer: Int, score: ModelScore?, worth: Double)?
       for layer in layers.indices where levels[layer] + 1 < ladder.count {
-        let before = size(bits())
+        let weights = study.network.weight(of: layers[layer]).count
+        let before = Self.bytes(weights, bits: ladder[levels[layer]])
         levels[layer] += 1
+        let after = Self.bytes(weights, bits: ladder[levels[layer]])
         let score = addsNoise ? nil : study.score(plan(bits()))
         // Noise power for a byte saved; logits without noise are the cheapest of all.
         let noise = score?.logits.noiseShare ?? layers.indices.reduce(0) { $0 + alone[$1][levels[$1]] }
-        let worth = noise / Double(max(1, before - size(bits())))
+        let worth = noise / Double(max(1, before - after))
         if best.map({ worth < $0.worth }) ?? true { best = (layer, score, worth) }
         levels[layer] -= 1
       }

@@ -1,7 +1,5 @@
 // One layer at a time at a low precision: a ranking of the layers that need their bits.
 
-import TextFormats
-
 /// What one layer costs at one precision while all others stay in float.
 package struct LayerSensitivity: Sendable {
   /// Name of the layer.
@@ -26,7 +24,7 @@ package struct LayerSensitivity: Sendable {
           layer: study.network.nodes[index].name, node: index, bits: bits,
           score: study.score(plan.filter { $0.key == index }), parameters: study.network.weight(of: index).count)
       }
-      return layers.sortedOutOfLine { $0.score.logits.signalToNoise_dB < $1.score.logits.signalToNoise_dB }
+      return layers.sorted { $0.score.logits.signalToNoise_dB < $1.score.logits.signalToNoise_dB }
     }
   }
 }

@@ -1,6 +1,3 @@
-internal import SimEngine
-internal import TextFormats
-
 /// Rows that training never sees, on which it checks each epoch.
 struct HeldBackRows {
   private let rows: DataRows
@@ -27,24 +24,6 @@ struct HeldBackRows {
       largestLoss: score.canHideLoss ? limit?.largestLoss(score) ?? 0 : 0, correct: score.correct,
       loss: rows.labels.isEmpty ? signal.meanSquaredError : Loss.crossEntropy(labels: rows.labels).value(logits).loss,
       sqnr_dB: signal.signalToNoise_dB)
-  }
-}
-
-extension DataRows {
-  /// One training row in so many is kept for validation.
-  private static let rowsPerValidationRow = 5
-
-  /// Splits off the rows that choose the best epoch.
-  ///
-  /// They are drawn at random, because labels often repeat in a cycle. If the rows are too few to spare one, both parts
-  /// have them all.
-  func splittingOffValidation(seed: UInt64) -> (training: DataRows, validation: DataRows) {
-    let spared = count / Self.rowsPerValidationRow
-    guard spared > 0 else { return (self, self) }
-    var random = RandomStream(StreamKey(seed: seed, replication: 0, entity: "training", purpose: "validation rows"))
-    var order = Array(0..<count)
-    random.shuffle(&order)
-    return (rows(order.dropFirst(spared).sortedOutOfLine()), rows(order.prefix(spared).sortedOutOfLine()))
   }
 }
 

@@ -103,7 +103,6 @@ package struct QuantizationAwareTraining: Sendable {
   }
 
   /// As ``run(train:calibration:test:progress:checkpoint:)``, but leaves it to `save` to build the large checkpoint.
-  @_optimize(none)
   package mutating func train(
     _ rows: DataRows, calibration: Tensor, test: DataRows, progress: (Epoch) -> Void, save: (Self) throws -> Void
   ) throws -> (network: Network, plan: QuantizationPlan, epochs: [Epoch]) {
@@ -198,12 +197,7 @@ package struct QuantizationAwareTraining: Sendable {
   }
 
   private func quantization(_ index: Int) -> LayerQuantization {
-    let weight =
-      settings.weightBits > 8
-      ? nil
-      : QuantizedWeight.thresholds(network.weight(of: index), settings.granularity).map {
-        AffineQuantizer.symmetric(threshold: $0, bits: settings.weightBits)
-      }
+    let weight = QuantizationPlan.weight(network, index, bits: settings.weightBits, settings.granularity)
     guard settings.inputBits <= 8 else { return LayerQuantization(weight: weight, input: nil) }
     let (low, high) = (ranges[index]?.minimum ?? 0, ranges[index]?.maximum ?? 0)
     let input: AffineQuantizer =
@@ -221,8 +215,7 @@ package struct QuantizationAwareTraining: Sendable {
       StreamKey(
         seed: settings.seed, replication: UInt64(number), entity: "training",
         purpose: isQuantized ? "order of rows" : "order of rows in float"))
-    var order = Array(0..<inputs.shape[0])
-    random.shuffle(&order)
+    let order = random.order(ofRows: inputs.shape[0])
     var sum = 0.0
     for start in stride(from: 0, to: order.count, by: settings.batch) {
       let batch = Array(order[start..<min(order.count, start + settings.batch)])

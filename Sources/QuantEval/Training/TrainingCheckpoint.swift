@@ -11,7 +11,7 @@ extension QuantizationAwareTraining {
       "passes": .integer(Int64(passes)),
       "parameters": .object(
         network.parameters.names.map {
-          JSONValue.Member($0, Self.numbers(network.parameters[$0]?.values ?? []))
+          JSONValue.Member($0, CheckpointNumbers.numbers(network.parameters[$0]?.values ?? []))
         }),
       "ranges": .array(
         network.quantizableNodes.compactMap { ranges[$0]?.maximum }.map { JSONValue.number($0) }),
@@ -31,14 +31,14 @@ extension QuantizationAwareTraining {
     var restored = network
     for name in network.parameters.names {
       guard let shape = network.parameters[name]?.shape else { continue }
-      let values = try Self.floats(root["parameters"]?[name], at: root.place, "parameter '\(name)'")
+      let values = try CheckpointNumbers.floats(root["parameters"]?[name], at: root.place, "parameter '\(name)'")
       guard values.count == shape.reduce(1, *) else {
         throw InputError(root.place, "the parameter '\(name)' has \(values.count) numbers, the model \(shape)")
       }
       restored.parameters[name] = Tensor(shape: shape, values: values)
     }
-    let maxima = try Self.floats(root["ranges"], at: root.place, "ranges", asDoubles: { $0 })
-    let minima = try Self.floats(root["minima"], at: root.place, "minima", asDoubles: { $0 })
+    let maxima = try CheckpointNumbers.doubles(root["ranges"], at: root.place, "ranges")
+    let minima = try CheckpointNumbers.doubles(root["minima"], at: root.place, "minima")
     let layers = network.quantizableNodes
     guard maxima.count == layers.count, minima.count == layers.count else {
       throw InputError(root.place, "there are \(maxima.count) ranges for \(layers.count) layers")
@@ -47,28 +47,6 @@ extension QuantizationAwareTraining {
     network = restored
     passes = Int(count)
     for (place, layer) in layers.enumerated() { setRange(layer, minima[place], maxima[place]) }
-  }
-
-  static func numbers(_ values: [Float]) -> JSONValue { .array(values.map { .number(Double($0)) }) }
-
-  static func floats(_ node: JSONNode?, at place: InputPlace, _ what: String) throws(InputError) -> [Float] {
-    try floats(node, at: place, what) { Float($0) }
-  }
-
-  static func floats<Number>(
-    _ node: JSONNode?, at place: InputPlace, _ what: String, asDoubles convert: (Double) -> Number
-  ) throws(InputError) -> [Number] {
-    guard case .array(let items)? = node?.content else {
-      throw InputError(node?.place ?? place, "\(what) is not a list")
-    }
-    var numbers: [Number] = []
-    for item in items {
-      guard case .number(let number) = item.content else {
-        throw InputError(item.place, "expected a number, found \(item.kindPhrase)")
-      }
-      numbers.append(convert(number.double))
-    }
-    return numbers
   }
 }
 
@@ -81,8 +59,8 @@ extension Optimizer {
         return JSONValue.Member(
           name,
           [
-            "steps": .integer(Int64(steps[name] ?? 0)), "first": QuantizationAwareTraining.numbers(first),
-            "second": QuantizationAwareTraining.numbers(second[name] ?? []),
+            "steps": .integer(Int64(steps[name] ?? 0)), "first": CheckpointNumbers.numbers(first),
+            "second": CheckpointNumbers.numbers(second[name] ?? []),
           ])
       })
   }
@@ -95,8 +73,8 @@ extension Optimizer {
         throw InputError(member.keyPlace, "the number of steps is missing")
       }
       steps[member.key] = Int(count)
-      first[member.key] = try QuantizationAwareTraining.floats(member.value["first"], at: member.keyPlace, "first")
-      second[member.key] = try QuantizationAwareTraining.floats(member.value["second"], at: member.keyPlace, "second")
+      first[member.key] = try CheckpointNumbers.floats(member.value["first"], at: member.keyPlace, "first")
+      second[member.key] = try CheckpointNumbers.floats(member.value["second"], at: member.keyPlace, "second")
     }
   }
 }

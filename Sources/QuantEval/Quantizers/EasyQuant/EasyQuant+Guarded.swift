@@ -10,7 +10,6 @@ extension EasyQuant {
   ///
   /// A layer keeps its searched scales only if they lower the error of the model's output, both on the searched and on
   /// the held-back rows. Unlike in the published method, dense layers may have a scale for each channel.
-  @_optimize(none)
   package func guardedPlan(
     _ network: Network, rows: Tensor, calibration: Calibration, bits: Int, inputBits: Int, granularity: Granularity
   ) -> QuantizationPlan {
