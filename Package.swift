@@ -85,9 +85,11 @@ let package = Package(
 
     // Input, formats and numerics: know no clock.
     module("Input/TextFormats", ["CZlib", "CZstd", "CBzip2", "CLzma", "CMD"]),
-    module("Input/AccessLogs", ["TextFormats"]),
+    module("Input/LogRequests", ["TextFormats"]),
+    module("Input/AccessLogs", ["LogRequests", "TextFormats"], isCold: true),
     module("Input/ViewingData", ["SimEngine", "TextFormats"]),
-    module("Input/ViewingExports", ["ViewingData", "AccessLogs", "SimEngine", "TextFormats"]),
+    module("Input/ViewingRows", ["ViewingData", "AccessLogs", "SimEngine", "TextFormats"]),
+    module("Input/ViewingExports", ["ViewingRows"], isCold: true),
     module("MediaContainers", ["TextFormats"]),
     module("MediaFormats", ["MediaContainers", "TextFormats", "CExpat"], isCold: true),
     module("QuantKernels", ["SimEngine", "TextFormats", "CBLAS", "CIntegerKernels"]),

@@ -1,6 +1,7 @@
 import Testing
 
 @testable import AccessLogs
+@testable import LogRequests
 
 @Suite("CMCD in access logs")
 struct CMCDVersionTests {

@@ -1,6 +1,7 @@
 import Testing
 
 @testable import AccessLogs
+@testable import LogRequests
 
 @Suite("Addresses that get new content")
 struct ContentVersionTests {

@@ -1,4 +1,5 @@
 @testable import AccessLogs
+@testable import LogRequests
 import Foundation
 import Synchronization
 import Testing

@@ -1,4 +1,5 @@
 @testable import AccessLogs
+@testable import LogRequests
 import Testing
 
 private typealias Log = MadeUpLog

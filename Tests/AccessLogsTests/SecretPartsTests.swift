@@ -1,6 +1,7 @@
 import Testing
 
 @testable import AccessLogs
+@testable import LogRequests
 
 @Suite("What looks random in an address is secret")
 struct SecretPartsTests {

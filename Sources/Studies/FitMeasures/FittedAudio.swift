@@ -1,17 +1,17 @@
 package import AccessLogs
 import Scenarios
-package import TextFormats
+import TextFormats
 
 /// The separate audio of a log: its rate, the length of its segments, and its languages.
 package struct FittedAudio: Sendable {
   package let bitsPerSecond: Double
   /// The length of its segments relative to those of the video.
-  let relativeLength: Double
+  package let relativeLength: Double
   /// The most requested first.
   package private(set) var languages: [(name: String, share: Double)] = []
   /// The language of each title and rendition.
   private var numbers: [SIMD2<Int32>: Int] = [:]
-  private let segmentS: Double
+  package let segmentS: Double
   /// By title: whether it has no audio requests.
   private let isMuxed: [Bool]
 
@@ -69,22 +69,4 @@ package struct FittedAudio: Sendable {
   func muxedBitsPerSecond(ofTitle title: Int) -> Double { isMuxed[title] ? bitsPerSecond : 0 }
 
   package func language(of entry: MediaAddresses.Entry) -> Int? { numbers[SIMD2(entry.title, entry.rendition)] }
-
-  /// The value of `catalog.audio`.
-  package var json: JSONValue {
-    var audio: JSONValue = ["rate": .text("\(Int64(bitsPerSecond.rounded()))bit/s")]
-    if relativeLength != 1 { audio["segment"] = .text("\(Int64((segmentS * 1_000).rounded()))ms") }
-    if languages.count > 1 {
-      audio["languages"] = .array(
-        languages.map { ["name": .text($0.name), "share": .number(($0.share * 1e4).rounded() / 1e4)] })
-    }
-    return audio
-  }
-
-  package var text: String {
-    let shares = languages.map { "\($0.name) \(Int(($0.share * 100).rounded())) %" }.joined(separator: ", ")
-    return
-      "\(Int((bitsPerSecond / 1_000).rounded())) kbit/s in segments of \(NumberText.shortest((segmentS * 100).rounded() / 100)) s"
-      + (languages.count > 1 ? "; \(shares)" : "")
-  }
 }

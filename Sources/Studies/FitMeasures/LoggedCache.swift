@@ -1,38 +1,46 @@
-import AccessLogs
+package import AccessLogs
 import CDNModel
 import TextFormats
 
 /// The requests of one site with the logged hits and misses, through which candidate caches are replayed.
 ///
 /// What the cache held when the log began is not known, so only repeated requests for segments are scored.
-struct LoggedCache {
-  struct Model: Equatable, Sendable {
-    var policy: String
-    var admission = "none"
+package struct LoggedCache {
+  package struct Model: Equatable, Sendable {
+    package var policy: String
+    package var admission: String
     /// The request at which it stores an object.
-    var uses = 1
+    var uses: Int
 
-    static let lru = Model(policy: "lru")
+    package init(policy: String, admission: String = "none", uses: Int = 1) {
+      self.policy = policy
+      self.admission = admission
+      self.uses = uses
+    }
 
-    static func promoting(hits: Int, buckets: Int64) -> Model {
+    package static let lru = Model(policy: "lru")
+
+    package static func promoting(hits: Int, buckets: Int64) -> Model {
       Model(policy: "trafficserver", admission: "promote:hits=\(hits),buckets=\(max(10, buckets))", uses: hits)
     }
   }
 
-  struct Score: Sendable {
-    var requests = 0
-    var loggedMisses = 0
+  package struct Score: Sendable {
+    package var requests: Int
+    package var loggedMisses = 0
     /// The replay's hits that the log has as misses, and the reverse.
-    var falseHits = 0
-    var falseMisses = 0
+    package var falseHits = 0
+    package var falseMisses = 0
 
-    var errors: Int { falseHits + falseMisses }
-    var mismatch: Double { Double(errors) / Double(max(1, requests)) }
+    package init(requests: Int = 0) { self.requests = requests }
+
+    package var errors: Int { falseHits + falseMisses }
+    package var mismatch: Double { Double(errors) / Double(max(1, requests)) }
 
     /// Whether the replay gives the logged hit ratio, and far better answers than always giving the more frequent one.
     ///
     /// That takes 97 % of the logged answers, or hits within 4 points and errors under a third of the rarer answer.
-    var agrees: Bool {
+    package var agrees: Bool {
       errors < leastErrors || mismatch < 0.03
         || abs(falseHits - falseMisses) * 25 < requests && errors * 3 < min(loggedMisses, requests - loggedMisses)
     }
@@ -40,7 +48,7 @@ struct LoggedCache {
     /// Whether it has fewer errors than a simpler model by more than chance.
     ///
     /// It must avoid at least a quarter of that model's errors.
-    func isClearlyBetter(than other: Score) -> Bool {
+    package func isClearlyBetter(than other: Score) -> Bool {
       other.errors - errors >= max(leastErrors, requests / 200, other.errors / 4)
     }
   }
@@ -51,17 +59,17 @@ struct LoggedCache {
   /// Whether first requests hit, so that the cache has also counted requests before the log.
   private var startsWarm = false
   /// The longest time between two requests for a segment before a hit, outliers aside, and before any answer.
-  private(set) var (longestKeptS, longestIdleS) = (0.0, 0.0)
+  package private(set) var (longestKeptS, longestIdleS) = (0.0, 0.0)
 
-  static let mostUses = 5
-  private static let leastErrors = 30
+  package static let mostUses = 5
+  package static let leastErrors = 30
   /// `firstMisses` is at least this once an object has hit.
   private static let afterHit = 1 << 40
   /// A longer log is replayed for a sample of its objects.
   private static let mostRequests = 150_000.0
 
   /// - Parameter requests: those of the site that have a cache status.
-  init(_ log: ViewingLog.Content, requests: [Int]) {
+  package init(_ log: ViewingLog.Content, requests: [Int]) {
     let rate = min(1, Self.mostRequests / Double(max(1, requests.count)))
     var objects: [UInt64: (number: Int32, last: Int64, wasHit: Bool, firstMisses: Int)] = [:]
     var (firstHits, idleS) = (0, [Double]())
@@ -97,12 +105,21 @@ struct LoggedCache {
   }
 
   /// The names in the whole log.
-  var names: Double { Double(trace.objectCount) / trace.sampleRate }
+  package var names: Double { Double(trace.objectCount) / trace.sampleRate }
   /// A disk that holds all of them.
-  var ampleBytes: Int64 { Int64(min(1e18, Double(trace.footprintBytes) / trace.sampleRate + 8_192 * (names + 1))) }
+  package var ampleBytes: Int64 {
+    Int64(min(1e18, Double(trace.footprintBytes) / trace.sampleRate + 8_192 * (names + 1)))
+  }
+
+  /// The same cache, in which the requests after an object's first hit are not scored.
+  package var untilFirstHits: LoggedCache {
+    var first = self
+    first.scored.removeAll { $0.firstMisses >= Self.afterHit }
+    return first
+  }
 
   /// - Parameter disk: `nil` for one that never fills.
-  func score(_ model: Model, disk: Int64?) -> Score {
+  package func score(_ model: Model, disk: Int64?) -> Score {
     let replayed = try? CacheStudy.misses(
       in: trace, policy: model.policy, admission: model.admission, capacity: disk ?? ampleBytes)
     var (misses, score, early) = ((replayed ?? [])[...], Score(), (hits: 0, misses: 0))
@@ -117,30 +134,5 @@ struct LoggedCache {
     // Requests before the log explain why some objects were stored sooner, but not why most were.
     if startsWarm, early.hits < early.misses { score.falseMisses -= early.hits }
     return score
-  }
-
-  /// The length of `cache_promote`'s list that explains best when objects were first stored, which no disk affects.
-  func buckets(forHits hits: Int) -> Int64 {
-    var first = self
-    first.scored.removeAll { $0.firstMisses >= Self.afterHit }
-    let all = Int64(min(2e9, names))
-    return size(upTo: all) { first.score(.promoting(hits: hits, buckets: $0), disk: nil) }.size ?? all
-  }
-
-  /// The size with which a replay hits as often as the log; `nil` if the largest does as well.
-  ///
-  /// - Parameter score: replays with a size, which must not lose hits as it grows.
-  func size(upTo largest: Int64, _ score: (Int64) -> Score) -> (size: Int64?, score: Score) {
-    let ample = score(largest)
-    guard ample.falseHits - ample.falseMisses >= Self.leastErrors else { return (nil, ample) }
-    var (low, high, best) = (Double(largest) / 4_096, Double(largest), (size: largest, score: ample))
-    for _ in 0..<11 {
-      let middle = (low * high).squareRoot()
-      let size = FittedDisks.rounded(Int64(middle))
-      let found = score(size)
-      if found.errors < best.score.errors { best = (size, found) }
-      if found.falseHits > found.falseMisses { high = middle } else { low = middle }
-    }
-    return best.score.isClearlyBetter(than: ample) ? (best.size, best.score) : (nil, ample)
   }
 }

@@ -1,35 +1,6 @@
 // The first request for an object is more often a miss than later ones.
 
 extension FieldTest {
-  /// Hits and misses of first and of later requests for objects.
-  struct FirstRequests {
-    private(set) var (firstHits, firstMisses, laterHits, laterMisses) = (0, 0, 0, 0)
-
-    init(_ answers: [LoggedAnswer], objects: [UInt64]) {
-      for (answer, earlier) in zip(answers, SampledSegments.previous(objects)) {
-        switch (answer, earlier < 0) {
-        case (.hit, true): firstHits += 1
-        case (.miss, true): firstMisses += 1
-        case (.hit, false): laterHits += 1
-        case (.miss, false): laterMisses += 1
-        case (.unknown, _): break
-        }
-      }
-    }
-
-    var known: Int { firstHits + firstMisses + laterHits + laterMisses }
-    var first: Double { share(firstMisses, firstHits + firstMisses) }
-    var later: Double { share(laterMisses, laterHits + laterMisses) }
-    var contrast: Double { first - later }
-    var hasRepeats: Bool { min(firstHits + firstMisses, laterHits + laterMisses) >= leastRequests }
-    var isMixed: Bool { min(firstHits + laterHits, firstMisses + laterMisses) >= leastRequests }
-    /// Whether the odds of a miss are at least twice as high for first requests.
-    var isConsistent: Bool {
-      hasRepeats && isMixed && (firstMisses + 1) * (laterHits + 1) >= 2 * (firstHits + 1) * (laterMisses + 1)
-    }
-    var text: String { "\(percent(first)) and \(percent(later))" }
-  }
-
   private struct Reading {
     var field: Int
     var answers: [LoggedAnswer]
@@ -41,13 +12,13 @@ extension FieldTest {
   var answers: [LoggedAnswer] {
     guard let field = format.index(of: [.cache]), format.sources[field].isGuess,
       candidates.cacheWords.contains(field) || candidates.flags.contains(field)
-    else { return sample.requests.map(\.cache) }
-    return sample.column(field, converting: { CacheWords.answer($0) })
+    else { return sample.answers }
+    return sample.answers(inField: field)
   }
 
   mutating func testCache() {
-    let keys = Self.joined(objects, sites)
-    let files = sample.requests.contains { $0.file != $0.key } ? Self.joined(sample.requests.map(\.file), sites) : nil
+    let keys = SampledSegments.joined(objects, sites)
+    let files = sample.files.map { SampledSegments.joined($0, sites) }
     func reading(_ field: Int, _ answers: [LoggedAnswer]) -> Reading {
       var first = FirstRequests(answers, objects: keys)
       // A cache of whole files hits on the first request for a range.
@@ -56,11 +27,11 @@ extension FieldTest {
       }
       return Reading(field: field, answers: answers, first: first, isWord: !candidates.flags.contains(field))
     }
-    let present = format.index(of: [.cache, .backend]).map { reading($0, sample.requests.map(\.cache)) }
+    let present = format.index(of: [.cache, .backend]).map { reading($0, sample.answers) }
     let free =
       isOpen(.cache) ? (candidates.cacheWords + candidates.flags).filter { format.sources[$0].role == .ignored } : []
     let all =
-      [present].compactMap(\.self) + free.map { reading($0, sample.column($0, converting: { CacheWords.answer($0) })) }
+      [present].compactMap(\.self) + free.map { reading($0, sample.answers(inField: $0)) }
     // The status of an upstream cache is there only for misses. A flag needs good evidence, since it may mean anything.
     let most = all.filter(\.isWord).map(\.first.known).max() ?? 0
     let possible = all.filter { reading in
@@ -75,12 +46,11 @@ extension FieldTest {
     guard let chosen = best ?? possible.first ?? present else { return }
     if chosen.field != present?.field { assign(.cache, to: chosen.field) }
     let rival = (best == nil && !chosen.first.hasRepeats ? possible : consistent).first { other in
-      (other.isWord || !chosen.isWord) && zip(other.answers, chosen.answers).count { $0 != $1 } * 30 > keys.count
+      (other.isWord || !chosen.isWord) && SampledSegments.differences(other.answers, chosen.answers) * 30 > keys.count
     }
     report(chosen, among: all, rival: rival?.field)
   }
 
-  @_optimize(none)
   private mutating func report(_ chosen: Reading, among all: [Reading], rival: Int?) {
     let (field, first) = (chosen.field, chosen.first)
     let misses =
@@ -103,4 +73,19 @@ extension FieldTest {
     }
     format.findings.append(finding)
   }
+}
+
+extension FirstRequests {
+  var known: Int { firstHits + firstMisses + laterHits + laterMisses }
+  var first: Double { FieldTest.share(firstMisses, firstHits + firstMisses) }
+  var later: Double { FieldTest.share(laterMisses, laterHits + laterMisses) }
+  var contrast: Double { first - later }
+  var hasRepeats: Bool { min(firstHits + firstMisses, laterHits + laterMisses) >= FieldTest.leastRequests }
+  var isMixed: Bool { min(firstHits + laterHits, firstMisses + laterMisses) >= FieldTest.leastRequests }
+
+  /// Whether the odds of a miss are at least twice as high for first requests.
+  var isConsistent: Bool {
+    hasRepeats && isMixed && (firstMisses + 1) * (laterHits + 1) >= 2 * (firstHits + 1) * (laterMisses + 1)
+  }
+  var text: String { "\(FieldTest.percent(first)) and \(FieldTest.percent(later))" }
 }

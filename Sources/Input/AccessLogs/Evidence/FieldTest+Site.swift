@@ -32,14 +32,14 @@ extension FieldTest {
     else {
       return
     }
-    let fields = freeLabels.filter { Set(candidates.values[$0]).count * 4 <= candidates.rows.count }
+    let fields = freeLabels.filter { candidates.values[$0].distinctCount * 4 <= candidates.rows.count }
     guard !fields.isEmpty else { return }
     let (answers, succession) = (answers, Succession(sample, labels: viewers))
     guard succession.share > 0.7 else { return }
     var best = (field: Int?.none, contrast: FirstRequests(answers, objects: objects).contrast + 0.15)
     for field in fields {
       let places = places(field)
-      let first = FirstRequests(answers, objects: Self.joined(objects, places))
+      let first = FirstRequests(answers, objects: SampledSegments.joined(objects, places))
       guard first.isConsistent, first.contrast > max(0.7, best.contrast), !changes(of: places, succession).cutsViewings
       else { continue }
       best = (field, first.contrast)
@@ -53,11 +53,11 @@ extension FieldTest {
   private var freeLabels: [Int] { candidates.labels.filter { format.sources[$0].role == .ignored } }
 
   private func places(_ field: Int) -> [UInt64] {
-    sample.column(field, converting: { SiteNames.place(ofServer: $0).withBytes { NameTable.hash($0) } })
+    sample.hashes(ofField: field, converting: SiteNames.place)
   }
 
   private func changes(of places: [UInt64], _ succession: Succession) -> (share: Double, cutsViewings: Bool) {
-    let changes = succession.pairs.count { places[Int($0.request)] != places[Int($0.before)] }
+    let changes = succession.changes(of: places)
     let share = Self.share(changes, succession.pairs.count)
     // A failover moves a few viewers once.
     return (share, share > 0.03 || changes > 2 && changes * 4 > succession.requests - succession.continuing)

@@ -24,9 +24,8 @@ extension FieldTest {
     let present = format.index(of: FieldRole.sizes)
     let fields = (present.map { [$0] } ?? []) + (isOpen(.bytes) ? candidates.sizes.filter { $0 != present } : [])
     guard !fields.isEmpty, sample.requests.count >= Self.leastRequests else { return }
-    let columns = fields.map { field in sample.column(field, format.sizeReader(field: field)).map { $0 ?? -1 }
-    }
-    let neighbours = SampledSegments.previous(sample.requests.map(\.track))
+    let columns = fields.map { sample.sizes(inField: $0, of: format, missing: -1) }
+    let neighbours = sample.previousOfTrack
     func scores(of objects: [UInt64]) -> [SizeScore] {
       let earlier = SampledSegments.previous(objects)
       return zip(fields, columns).map { score($0, $1, earlier: earlier, neighbours: neighbours) }
@@ -36,7 +35,7 @@ extension FieldTest {
     func support(_ scores: [SizeScore]) -> Int {
       scores.filter { $0.agreeing * 5 >= $0.repeats * 4 && $0.sameness < 0.7 }.map(\.agreeing).max() ?? 0
     }
-    for keys in scored[0].repeats * 4 < objects.count ? keysWithoutTokens : [] {
+    for keys in scored[0].repeats * 4 < objects.count ? sample.keysWithoutTokens : [] {
       let other = scores(of: keys)
       if support(other) > 2 * support(scored) + Self.leastRequests { (scored, objects) = (other, keys) }
     }
@@ -48,44 +47,18 @@ extension FieldTest {
       replaceSize(by: fields[chosen])
     }
     let rival = fields.indices.first { other in
-      let isAlike =
-        zip(columns[other], columns[chosen]).count { abs($0 - $1) <= max(2000, $1 / 50) } * 5 > objects.count * 4
+      let isAlike = SampledSegments.similarSizes(columns[other], columns[chosen]) * 5 > objects.count * 4
       return other != chosen && scored[other].value > max(0.3, scored[chosen].value - 0.1) && !isAlike
         && format.sources[fields[other]].role == .ignored
     }
     report(scored[chosen], among: scored, rival: rival.map { fields[$0] })
   }
 
-  /// The paths alone, without one directory, and without the first ones.
-  private var keysWithoutTokens: [[UInt64]] {
-    let requests = sample.requests
-    let varying = (0..<8).filter { index in
-      Set(requests.thinned(to: 400, runs: 400).map { $0.directories[index] }).count > 3
-    }
-    let subsets = [[]] + varying.map { [$0] } + varying.indices.dropFirst().map { Array(varying[...$0]) }
-    return subsets.map { subset in
-      requests.map { request in subset.reduce(request.path) { $0 &- request.directories[$1] } }
-    }
-  }
-
   private func score(_ field: Int, _ sizes: [Int64], earlier: [Int], neighbours: [Int]) -> SizeScore {
-    // Sizes that include headers differ a little.
-    func isSame(_ one: Int64, _ other: Int64) -> Bool { one > 0 && abs(one - other) <= min(300, one / 200) }
-    var score = SizeScore(field: field)
-    var (pairs, same) = (0, 0)
-    for (index, request) in sample.requests.enumerated() where request.hasSize {
-      if earlier[index] >= 0 {
-        score.repeats += 1
-        score.agreeing += isSame(sizes[index], sizes[earlier[index]]) ? 1 : 0
-      }
-      if neighbours[index] >= 0 && sample.requests[neighbours[index]].number != request.number {
-        pairs += 1
-        same += isSame(sizes[index], sizes[neighbours[index]]) ? 1 : 0
-      }
-    }
-    score.sameness = Self.share(same, pairs)
-    score.plausible = Self.share(sizes.count { (2000...500_000_000).contains($0) }, sizes.count)
-    return score
+    let counts = SizeCounts(sample, sizes: sizes, earlier: earlier, neighbours: neighbours)
+    return SizeScore(
+      field: field, repeats: counts.repeats, agreeing: counts.agreeing, sameness: Self.share(counts.same, counts.pairs),
+      plausible: Self.share(counts.plausible, sizes.count))
   }
 
   /// The duration and its unit were guessed from the sizes, so they are guessed again.
@@ -101,15 +74,10 @@ extension FieldTest {
   /// Whether new content explains most of the differing sizes in a field that the format names.
   private func hasRestarts(_ score: SizeScore) -> Bool {
     guard !format.sources[score.field].isGuess else { return false }
-    let sizes = sample.column(score.field, format.sizeReader(field: score.field)).map { $0 ?? 0 }
-    let numbers = NameTable.numbers(of: objects)
-    let versions = ContentVersions(objects: numbers.count, requests: numbers.count) {
-      (numbers[$0], sample.requests[$0].begin, sizes[$0], sample.requests[$0].cache)
-    }
-    return versions.changes * 10 >= (score.repeats - score.agreeing) * 9
+    let sizes = sample.sizes(inField: score.field, of: format, missing: 0)
+    return sample.contentChanges(objects: objects, sizes: sizes) * 10 >= (score.repeats - score.agreeing) * 9
   }
 
-  @_optimize(none)
   private mutating func report(_ score: SizeScore, among all: [SizeScore], rival: Int?) {
     let (field, agreement) = (score.field, Self.percent(score.agreement))
     let own =

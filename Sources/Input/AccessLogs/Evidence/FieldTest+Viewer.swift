@@ -12,7 +12,6 @@ extension FieldTest {
     var cost: Double { succession.cost }
   }
 
-  @_optimize(none)
   mutating func testViewer() {
     guard sample.requests.count >= Self.leastRequests else { return }
     let agent = format.index(of: [.agent])
@@ -33,7 +32,7 @@ extension FieldTest {
     guard chosen.succession.share > 0.3 else { return }
     // A guess that only stands in for missing values is dropped where none are missing.
     if let field = chosen.field, let fallback = chosen.fallback, format.sources[fallback].isGuess,
-      !texts(field).contains(0)
+      !sample.hasEmptyText(inField: field)
     {
       chosen.fallback = nil
     }
@@ -44,27 +43,22 @@ extension FieldTest {
 
   /// Hashes of the texts of a field; 0 where it is empty, and for no field.
   func texts(_ field: Int?) -> [UInt64] {
-    field.map { sample.column($0) { $0.isEmpty ? 0 : NameTable.hash($0) } } ?? objects.map { _ in 0 }
+    field.map { sample.hashes(ofField: $0) } ?? [UInt64](repeating: 0, count: objects.count)
   }
 
   private func reading(_ field: Int?, fallback: Int? = nil, agents: [UInt64]) -> Reading {
     func addresses(_ field: Int?) -> [UInt64] {
       guard let field else { return texts(nil) }
-      let hasPort = candidates.hasPorts(field)
-      return sample.column(field) { text in
-        let end = (hasPort ? text.lastIndex(of: 0x3A) : text.firstIndex(of: 0x2C)) ?? text.count
-        return end == 0 ? 0 : NameTable.hash(UnsafeRawBufferPointer(rebasing: text[..<end]))
-      }
+      return sample.addresses(inField: field, hasPort: candidates.hasPorts(field))
     }
     let clients =
-      fallback == nil ? addresses(field) : zip(addresses(field), addresses(fallback)).map { $0 == 0 ? $1 : $0 }
+      fallback == nil ? addresses(field) : SampledSegments.filling(addresses(field), from: addresses(fallback))
     return Reading(
       field: field, fallback: fallback, clients: clients,
-      succession: Succession(sample, labels: Self.joined(clients, agents)))
+      succession: Succession(sample, labels: SampledSegments.joined(clients, agents)))
   }
 
   /// The present reading, and those of the other fields of addresses.
-  @_optimize(none)
   private func clientReadings(agents: [UInt64]) -> [Reading] {
     let (direct, forwarded) = (format.index(of: [.client, .clientWithPort]), format.index(of: [.forwardedFor]))
     var readings = [reading(forwarded ?? direct, fallback: forwarded == nil ? nil : direct, agents: agents)]
@@ -93,7 +87,6 @@ extension FieldTest {
   }
 
   /// Takes the field that looks like a user agent and cuts the fewest viewings.
-  @_optimize(none)
   private mutating func testAgent(clients: [UInt64]) {
     let present = format.index(of: [.agent])
     var fields: [Int?] = [present]
@@ -105,12 +98,12 @@ extension FieldTest {
     }
     var scored: [(field: Int?, succession: Succession)] = []
     for field in fields where !scored.contains(where: { $0.field == field }) {
-      scored.append((field, Succession(sample, labels: Self.joined(clients, texts(field)))))
+      scored.append((field, Succession(sample, labels: SampledSegments.joined(clients, texts(field)))))
     }
     let least = scored.map(\.succession.cost).min() ?? 0
     let chosen = scored.first { $0.succession.cost <= least * 1.01 } ?? scored[0]
     if chosen.field != present { assign(.agent, to: chosen.field) }
-    viewers = Self.joined(clients, texts(chosen.field))
+    viewers = SampledSegments.joined(clients, texts(chosen.field))
     guard chosen.field != present else { return }
     func text(_ succession: Succession) -> String { "\(succession.requests - succession.continuing) breaks" }
     let rest = scored.filter { $0.field != chosen.field }.map { ($0.field, text($0.succession)) }
@@ -119,7 +112,6 @@ extension FieldTest {
         role: .agent, evidence: "\(place(chosen.field)): \(text(chosen.succession)) in the viewings" + others(rest)))
   }
 
-  @_optimize(none)
   private mutating func report(_ chosen: Reading, among all: [Reading], agents: [UInt64]) {
     func text(_ reading: Reading) -> String {
       "\(Self.percent(reading.succession.share)) with \(reading.succession.labels) viewers"
@@ -138,8 +130,8 @@ extension FieldTest {
     }
     // Two fields that group the requests alike are one reading.
     let rival = rest.first { other in
-      let groups =
-        (NameTable.numbers(of: Self.joined(Self.joined(chosen.clients, other.clients), agents)).max() ?? 0) + 1
+      let groups = SampledSegments.groups(
+        in: SampledSegments.joined(SampledSegments.joined(chosen.clients, other.clients), agents))
       return other.cost <= 1.02 * chosen.cost
         && groups * 20 > 21 * max(chosen.succession.labels, other.succession.labels)
     }

@@ -11,14 +11,7 @@ internal import TextFormats
 ///
 /// Declared fields are tested, too, but are never replaced.
 struct FieldTest {
-  /// What the test showed for one role.
-  struct Finding: Sendable {
-    var role: FieldRole
-    /// For `simrun logs`.
-    var evidence: String
-    /// Why the reading may be wrong, and the option that decides.
-    var doubt: (message: String, suggestion: String)?
-  }
+  typealias Finding = LineFormat.Finding
 
   var format: LineFormat
   let candidates: FieldCandidates
@@ -49,8 +42,8 @@ struct FieldTest {
       format.sources.indices.filter { roles.contains(format.sources[$0].role) } + found.addresses + found.labels
       + found.sizes + found.agents + found.cacheWords + found.flags
     candidates = found
-    sample = SampledSegments(format, lines: lines, fields: Set(fields).sortedOutOfLine(), key: key)
-    objects = sample.requests.map(\.key)
+    sample = SampledSegments(format, lines: lines, fields: Set(fields).sorted(), key: key)
+    objects = sample.keys
     viewers = [UInt64](repeating: 0, count: objects.count)
     sites = viewers
   }
@@ -86,9 +79,4 @@ struct FieldTest {
   static func share(_ part: Int, _ whole: Int) -> Double { whole > 0 ? Double(part) / Double(whole) : 0 }
 
   static func percent(_ share: Double) -> String { "\(Int((100 * share).rounded())) %" }
-
-  /// Hashes of pairs.
-  static func joined(_ one: [UInt64], _ other: [UInt64]) -> [UInt64] {
-    zip(one, other).map { NameTable.mix(Int64(bitPattern: $0), 0) &+ $1 }
-  }
 }

@@ -3,18 +3,9 @@ internal import TextFormats
 /// Finds the fields of lines that nobody described: separated by blanks, in quotes or brackets where they hold blanks,
 /// and perhaps named like `rt=0.1`.
 enum ColumnGuess {
-  /// A field of a line.
-  struct Cell {
-    /// The value, without what stands around it.
-    var range: Range<Int>
-    /// `rt=`, a quote or a bracket.
-    var opening: ArraySlice<UInt8>
-    var closing: [UInt8]
-  }
-
   /// A pattern of the fields that most lines have, without roles.
   static func pattern(of lines: [[UInt8]]) -> LineFormat? {
-    let all = stride(from: 0, to: lines.count, by: max(1, lines.count / 100)).map { cells(lines[$0]) }
+    let all = stride(from: 0, to: lines.count, by: max(1, lines.count / 100)).map { LineCell.all(in: lines[$0]) }
     var counts: [Int: Int] = [:]
     for cells in all { counts[cells.count, default: 0] += 1 }
     let width = counts.max { ($0.value, $0.key) < ($1.value, $1.key) }?.key ?? 0
@@ -57,36 +48,5 @@ enum ColumnGuess {
       for index in (first + 1)...last { format.sources[index].role = .continuation }
       return
     }
-  }
-
-  /// The fields of a line, as `--columns` counts them.
-  static func cells(_ line: [UInt8]) -> [Cell] {
-    var cells: [Cell] = []
-    var position = 0
-    while position < line.count && cells.count < 100 {
-      let begin = position
-      let name = line[position...].prefix { ($0 | 0x20) &- 0x61 < 26 || $0 == 0x5F || $0 == 0x2D }
-      if !name.isEmpty && line[name.endIndex...].first == UInt8(ascii: "=") { position = name.endIndex + 1 }
-      let closing: UInt8? = line[position...].first.flatMap { $0 == 0x22 ? 0x22 : $0 == 0x5B ? 0x5D : nil }
-      var end = closing.flatMap { close in
-        (position + 1..<line.count).first { line[$0] == close && line[$0 - 1] != UInt8(ascii: "\\") }
-      }
-      // `[2001:db8::1]:443` is no field in brackets.
-      if let close = end, close + 1 < line.count, line[close + 1] != 0x20 { end = nil }
-      if let end, let closing {
-        cells.append(Cell(range: position + 1..<end, opening: line[begin...position], closing: [closing]))
-        position = end + 1
-      } else {
-        // A list goes on after a comma, and Apache's cache status is a sentence.
-        let isSentence =
-          line[position...].first == UInt8(ascii: "c")
-          && CacheWords.sentences.contains { line[position...].starts(with: $0.utf8) }
-        let end = (position..<line.count).first { !isSentence && line[$0] == 0x20 && ($0 == 0 || line[$0 - 1] != 0x2C) }
-        cells.append(Cell(range: position..<(end ?? line.count), opening: line[begin..<position], closing: []))
-        position = end ?? line.count
-      }
-      while position < line.count && line[position] == 0x20 { position += 1 }
-    }
-    return cells
   }
 }

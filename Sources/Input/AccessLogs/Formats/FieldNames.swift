@@ -112,8 +112,3 @@ package enum FieldNames {
     table.flatMap { role, names in names.map { ($0, role) } } + NamedFormat.all.flatMap(\.fields),
     uniquingKeysWith: { first, _ in first })
 }
-
-extension FieldSource {
-  /// The bytes of the unit that its name states.
-  var sizeUnit: Double { name.isEmpty ? 1 : StatedUnit.heading(name, of: .byteSize)?.unit.size ?? 1 }
-}

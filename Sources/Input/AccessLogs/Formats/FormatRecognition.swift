@@ -12,13 +12,8 @@ struct FormatRecognition {
 
   init(lines: [[UInt8]], columns: LogColumns? = nil) {
     all = Array(lines.prefix(1000))
-    content = all.filter { !Self.isBlank($0) && $0[0] != UInt8(ascii: "#") }
+    content = all.filter { !LogLines.isBlank($0) && $0[0] != UInt8(ascii: "#") }
     self.columns = columns
-  }
-
-  /// Whether a line has nothing but blanks and the delimiters of an empty row.
-  static func isBlank(_ line: some Collection<UInt8>) -> Bool {
-    line.allSatisfy { $0 <= 0x20 || ",;|\"".utf8.contains($0) }
   }
 
   /// Whether the lines are only comments and directives.
@@ -48,7 +43,7 @@ struct FormatRecognition {
         continue
       }
       format.refine(lines: format.headerLines > 0 ? Array(all.dropFirst(format.headerLines)) : content)
-      let read = readable(format)
+      let read = format.readableCount(of: content)
       if read > best?.lines ?? (given == nil ? 0 : -1) { best = (format, read) }
       if read * 10 >= content.count * 9 { break }
     }
@@ -71,18 +66,6 @@ struct FormatRecognition {
     guard let format = known ?? formats.max(by: { used($0) < used($1) }), used(format) >= 2 else { return nil }
     let faults = content.dropFirst(format.headerLines > 0 ? 1 : 0).prefix(20).compactMap(format.fault)
     return format.missing.map { "as \(format.name) \($0)" } ?? faults.first
-  }
-
-  private func readable(_ format: LineFormat) -> Int {
-    let cutter = LineCutter(format)
-    var interpreter = LineInterpreter()
-    var request = LoggedRequest()
-    return content.count { line in
-      line.withUnsafeBytes {
-        cutter.cut($0) && interpreter.request(cutter, into: &request) != .unreadable
-          || interpreter.takeAmbiguousDate() != nil
-      }
-    }
   }
 
   /// A declared format, if the values look like what it says; many formats differ only in that.
@@ -130,20 +113,7 @@ struct FormatRecognition {
 
   /// JSON lines whose keys have names that tell what they are.
   private func json() -> LineFormat? {
-    var paths: [[String]] = []
-    var seen: Set<[String]> = []
-    func collect(_ object: UnsafeRawBufferPointer, parents: [String]) {
-      var scanner = ObjectScanner(object)
-      while paths.count < 1000, let member = scanner.next() {
-        let path = parents + [String(decoding: member.key, as: UTF8.self)]
-        if member.isObject {
-          if path.count < LineCutter.jsonDepth { collect(member.value, parents: path) }
-        } else if seen.insert(path).inserted {
-          paths.append(path)
-        }
-      }
-    }
-    for line in content { line.withUnsafeBytes { collect($0, parents: []) } }
+    let paths = LineFormat.keyPaths(in: content)
     if paths.isEmpty { return nil }
     var format = LineFormat(
       name: "json", syntax: .json, sources: paths.map { FieldSource(.ignored, path: $0) }, stampsEnd: false)
@@ -179,7 +149,7 @@ struct FormatRecognition {
       return format.has([.status]) || columns != nil ? format : nil
     }
     (format.header, format.headerLines) = (all[min(layout.firstLine, all.count) - 1], layout.firstLine)
-    let rows = format.rows(in: all.dropFirst(layout.firstLine).filter { !Self.isBlank($0) })
+    let rows = format.rows(in: all.dropFirst(layout.firstLine).filter { !LogLines.isBlank($0) })
     NamedFormat.assignRoles(&format, values: format.values(in: rows))
     let keys = layout.names.map(TableLayout.key)
     if columns == nil && !format.has([.status]) && ["objid", "objectid"].contains(where: keys.contains) { return nil }

@@ -25,16 +25,8 @@ extension LineFormat {
       undecidedBackend = backend
     }
     if dateOrder == nil {
-      dateOrder = dates(in: lines).lazy.filter(LogTime.dependsOnOrder).compactMap { $0.withBytes(DateOrder.init) }.first
-    }
-  }
-
-  /// The texts that hold the dates of some lines.
-  func dates(in lines: some Sequence<[UInt8]>) -> [String] {
-    let cutter = LineCutter(self)
-    let role: FieldRole = has([.time]) ? .time : .date
-    return lines.compactMap { line in
-      line.withUnsafeBytes { cutter.cut($0) ? String(decoding: cutter.slices[role], as: UTF8.self) : nil }
+      dateOrder =
+        dates(in: Array(lines)).lazy.filter(LogTime.dependsOnOrder).compactMap { $0.withBytes(DateOrder.init) }.first
     }
   }
 
@@ -73,7 +65,7 @@ extension LineFormat {
     let sizeUnit = bytes.map { sources[$0].sizeUnit } ?? 1
     let rates = numbers.compactMap { value, row in
       bytes.flatMap { Double(row[$0]) }.map { $0 * sizeUnit }.flatMap { $0 > 100_000 ? $0 * 8 / value : nil }
-    }.sortedOutOfLine()
+    }.sorted()
     if rates.isEmpty {
       let isLong = numbers.count { $0.value >= 30 } * 2 > numbers.count
       if assumed == .seconds && isLong { sources[index].role = .milliseconds }
@@ -102,7 +94,7 @@ extension LineFormat {
     }
     let cutter = LineCutter(self, slotsBySource: true)
     for line in lines.prefix(20) {
-      let cells = ColumnGuess.cells(line)
+      let cells = LineCell.all(in: line)
       let isCut = line.withUnsafeBytes { bytes in
         guard cutter.cut(bytes), let base = bytes.baseAddress else { return false }
         for index in sources.indices where sources[index].role != .continuation {

@@ -88,7 +88,6 @@ struct NamedFormat: Sendable {
   private static let otherParents = ["upstream", "origin", "backend", "tls", "labels", "kubernetes", "geo", "agent"]
 
   /// Gives the fields of a format their roles by name, where the values of the first lines agree.
-  @_optimize(none)
   static func assignRoles(_ format: inout LineFormat, values: [[String]], vendor stated: NamedFormat? = nil) {
     let keys = format.sources.map { FieldNames.key($0.name) }
     // `request.uri` and the column `httpRequest.status` are also known by their last part.

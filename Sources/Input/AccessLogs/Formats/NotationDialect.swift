@@ -79,7 +79,6 @@ enum NotationDialect {
     }
   }
 
-  @_optimize(none)
   private static func commonVariable(_ text: String) -> Variable {
     if text.hasPrefix("$") {
       let name = text.filter { !"${}".contains($0) }

@@ -33,18 +33,7 @@ struct RoleGuess {
 
   /// Looks in later lines for what the fields hold that were empty in the first ones.
   static func assignLateRoles(_ format: inout LineFormat, lines: [[UInt8]]) {
-    let cutter = LineCutter(format, slotsBySource: true)
-    let blank = format.sources.indices.filter { format.sources[$0].wasEmpty }
-    var values = [[String]](repeating: [], count: format.sources.count)
-    for line in lines {
-      line.withUnsafeBytes { line in
-        guard cutter.cut(line) else { return }
-        for index in blank where values[index].count < 40 && !cutter.slices[slot: index].isEmpty {
-          values[index].append(String(decoding: cutter.slices[slot: index], as: UTF8.self))
-        }
-      }
-    }
-    var guess = RoleGuess(format: format, rows: [], values: values)
+    var guess = RoleGuess(format: format, rows: [], values: format.lateValues(in: lines))
     guess.assignRareTexts()
     format = guess.format
   }
@@ -76,7 +65,7 @@ struct RoleGuess {
     assign(
       .client,
       to: addresses.first {
-        Set(values[$0]).count > 1 && !most($0, NetworkAddress.hasPort) || Set(values[$0]).count > 8
+        values[$0].distinctCount > 1 && !most($0, NetworkAddress.hasPort) || values[$0].distinctCount > 8
       } ?? addresses.first)
     if format.has([.client]) {
       assign(.forwardedFor, to: free.first { addresses.contains($0) && !most($0, NetworkAddress.hasPort) })
@@ -87,12 +76,13 @@ struct RoleGuess {
     let afterMethod = format.index(of: [.method]).flatMap { method in
       free.first { $0 == method + 1 && FieldRole.url.fits(values[$0]) }
     }
-    assign(.url, to: ([afterMethod].compactMap(\.self) + urls).max { Set(values[$0]).count < Set(values[$1]).count })
+    assign(
+      .url, to: ([afterMethod].compactMap(\.self) + urls).max { values[$0].distinctCount < values[$1].distinctCount })
     assignRareTexts()
     assign(
       .agent,
       to: free.first {
-        Set(values[$0].filter { $0.utf8.contains(0x2F) }).sortedOutOfLine().prefix(40).contains(
+        Set(values[$0].filter { $0.utf8.contains(0x2F) }).sorted().prefix(40).contains(
           where: ProgramNames.looksLikeAgent)
       })
     assign(.host, to: free.first { most($0, Self.isHostName) && !Self.isServerName(values[$0][0]) })
@@ -158,7 +148,7 @@ struct RoleGuess {
   private var integers: [Int] { free.filter { most($0) { UInt64($0) != nil && $0.utf8.count < 13 } } }
 
   private func percentile(_ numbers: [Double], _ share: Double) -> Double {
-    numbers.isEmpty ? 0 : numbers.sortedOutOfLine()[Int(Double(numbers.count - 1) * share)]
+    numbers.isEmpty ? 0 : numbers.sorted()[Int(Double(numbers.count - 1) * share)]
   }
 
   /// The first whole number after the status, unless it is too small for media and another one is an object's size.
@@ -175,7 +165,7 @@ struct RoleGuess {
         }
         if abs(before - size) <= 0.01 * size { same += 1 } else { other += 1 }
       }
-      return same >= other && Set(values[index]).count > 1
+      return same >= other && values[index].distinctCount > 1
     }
     return large ?? ordered.first
   }
@@ -184,7 +174,7 @@ struct RoleGuess {
   private func growsWithSize(_ index: Int) -> Bool {
     guard let bytes = format.index(of: FieldRole.sizes) else { return false }
     let pairs = rows.compactMap { row in Double(row[bytes]).flatMap { size in Double(row[index]).map { (size, $0) } } }
-      .sortedOutOfLine { $0 < $1 }
+      .sorted { $0 < $1 }
     let quarter = pairs.count / 4
     guard quarter >= 2, pairs.count(where: { abs($0.0 - $0.1) < 2000 && $0.0 > 10_000 }) < quarter else { return false }
     return percentile(pairs.suffix(quarter).map(\.1), 0.5) > 2 * percentile(pairs.prefix(quarter).map(\.1), 0.5)

@@ -1,16 +1,5 @@
 internal import TextFormats
 
-/// The first requests of a log, for checking that its fields were understood.
-struct RequestSample {
-  private(set) var requests: [LoggedRequest] = []
-  var unreadableDurations = 0
-
-  @inline(__always)
-  mutating func note(_ request: LoggedRequest) {
-    if requests.count < 5000 && request.status < 400 { requests.append(request) }
-  }
-}
-
 /// Warns where requests are implausible, naming the field that was probably misread and the option that overrides it.
 struct RequestChecks {
   let source: String
@@ -63,7 +52,7 @@ struct RequestChecks {
     let sizes = sample.requests.prefix(500).filter {
       $0.status != 304 && FileEnding.isMedia(objects.names.name(Int($0.object)))
     }
-    .map(\.bytes).sortedOutOfLine()
+    .map(\.bytes).sorted()
     guard sizes.count >= Self.leastRequests, sizes[sizes.count * 9 / 10] < 2000 else { return }
     warn(
       "media segments have about \(sizes[sizes.count / 2]) bytes, so \(bytes.place) is probably not their size",
@@ -78,7 +67,7 @@ struct RequestChecks {
       warn("\(duration.place) is not a duration in \(sample.unreadableDurations) of \(requests) lines", option)
     }
     let rates = sample.requests.filter { $0.bytes > 200_000 && $0.duration > 0 }
-      .map { Double($0.bytes) * 8e6 / Double($0.duration) }.sortedOutOfLine()
+      .map { Double($0.bytes) * 8e6 / Double($0.duration) }.sorted()
     guard rates.count >= Self.leastRequests, !Self.rates.contains(rates[rates.count / 2]) else { return }
     let rate = rates[rates.count / 2]
     let text = rate > 1e9 ? "\(NumberText.shortest((rate / 1e8).rounded() / 10)) Gbit/s" : "\(Int(rate / 1e3)) kbit/s"
@@ -125,7 +114,7 @@ struct RequestChecks {
     guard keys.choice == nil, !kept.isEmpty || keys.hosts.count > 1, requests.count >= 100 else { return }
     let distinct = Set(requests.map(\.object))
     let paths = Set(
-      distinct.sortedOutOfLine().map {
+      distinct.sorted().map {
         NameTable.hash(of: objects.names.name(Int($0)).withoutQuery, part: objects.starts[Int($0)])
       })
     guard paths.count * 10 < distinct.count * 9 else { return }

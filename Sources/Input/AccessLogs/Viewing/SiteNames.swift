@@ -67,7 +67,6 @@ enum SiteNames {
   static func usable(_ name: String) -> String { name == "all" ? "site-all" : name.shortened(to: .max) }
 
   /// The name of each log's site; parts of one site's log have the same.
-  @_optimize(none)
   static func names(of paths: [String]) -> [String] {
     let all = paths.map { Words($0) }
     var shared = Set((all.first?.file ?? []) + (all.first?.folders ?? []))

@@ -72,7 +72,7 @@ extension ExportColumns {
     }
     // The id of a view repeats, and that of a row does not.
     return Array(
-      ids.sortedOutOfLine { ($0.distinct, $0.isNamedAsID ? 0 : 1) < ($1.distinct, $1.isNamedAsID ? 0 : 1) }.prefix(2))
+      ids.sorted { ($0.distinct, $0.isNamedAsID ? 0 : 1) < ($1.distinct, $1.isNamedAsID ? 0 : 1) }.prefix(2))
   }
 
   /// Whether the view's id may be that of a visit or of a file's row, so that each start is another view.
@@ -128,7 +128,6 @@ extension ExportColumns {
     return expectedRepeats >= 5 || rows.count >= 200 * Set(cells).count
   }
 
-  @_optimize(none)
   private mutating func findCount() throws(InputError) {
     guard let title = sample(.title), !title.values.isEmpty else { return }
     let maySum = options.rows != nil || timeStep > 0 && !namesViewers

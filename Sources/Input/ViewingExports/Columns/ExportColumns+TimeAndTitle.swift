@@ -74,7 +74,7 @@ extension ExportColumns {
   private func belongsToOneView(_ id: ColumnSample) -> Bool {
     if let viewers = sample(.viewer), viewers.distinct > 5 { return viewers.isAttribute(of: id) }
     guard timeStep == 0, let times = sample(.time).map(ExportTimes.seconds(of:)) else { return false }
-    let rows = zip(id.values, times).compactMap { value, time in time.map { (value, $0) } }.sortedOutOfLine {
+    let rows = zip(id.values, times).compactMap { value, time in time.map { (value, $0) } }.sorted {
       $0.1 < $1.1
     }
     guard let first = rows.first, let last = rows.last, last.1 - first.1 > 7_200 else { return false }
@@ -87,7 +87,7 @@ extension ExportColumns {
     func repeats(_ sample: ColumnSample) -> Int { sample.distinct * 5 <= sample.filled.count * 4 ? sample.distinct : 0 }
     return unassigned.filter {
       $0.meaning == nil && ($0.content == .text || $0.content == .number && $0.isNamedAsID) && $0.filledShare >= 0.5
-    }.sortedOutOfLine { repeats($0) > repeats($1) }
+    }.sorted { repeats($0) > repeats($1) }
   }
 
   // MARK: - The time
@@ -165,7 +165,7 @@ extension ExportColumns {
     let rises = zip(times, times.dropFirst()).count(where: <)
     // `12:30` may be minutes and seconds.
     let hasHours = sample.filled.allSatisfy { $0.count { $0 == ":" } == 2 || ExportCells.seconds(ofClock: $0) == nil }
-    let isLong = hasHours && times.sortedOutOfLine()[times.count / 2] >= 6 * 3_600_000_000
+    let isLong = hasHours && times.sorted()[times.count / 2] >= 6 * 3_600_000_000
     // Daily sums of watch time may be long or sorted too, but there a title has one row a day.
     let rows = zip(self.sample(.time)?.values ?? [], self.sample(.title)?.values ?? []).map { [$0, $1] }
     return Set(rows).count * 10 < rows.count * 9 && (isLong || min(falls, rises) * 10 <= max(falls, rises))
@@ -175,7 +175,6 @@ extension ExportColumns {
 
   // MARK: - Tables that are not recognised
 
-  @_optimize(none)
   private var notRecognised: InputError {
     let missing = [ColumnRole.time, .title].filter { self[$0] == nil && ($0 == .title || self[.endTime] == nil) }
     guard samples.count(where: { ExportTimes.isDate($0.name) }) < 3 else {
@@ -199,7 +198,6 @@ extension ExportColumns {
   }
 
   /// The count and the watch time that the values support; `COLUMN` leaves a choice open.
-  @_optimize(none)
   private func proposedAmounts(time: ColumnSample?, title: ColumnSample?)
     -> [(role: ColumnRole, unit: StatedUnit?, column: String)]
   {

@@ -89,7 +89,7 @@ struct ExportColumns {
     return samples.filter {
       $0.meaning?.role == role && !given.contains($0.index) && (role.units.isEmpty || !$0.isFlag)
         && ($0.content != .date || role.units.isEmpty || role == .time || role == .endTime)
-    }.sortedOutOfLine { rank($0) < rank($1) }
+    }.sorted { rank($0) < rank($1) }
   }
 
   private mutating func takeGivenColumns() throws(InputError) {
@@ -203,10 +203,10 @@ struct ExportColumns {
   /// A watch time beside a count is a mean if it does not grow with the count.
   private mutating func chooseMeanOrSum() {
     guard let plays = sample(.plays), let watch = sample(.watch), !isGiven(.watch), vendor == nil else { return }
-    let rows = zip(plays.numbers, watch.numbers).filter { $0 > 0 && $1 > 0 }.sortedOutOfLine(by: <)
+    let rows = zip(plays.numbers, watch.numbers).filter { $0 > 0 && $1 > 0 }.sorted(by: <)
     guard rows.count >= 40 else { return }
     func medians(_ rows: ArraySlice<(Double, Double)>) -> (plays: Double, watch: Double) {
-      (rows.map(\.0).sortedOutOfLine()[rows.count / 2], rows.map(\.1).sortedOutOfLine()[rows.count / 2])
+      (rows.map(\.0).sorted()[rows.count / 2], rows.map(\.1).sorted()[rows.count / 2])
     }
     let few = medians(rows.prefix(rows.count / 4))
     let many = medians(rows.suffix(rows.count / 4))

@@ -1,44 +1,9 @@
-import SimEngine
 import TextFormats
 
-/// Infers the units that column names do not state, from the size of the values.
-///
-/// A unit is accepted only if no other one is plausible.
-struct UnitInference {
-  /// A histogram of positive values in eighths of an octave.
-  private struct Histogram {
-    private var weights = [Double](repeating: 0, count: 1 << 11)
-
-    mutating func add(_ value: Float, weight: Double) {
-      if value > 0, value.isFinite { weights[Int(value.bitPattern >> 20)] += weight }
-    }
-
-    /// The upper quartile, which neither brief views nor a few wild values move; `nil` without values.
-    var typical: Double? {
-      var left = weights.reduce(0, +) * 0.75
-      guard left > 0 else { return nil }
-      let index = weights.firstIndex { weight in
-        left -= weight
-        return left <= 0
-      }
-      return index.map { Double(Float(bitPattern: UInt32($0) << 20)) }
-    }
-  }
-
-  private var watch = Histogram()
-  private var length = Histogram()
-  private var position = Histogram()
-  private var endPosition = Histogram()
-  private var bitrate = Histogram()
-
-  mutating func add(_ row: ExportRow) {
-    watch.add(row.watch, weight: row.plays)
-    length.add(row.length, weight: row.plays)
-    position.add(row.position, weight: row.plays)
-    endPosition.add(row.endPosition, weight: row.plays)
-    bitrate.add(row.bitrate, weight: row.plays)
-  }
-
+// Infers the units that column names do not state, from the size of the values.
+//
+// A unit is accepted only if no other one is plausible.
+extension ValueHistograms {
   /// Gives every column with values its unit.
   ///
   /// - Throws: `InputError` if several units are plausible, or none is.

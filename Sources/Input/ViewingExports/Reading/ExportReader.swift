@@ -6,25 +6,25 @@ package struct ExportReader {
   private struct Format {
     let header: [String]
     var columns: ExportColumns
-    var units = UnitInference()
+    var units = ValueHistograms()
   }
 
   let options: ExportOptions
-  private(set) var parser: RowParser
+  private var collector: RowCollector
   /// Whether the times are in UTC, and not in local time without a zone.
   private(set) var isUTC = false
-  private(set) var ledger = RowLedger()
-  private(set) var rowCount = 0
-  private var rows = RowStore()
   private var formats: [Format] = []
   /// By file: its place in `formats`; `nil` for a file without rows.
   private var formatNumbers: [Int?] = []
 
   package init(_ options: ExportOptions) {
     self.options = options
-    parser = RowParser(dateOrder: options.dateOrder)
+    collector = RowCollector(dateOrder: options.dateOrder)
   }
 
+  var parser: RowParser { collector.parser }
+  var ledger: RowLedger { collector.ledger }
+  var rowCount: Int { collector.rowCount }
   var source: InputPlace { InputPlace(source: ledger.sources.first ?? "") }
   var allColumns: [ExportColumns] { formats.map(\.columns) }
   var hasCounts: Bool { formats.first?.columns.hasCounts ?? false }
@@ -40,28 +40,13 @@ package struct ExportReader {
     let table = try input.exportRows(givenNames: options.columns.values.map(\.name))
     try table.refuseColumnsOfDates(source: input.source)
     let file = UInt16(ledger.sources.count)
-    ledger.sources.append(input.source)
+    collector.ledger.sources.append(input.source)
     let number = try format(of: table, source: input.source)
     formatNumbers.append(number)
     guard let number else { return }
     let layout = RowLayout(formats[number].columns)
-    let hasPlainNumbers = table.marks.isPlain
-    while let cells = try table.next() {
-      let cells = ExportCells(cells: cells, rows: table, hasPlainNumbers: hasPlainNumbers, source: input.source)
-      var row = try parser.row(cells, layout, site: site)
-      row.file = file
-      row.line = UInt32(clamping: table.line)
-      rowCount += 1
-      if rowCount.isMultiple(of: 16_384) { try progress(input.stream.readBytes) }
-      if row.time.isNaN {
-        ledger.add(row.omission ?? .noTime, row)
-        continue
-      }
-      if row.hasRoundedID { ledger.add(.roundedID, row) }
-      if parser.roundedTitles[Int(row.title)] { ledger.add(.roundedTitle, row) }
-      if row.omission == nil { formats[number].units.add(row) }
-      try rows.append(row)
-    }
+    try collector.read(
+      table, of: input, layout: layout, file: file, site: site, values: &formats[number].units, progress: progress)
     let time = formats[number].columns.samples[layout.timeOfDay ?? layout.time].filled.first ?? ""
     isUTC = isUTC || formats[number].columns.isUTC || parser.times.hasUnixTimes || ExportTimes.hasZone(time)
   }
@@ -123,16 +108,6 @@ package struct ExportReader {
       )
     }
     let sumsWatchTime = hasCounts && !has(.plays)
-    defer { rows = RowStore() }
-    return try rows.changed { row in
-      let factor = factors[Int(row.file)]
-      if isMonthFirst { row.time += Double(row.daysIfMonthFirst) * 86_400 }
-      if sumsWatchTime { row.plays = (row.plays * factor.watch).rounded() }
-      if !sumsWatchTime { row.watch = Float(Double(row.watch) * factor.watch) }
-      row.position = Float(Double(row.position) * factor.position)
-      row.endPosition = Float(Double(row.endPosition) * factor.endPosition)
-      row.length = Float(Double(row.length) * factor.length)
-      row.bitrate = Float(Double(row.bitrate) * factor.bitrate)
-    }
+    return try collector.takeRows(factors: factors, isMonthFirst: isMonthFirst, sumsWatchTime: sumsWatchTime)
   }
 }
