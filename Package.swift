@@ -97,9 +97,11 @@ let package = Package(
 
     // Models: never import each other.
     module("NetModel", ["SimEngine", "TextFormats", "CPrefetch"]),
-    module("CDNModel", ["SimEngine", "TextFormats", "AccessLogs", "CZlib", "CZstd", "CPrefetch"]),
+    module("CDNCaches", ["SimEngine", "TextFormats", "AccessLogs", "CZlib", "CZstd", "CPrefetch"]),
+    module("CDNModel", ["CDNCaches"], isCold: true),
     module("ClusterModel", ["SimEngine", "TextFormats"]),
-    module("PlayerModel", ["SimEngine", "TextFormats", "MediaFormats"]),
+    module("AdaptivePlayers", ["SimEngine", "TextFormats", "MediaFormats"]),
+    module("PlayerModel", ["AdaptivePlayers"], isCold: true),
     module("Platform/BackendModel", ["SimEngine", "TextFormats"]),
     module("Platform/IngestModel", ["SimEngine", "TextFormats", "MediaFormats"]),
 

@@ -1,5 +1,8 @@
 // MediaFormats: real media, without a clock.
 //
+//   Files/      opens a file, tells its container, and describes it as JSON
+//   Movie/      the header of a movie: its boxes, tracks and codecs
+//   Writing/    boxes, initialisation segments and fragments
 //   Manifests/  DASH, HLS and Smooth Streaming into one Presentation with exact times
 //   Ladder/     MediaLadder: segment sizes and durations, measured or estimated, which the players of the simulator consume
 //   Checks/     tables, and the cross-check of manifests with media

@@ -1,9 +1,9 @@
-// PlayerModel: adaptive players.
+// PlayerModel: adaptive players. AdaptivePlayers has the sessions, and this module sets them up and reports on them.
 //
-//   Ladder/      the qualities of a title and the sizes of its segments
-//   Estimators/  what a player believes about its network
-//   Rules/       which quality next, and when to give up a download (`AdaptationRule`)
-//   Live/        the clock of a live stream, and how a player keeps its place in it
-//   Playback/    buffer and stalls, what was watched, and `SegmentPlayer`, which puts a session into one value
-//
-// A session is a plain value of at most 288 bytes: nothing here allocates, locks or calls back while a simulation runs.
+//   Input/     titles, networks, media and learned models from what the user names
+//   Products/  the parameters of presets as text, and under the names that real players have for them
+//   Play/      the options and tables of `simrun play` and `simrun pipeline`
+//   Against/   a preset beside the log of a real player
+//   QoE/       the reader and the report of `simrun qoe`
+
+@_exported public import AdaptivePlayers

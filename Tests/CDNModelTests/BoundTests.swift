@@ -1,5 +1,6 @@
 import Testing
 
+@testable import CDNCaches
 @testable import CDNModel
 
 @Suite("The offline bound and the infinite cache")

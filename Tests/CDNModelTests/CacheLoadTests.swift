@@ -1,5 +1,6 @@
 import Testing
 
+@testable import CDNCaches
 @testable import CDNModel
 
 @Suite("Sizing of edge caches")

@@ -1,5 +1,6 @@
 import Testing
 
+@testable import CDNCaches
 @testable import CDNModel
 
 /// Bills of providers against bills that were worked out by hand.

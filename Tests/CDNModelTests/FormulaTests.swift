@@ -1,6 +1,7 @@
 import TestTiers
 import Testing
 
+@testable import CDNCaches
 @testable import CDNModel
 
 @Suite("A policy as a formula")

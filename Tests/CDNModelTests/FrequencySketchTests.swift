@@ -1,6 +1,7 @@
 import SimEngine
 import Testing
 
+@testable import CDNCaches
 @testable import CDNModel
 
 @Suite("The frequency sketch of W-TinyLFU")

@@ -1,5 +1,6 @@
 import Testing
 
+@testable import CDNCaches
 @testable import CDNModel
 
 @Suite("Hash chains of segment tables")

@@ -1,5 +1,6 @@
 import Testing
 
+@testable import CDNCaches
 @testable import CDNModel
 
 @Suite("The forecast and the plan of nightly placement")

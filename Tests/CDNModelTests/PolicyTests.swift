@@ -1,3 +1,4 @@
+@testable import CDNCaches
 @testable import CDNModel
 import TestTiers
 import Testing

@@ -1,6 +1,7 @@
 import Synchronization
 import Testing
 
+@testable import CDNCaches
 @testable import CDNModel
 
 @Suite("Progress of work on traces")

@@ -1,6 +1,6 @@
 import Foundation
 @testable import MediaContainers
-import MediaFormats
+@testable import MediaFormats
 import Testing
 
 @Suite("Real files against their references")

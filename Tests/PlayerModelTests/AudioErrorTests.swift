@@ -1,6 +1,7 @@
 import SimEngine
 import Testing
 
+@testable import AdaptivePlayers
 @testable import PlayerModel
 
 @Suite("HTTP errors of a separate audio track")

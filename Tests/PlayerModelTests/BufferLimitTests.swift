@@ -2,6 +2,7 @@ import SimEngine
 import Testing
 import TextFormats
 
+@testable import AdaptivePlayers
 @testable import PlayerModel
 
 /// Chromium keeps 150 MiB, or 157.29 MB, and Media3 2200 blocks of 64 KiB, or 144.18 MB.

@@ -4,6 +4,7 @@ import ReferenceData
 import SimEngine
 import Testing
 
+@testable import AdaptivePlayers
 @testable import PlayerModel
 
 @Suite("dash.js sessions")

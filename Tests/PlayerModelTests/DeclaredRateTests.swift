@@ -3,6 +3,7 @@ import SimEngine
 import Testing
 import TextFormats
 
+@testable import AdaptivePlayers
 @testable import PlayerModel
 
 @Suite("Declared peaks and averages")

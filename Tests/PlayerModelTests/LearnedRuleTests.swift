@@ -1,3 +1,4 @@
+@testable import AdaptivePlayers
 @testable import PlayerModel
 import SimEngine
 import Testing

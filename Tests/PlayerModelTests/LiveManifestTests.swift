@@ -3,6 +3,7 @@ import SimEngine
 import Testing
 import TextFormats
 
+@testable import AdaptivePlayers
 @testable import PlayerModel
 
 @Suite("The delay, the chunks and the protocol of a live manifest")

@@ -1,5 +1,6 @@
 // When a live stream has what: the clock of segments and chunks, against counting them one by one.
 
+@testable import AdaptivePlayers
 @testable import PlayerModel
 import SimEngine
 import Testing

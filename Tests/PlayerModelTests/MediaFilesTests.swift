@@ -2,6 +2,7 @@
 // is told.
 
 import Foundation
+@testable import AdaptivePlayers
 @testable import PlayerModel
 import ReferenceData
 import Testing

@@ -1,5 +1,6 @@
 // P.1203 against the outputs of the public reference software.
 
+@testable import AdaptivePlayers
 @testable import PlayerModel
 import ReferenceData
 import Testing

@@ -1,5 +1,6 @@
 // Agreement with Pensieve's environment and its robustMPC, number for number.
 
+@testable import AdaptivePlayers
 @testable import PlayerModel
 import ReferenceData
 import Testing

@@ -1,5 +1,6 @@
 // The media pipeline over real files: every stage, every frame, every failure.
 
+@testable import AdaptivePlayers
 @testable import PlayerModel
 import ReferenceData
 import SimEngine

@@ -4,6 +4,7 @@ import Synchronization
 import Testing
 import TextFormats
 
+@testable import AdaptivePlayers
 @testable import PlayerModel
 
 @Suite("The inputs of simrun play")

@@ -1,5 +1,6 @@
 // The verb `play` over files: columns, agreement between row and log, and errors that say where.
 
+@testable import AdaptivePlayers
 @testable import PlayerModel
 import ReferenceData
 import SimEngine

@@ -1,5 +1,6 @@
 // The buffer's exact accounting against a slow oracle that plays millisecond by millisecond.
 
+@testable import AdaptivePlayers
 @testable import PlayerModel
 import SimEngine
 import Testing

@@ -3,6 +3,7 @@
 import Testing
 import TextFormats
 
+@testable import AdaptivePlayers
 @testable import PlayerModel
 
 @Suite("Logs of players")

@@ -2,6 +2,7 @@ import SimEngine
 import Testing
 import TextFormats
 
+@testable import AdaptivePlayers
 @testable import PlayerModel
 
 /// The title has the rungs of seven-rungs.json, each at a constant rate, in 150 segments of 4 s.

@@ -1,5 +1,6 @@
 // Single behaviours of the Media3 and dash.js presets, with values from the players' sources and logs.
 
+@testable import AdaptivePlayers
 @testable import PlayerModel
 import SimEngine
 import Testing

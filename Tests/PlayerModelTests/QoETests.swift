@@ -1,5 +1,6 @@
 // Quality figures folded from session logs, and the texts that describe requests.
 
+@testable import AdaptivePlayers
 @testable import PlayerModel
 import SimEngine
 import Testing

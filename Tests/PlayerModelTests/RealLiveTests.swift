@@ -1,5 +1,6 @@
 // Live players against logs of the real ones on a live stream over shaped links.
 
+@testable import AdaptivePlayers
 @testable import PlayerModel
 import ReferenceData
 import SimEngine

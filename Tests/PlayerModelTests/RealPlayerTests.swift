@@ -1,5 +1,6 @@
 // The presets of products against logs of the real ones.
 
+@testable import AdaptivePlayers
 @testable import PlayerModel
 import Testing
 import TextFormats

@@ -1,5 +1,6 @@
 // Runs of real players over shaped links, committed with the repository: their requests, their figures, the networks.
 
+@testable import AdaptivePlayers
 @testable import PlayerModel
 import ReferenceData
 import Testing

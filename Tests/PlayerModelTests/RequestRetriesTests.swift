@@ -1,6 +1,7 @@
 import SimEngine
 import Testing
 
+@testable import AdaptivePlayers
 @testable import PlayerModel
 
 @Suite("Timeouts and retries of the presets")

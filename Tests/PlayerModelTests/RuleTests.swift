@@ -1,5 +1,6 @@
 // Rules and estimators against slow, obvious forms of their definitions.
 
+@testable import AdaptivePlayers
 @testable import PlayerModel
 import SimEngine
 import Testing

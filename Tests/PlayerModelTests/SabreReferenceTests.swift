@@ -1,5 +1,6 @@
 // Agreement with Sabre: every session and every request, number for number.
 
+@testable import AdaptivePlayers
 @testable import PlayerModel
 import ReferenceData
 import Testing

@@ -1,5 +1,6 @@
 // A session value driven over a constant link, and the promise about its size.
 
+@testable import AdaptivePlayers
 @testable import PlayerModel
 import SimEngine
 import Testing

@@ -9,7 +9,7 @@ import Testing
         "Sources")
     let simulating = [
       "SimEngine", "Scenarios", "PlatformCore", "PlatformRunners", "ClusterStudies", "ViewingData", "ViewingExports",
-      "ViewingRows",
+      "ViewingRows", "CDNCaches", "AdaptivePlayers",
     ]
     var modules: Set<String> = []
     for path in try FileManager.default.subpathsOfDirectory(atPath: root.path).sorted() where path.hasSuffix(".swift") {

@@ -1,5 +1,6 @@
 import CDNModel
 import Platform
+@testable import AdaptivePlayers
 @testable import PlayerModel
 import Scenarios
 import SimEngine

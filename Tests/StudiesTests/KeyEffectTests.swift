@@ -1,6 +1,7 @@
 import CDNModel
 import Foundation
 import Platform
+@testable import AdaptivePlayers
 @testable import PlayerModel
 import Scenarios
 import SimEngine

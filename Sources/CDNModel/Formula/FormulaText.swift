@@ -2,7 +2,7 @@ internal import TextFormats
 
 /// The text of a policy that is a formula: `score:FORMULA` or `score:FILE`, and then `,parameter=value` pairs.
 package struct FormulaText {
-  static let prefix = "score:"
+  static let prefix = ScoreFormula.prefix
 
   private let body: String
   private let parameters: [String]

@@ -2,8 +2,6 @@ internal import Synchronization
 
 /// Counts what parallel runs have done and reports it.
 final class ProgressLedger: Sendable {
-  /// A pass over a trace reports after so many requests.
-  static let requestsPerReport = 1 << 16
 
   private let runs: Int
   private let report: (@Sendable (Int, Int, Int64) -> Void)?

@@ -1,6 +1,9 @@
+/// Finds the description of the box at an index of a tree; nil if the box is opaque.
+package typealias FieldTypeLookup = @Sendable (_ index: Int) -> (any BoxFields.Type)?
+
 extension BoxTree {
   /// Bytes of a box that its own fields may use: the payload up to the first child box.
-  func fieldRange(of index: Int) -> Range<Int> {
+  package func fieldRange(of index: Int) -> Range<Int> {
     let record = records[index]
     let next = index + 1
     guard next < Int(record.subtreeEnd) else { return record.payload }
@@ -8,7 +11,7 @@ extension BoxTree {
   }
 
   /// The fields of a box; a fault names the box.
-  func fields<B: BoxFields>(_ type: B.Type, at index: Int, in source: MediaBytes) throws(MediaError) -> B {
+  package func fields<B: BoxFields>(_ type: B.Type, at index: Int, in source: MediaBytes) throws(MediaError) -> B {
     do {
       return try B(source, fieldRange(of: index))
     } catch {
@@ -24,35 +27,6 @@ extension BoxTree {
     return error
   }
 
-  /// The description of a box's payload, or `nil` for opaque boxes and containers.
-  func fieldType(of index: Int, in source: MediaBytes) -> (any BoxFields.Type)? {
-    let record = records[index]
-    if record.type == "uuid" {
-      return BoxCatalog.fields(forExtended: source.copy(record.payload.lowerBound - 16..<record.payload.lowerBound))
-    }
-    if record.parent >= 0, records[Int(record.parent)].type == "stsd" { return sampleEntryType(of: index, in: source) }
-    return BoxCatalog.fields(for: record.type)
-  }
-
-  private func sampleEntryType(of index: Int, in source: MediaBytes) -> any BoxFields.Type {
-    let type = records[index].type.code
-    let handler = handler(around: index, in: source)
-    let room = fieldRange(of: index).count
-    let isVisual = BoxCatalog.visualEntries.contains(type) || handler == "vide"
-    if isVisual, room >= 78 { return VisualSampleEntry.self }
-    if !isVisual, BoxCatalog.audioEntries.contains(type) || handler == "soun", room >= 28 {
-      return AudioSampleEntry.self
-    }
-    return OtherSampleEntry.self
-  }
-
-  /// Handler of the track around a box.
-  func handler(around index: Int, in source: MediaBytes) -> FourCC? {
-    var index = Int(records[index].parent)
-    while index >= 0, records[index].type != "mdia" { index = Int(records[index].parent) }
-    guard index >= 0, let box = child("hdlr", of: index) else { return nil }
-    return (try? fields(HandlerBox.self, at: box, in: source))?.handler
-  }
 }
 
 /// Reads every described box once and reports what it finds.
@@ -62,13 +36,14 @@ extension BoxTree {
 struct BoxValidator {
   let source: MediaBytes
   let tree: BoxTree
+  let fieldType: FieldTypeLookup
   var log: DiagnosticLog
 
   mutating func validate() throws(MediaError) {
     for index in tree.records.indices {
       let type = tree.records[index].type
       if type == "mdat" || BoxCatalog.isContainer(type) || isReadByFragments(index, type) { continue }
-      guard let fields = tree.fieldType(of: index, in: source) else { continue }
+      guard let fields = fieldType(index) else { continue }
       do {
         try validate(fields, at: index)
       } catch {

@@ -7,7 +7,7 @@ package struct BoxRecord: Sendable {
   /// Type.
   package let type: FourCC
   /// Index of the enclosing box in the tree, or -1.
-  let parent: Int32
+  package let parent: Int32
   /// Index after the last box inside this one.
   package internal(set) var subtreeEnd: Int32
   /// 8, 16 (64-bit size), and 16 more for `uuid`.
@@ -67,7 +67,7 @@ package struct BoxTree: Sendable {
   }
 
   /// The first box of a type directly inside one box.
-  func child(_ type: FourCC, of index: Int) -> Int? {
+  package func child(_ type: FourCC, of index: Int) -> Int? {
     var next = index + 1
     let end = Int(records[index].subtreeEnd)
     while next < end {
@@ -78,7 +78,7 @@ package struct BoxTree: Sendable {
   }
 
   /// The first box at the end of a path of types below one box.
-  func descendant(_ path: FourCC..., of index: Int) -> Int? {
+  package func descendant(_ path: FourCC..., of index: Int) -> Int? {
     var index = index
     for type in path {
       guard let next = child(type, of: index) else { return nil }
@@ -88,7 +88,7 @@ package struct BoxTree: Sendable {
   }
 
   /// Types of the boxes around and including one box, joined by `/`.
-  func path(of index: Int) -> String {
+  package func path(of index: Int) -> String {
     var names: [String] = []
     var index = index
     while index >= 0 {
@@ -103,7 +103,7 @@ package struct BoxTree: Sendable {
     return records.count - 1
   }
 
-  mutating func close(_ index: Int) { records[index].subtreeEnd = Int32(clamping: records.count) }
+  package mutating func close(_ index: Int) { records[index].subtreeEnd = Int32(clamping: records.count) }
 
   /// Reserves room, so that large files do not grow the list again and again.
   mutating func reserve(_ count: Int) { records.reserveCapacity(count) }

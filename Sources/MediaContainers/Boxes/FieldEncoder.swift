@@ -1,18 +1,18 @@
 /// Appends fields to a buffer.
-struct FieldEncoder: FieldCoder {
+package struct FieldEncoder: FieldCoder {
   /// The file that `ByteField.mapped` values refer to.
-  let source: MediaBytes?
-  var output: [UInt8]
+  package let source: MediaBytes?
+  package var output: [UInt8]
 
-  init(source: MediaBytes? = nil, output: [UInt8] = []) {
+  package init(source: MediaBytes? = nil, output: [UInt8] = []) {
     self.source = source
     self.output = output
   }
 
-  var isDecoding: Bool { false }
-  var remaining: Int { 0 }
+  package var isDecoding: Bool { false }
+  package var remaining: Int { 0 }
 
-  mutating func unsigned(_ name: StaticString, _ value: inout UInt64, width: Int) throws(MediaError) {
+  package mutating func unsigned(_ name: StaticString, _ value: inout UInt64, width: Int) throws(MediaError) {
     guard width == 8 || value >> UInt64(width * 8) == 0 else {
       throw refuse(.overflow, "\(name) = \(value) does not fit \(width) bytes")
     }
@@ -21,7 +21,7 @@ struct FieldEncoder: FieldCoder {
     }
   }
 
-  mutating func bytes(_ name: StaticString, _ value: inout ByteField, count: Int) throws(MediaError) {
+  package mutating func bytes(_ name: StaticString, _ value: inout ByteField, count: Int) throws(MediaError) {
     guard value.count == count else {
       throw refuse(.count, "\(name) holds \(value.count) bytes where its counts promise \(count)")
     }
@@ -33,14 +33,14 @@ struct FieldEncoder: FieldCoder {
     }
   }
 
-  mutating func terminated(_ name: StaticString, _ value: inout ByteField) throws(MediaError) {
+  package mutating func terminated(_ name: StaticString, _ value: inout ByteField) throws(MediaError) {
     try bytes(name, &value, count: value.count)
     output.append(0)
   }
 
-  mutating func violation(_ message: @autoclosure () -> String) {}
+  package mutating func violation(_ message: @autoclosure () -> String) {}
 
-  func refuse(_ fault: MediaError.Fault, _ message: String) -> MediaError {
+  package func refuse(_ fault: MediaError.Fault, _ message: String) -> MediaError {
     MediaError(fault, at: output.count, "cannot write: " + message)
   }
 }

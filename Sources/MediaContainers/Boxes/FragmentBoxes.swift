@@ -3,13 +3,13 @@
 /// `mfhd`: sequence number of a fragment (section 8.8.5).
 package struct MovieFragmentHeaderBox: BoxFields {
   package var version: UInt8 = 0
-  var flags: UInt32 = 0
+  package var flags: UInt32 = 0
   /// Grows from fragment to fragment.
-  var sequenceNumber: UInt32 = 1
+  package var sequenceNumber: UInt32 = 1
   /// An empty box.
-  init() {}
+  package init() {}
   /// Visits the fields.
-  mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
+  package mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
     try coder.versionAndFlags(&version, &flags)
     try coder.integer("sequence_number", &sequenceNumber)
   }
@@ -19,31 +19,31 @@ package struct MovieFragmentHeaderBox: BoxFields {
 package struct TrackFragmentHeaderBox: BoxFields {
   package var version: UInt8 = 0
   /// Which fields are present, and the base rules (section 8.8.7.1).
-  var flags: UInt32 = Self.defaultBaseIsMoof
+  package var flags: UInt32 = Self.defaultBaseIsMoof
   /// The track.
-  var trackID: UInt32 = 1
+  package var trackID: UInt32 = 1
   /// Base of data offsets, from the start of the file.
   var baseDataOffset: UInt64 = 0
   /// 1-based sample entry.
-  var sampleDescriptionIndex: UInt32 = 0
+  package var sampleDescriptionIndex: UInt32 = 0
   /// Media ticks.
-  var sampleDuration: UInt32 = 0
+  package var sampleDuration: UInt32 = 0
   /// Bytes.
-  var sampleSize: UInt32 = 0
+  package var sampleSize: UInt32 = 0
   /// Sample flags (section 8.8.3.1).
-  var sampleFlags: UInt32 = 0
+  package var sampleFlags: UInt32 = 0
 
   static let hasBaseDataOffset: UInt32 = 0x1
   static let hasDescriptionIndex: UInt32 = 0x2
-  static let hasDuration: UInt32 = 0x8
-  static let hasSize: UInt32 = 0x10
-  static let hasFlags: UInt32 = 0x20
+  package static let hasDuration: UInt32 = 0x8
+  package static let hasSize: UInt32 = 0x10
+  package static let hasFlags: UInt32 = 0x20
   static let defaultBaseIsMoof: UInt32 = 0x2_0000
 
   /// An empty box.
-  init() {}
+  package init() {}
   /// Visits the fields.
-  mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
+  package mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
     try coder.versionAndFlags(&version, &flags)
     try coder.integer("track_ID", &trackID)
     if flags & Self.hasBaseDataOffset != 0 { try coder.integer("base_data_offset", &baseDataOffset) }
@@ -59,13 +59,13 @@ package struct TrackFragmentHeaderBox: BoxFields {
 /// `tfdt`: decode time of a fragment's first sample (section 8.8.12).
 package struct TrackFragmentDecodeTimeBox: BoxFields {
   package var version: UInt8 = 1
-  var flags: UInt32 = 0
+  package var flags: UInt32 = 0
   /// Media ticks.
-  var baseMediaDecodeTime: UInt64 = 0
+  package var baseMediaDecodeTime: UInt64 = 0
   /// An empty box.
-  init() {}
+  package init() {}
   /// Visits the fields.
-  mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
+  package mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
     try coder.versionAndFlags(&version, &flags, latest: 1)
     try coder.integer("baseMediaDecodeTime", &baseMediaDecodeTime, wide: version == 1)
   }
@@ -74,32 +74,32 @@ package struct TrackFragmentDecodeTimeBox: BoxFields {
 /// `trun`: a run of samples (section 8.8.8).
 package struct TrackRunBox: BoxFields {
   /// Version 1 makes composition offsets signed.
-  var version: UInt8 = 0
+  package var version: UInt8 = 0
   /// Which fields are present (section 8.8.8.1).
-  var flags: UInt32 = 0
+  package var flags: UInt32 = 0
   /// Samples.
-  var count: UInt32 = 0
+  package var count: UInt32 = 0
   /// Of the first sample, from the base that the track fragment header fixes.
-  var dataOffset: Int32 = 0
+  package var dataOffset: Int32 = 0
   /// Flags of the first sample where it differs from the rest.
-  var firstSampleFlags: UInt32 = 0
+  package var firstSampleFlags: UInt32 = 0
   /// Per-sample fields, `stride` bytes a sample.
   package var entries = ByteField.empty
 
-  static let hasDataOffset: UInt32 = 0x1
-  static let hasFirstFlags: UInt32 = 0x4
-  static let hasDuration: UInt32 = 0x100
-  static let hasSize: UInt32 = 0x200
-  static let hasFlags: UInt32 = 0x400
-  static let hasCompositionOffset: UInt32 = 0x800
+  package static let hasDataOffset: UInt32 = 0x1
+  package static let hasFirstFlags: UInt32 = 0x4
+  package static let hasDuration: UInt32 = 0x100
+  package static let hasSize: UInt32 = 0x200
+  package static let hasFlags: UInt32 = 0x400
+  package static let hasCompositionOffset: UInt32 = 0x800
 
   /// Bytes a sample in the table: 4 for each of duration, size, flags and composition offset that is present.
   var stride: Int { (flags & 0xF00).nonzeroBitCount * 4 }
 
   /// An empty box.
-  init() {}
+  package init() {}
   /// Visits the fields.
-  mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
+  package mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
     try coder.versionAndFlags(&version, &flags, latest: 1)
     try coder.integer("sample_count", &count)
     if flags & Self.hasDataOffset != 0 { try coder.signed("data_offset", &dataOffset) }
@@ -109,15 +109,15 @@ package struct TrackRunBox: BoxFields {
 }
 
 /// `tfra`: random access points of one track (section 8.8.10).
-package struct TrackFragmentRandomAccessBox: BoxFields {
-  package var version: UInt8 = 1
+struct TrackFragmentRandomAccessBox: BoxFields {
+  var version: UInt8 = 1
   var flags: UInt32 = 0
   /// The track.
   var trackID: UInt32 = 1
   /// Three 2-bit widths less one: traf, trun and sample numbers.
   var lengthSizes: UInt32 = 0
-  package var count: UInt32 = 0
-  package var entries = ByteField.empty
+  var count: UInt32 = 0
+  var entries = ByteField.empty
   /// Bytes an entry: time and moof offset of 4 or 8 bytes, then three numbers of 1 to 4 bytes.
   var stride: Int {
     let widths = Int(lengthSizes >> 4 & 3) + Int(lengthSizes >> 2 & 3) + Int(lengthSizes & 3) + 3
@@ -147,8 +147,8 @@ struct RandomAccessOffsetBox: BoxFields {
 }
 
 /// Extended type 6d1d9b05...: time and duration of a Smooth Streaming fragment ([MS-SSTR] 2.2.4.4).
-package struct SmoothFragmentTimeBox: BoxFields {
-  package var version: UInt8 = 1
+struct SmoothFragmentTimeBox: BoxFields {
+  var version: UInt8 = 1
   var flags: UInt32 = 0
   /// Absolute time, ticks of the stream's timescale.
   var time: UInt64 = 0
@@ -167,11 +167,11 @@ package struct SmoothFragmentTimeBox: BoxFields {
 /// Extended type d4807ef2...: times of the next fragments of a live stream ([MS-SSTR] 2.2.4.5).
 ///
 /// The page prints a 4-byte count; files and other parsers have one byte.
-package struct SmoothNextFragmentsBox: BoxFields {
-  package var version: UInt8 = 1
+struct SmoothNextFragmentsBox: BoxFields {
+  var version: UInt8 = 1
   var flags: UInt32 = 0
-  package var count: UInt8 = 0
-  package var entries = ByteField.empty
+  var count: UInt8 = 0
+  var entries = ByteField.empty
   /// An empty box.
   init() {}
   /// Visits the fields.

@@ -1,8 +1,8 @@
 // Boxes between fragments: index, events, clock (ISO/IEC 14496-12 section 8.16, ISO/IEC 23009-1 section 5.10.3.3).
 
 /// `sidx`: sizes and durations of the following segments or indexes (section 8.16.3).
-package struct SegmentIndexBox: BoxFields {
-  package var version: UInt8 = 0
+struct SegmentIndexBox: BoxFields {
+  var version: UInt8 = 0
   var flags: UInt32 = 0
   /// Track whose times are meant.
   var referenceID: UInt32 = 1
@@ -13,7 +13,7 @@ package struct SegmentIndexBox: BoxFields {
   /// Bytes from the end of this box to the first reference.
   var firstOffset: UInt64 = 0
   var reserved: UInt16 = 0
-  package var count: UInt16 = 0
+  var count: UInt16 = 0
   /// 12 bytes a reference: type and size, duration, stream access point.
   var references = ByteField.empty
   /// An empty box.
@@ -79,8 +79,8 @@ struct EventMessageBox: BoxFields {
 }
 
 /// `prft`: wall clock of the encoder at a media time (ISO/IEC 14496-12 section 8.16.5).
-package struct ProducerReferenceTimeBox: BoxFields {
-  package var version: UInt8 = 0
+struct ProducerReferenceTimeBox: BoxFields {
+  var version: UInt8 = 0
   var flags: UInt32 = 0
   /// The track.
   var trackID: UInt32 = 1

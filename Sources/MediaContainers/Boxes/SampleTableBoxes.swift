@@ -2,13 +2,15 @@
 // only check that the counts fit.
 
 /// `stts`: runs of sample durations (section 8.6.1.2).
-struct TimeToSampleBox: BoxFields {
+package struct TimeToSampleBox: BoxFields {
   var version: UInt8 = 0
   var flags: UInt32 = 0
   var count: UInt32 = 0
   /// Pairs of sample count and duration in media ticks, 32 bits each.
   var entries = ByteField.empty
-  mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
+  package init() {}
+
+  package mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
     try coder.versionAndFlags(&version, &flags)
     try coder.integer("entry_count", &count)
     try coder.table("runs", &entries, count: count, stride: 8)
@@ -33,13 +35,15 @@ struct CompositionOffsetBox: BoxFields {
 }
 
 /// `stsc`: how many samples each chunk holds (section 8.7.4).
-struct SampleToChunkBox: BoxFields {
+package struct SampleToChunkBox: BoxFields {
   var version: UInt8 = 0
   var flags: UInt32 = 0
   var count: UInt32 = 0
   /// First chunk (1-based), samples a chunk, sample entry (1-based), 32 bits each.
   var entries = ByteField.empty
-  mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
+  package init() {}
+
+  package mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
     try coder.versionAndFlags(&version, &flags)
     try coder.integer("entry_count", &count)
     try coder.table("runs", &entries, count: count, stride: 12)
@@ -47,13 +51,15 @@ struct SampleToChunkBox: BoxFields {
 }
 
 /// `stsz`: sample sizes in bytes, one for all or a table (section 8.7.3.2).
-struct SampleSizeBox: BoxFields {
+package struct SampleSizeBox: BoxFields {
   var version: UInt8 = 0
   var flags: UInt32 = 0
   var constantSize: UInt32 = 0
   var count: UInt32 = 0
   var entries = ByteField.empty
-  mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
+  package init() {}
+
+  package mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
     try coder.versionAndFlags(&version, &flags)
     try coder.integer("sample_size", &constantSize)
     try coder.integer("sample_count", &count)
@@ -83,12 +89,14 @@ struct CompactSampleSizeBox: BoxFields {
 }
 
 /// `stco`: chunk offsets of 32 bits (section 8.7.5).
-struct ChunkOffsetBox: BoxFields {
+package struct ChunkOffsetBox: BoxFields {
   var version: UInt8 = 0
   var flags: UInt32 = 0
   var count: UInt32 = 0
   var entries = ByteField.empty
-  mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
+  package init() {}
+
+  package mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
     try coder.versionAndFlags(&version, &flags)
     try coder.integer("entry_count", &count)
     try coder.table("chunk_offset", &entries, count: count, stride: 4)
@@ -165,5 +173,18 @@ struct SampleGroupDescriptionBox: BoxFields {
     if version >= 2 { try coder.integer("default_sample_description_index", &defaultDescriptionIndex) }
     try coder.integer("entry_count", &count)
     try coder.rest("entries", &entries)
+  }
+}
+
+/// `stsd`, `dref`: a counted list whose entries are boxes (sections 8.5.2, 8.7.2).
+package struct EntryListBox: BoxFields {
+  var version: UInt8 = 0
+  var flags: UInt32 = 0
+  var entryCount: UInt32 = 1
+  package init() {}
+
+  package mutating func visit<C: FieldCoder>(_ coder: inout C) throws(MediaError) {
+    try coder.versionAndFlags(&version, &flags, latest: 1)
+    try coder.integer("entry_count", &entryCount)
   }
 }

@@ -3,11 +3,11 @@
 /// Codes are four arbitrary bytes; the text form reads each byte as Latin-1, so every code has one.
 package struct FourCC: Hashable, Sendable, ExpressibleByStringLiteral, CustomStringConvertible {
   /// The four bytes, first character in the most significant byte.
-  let code: UInt32
+  package let code: UInt32
 
   /// A code from its four bytes, first character in the most significant byte.
   @inline(__always)
-  init(_ code: UInt32) { self.code = code }
+  package init(_ code: UInt32) { self.code = code }
 
   /// A code written as four ASCII characters.
   @inline(__always)
@@ -18,7 +18,7 @@ package struct FourCC: Hashable, Sendable, ExpressibleByStringLiteral, CustomStr
   }
 
   /// A code from text of exactly four Latin-1 characters, or `nil`.
-  init?(text: String) {
+  package init?(text: String) {
     var code: UInt32 = 0
     var count = 0
     for scalar in text.unicodeScalars {
@@ -40,7 +40,7 @@ package struct FourCC: Hashable, Sendable, ExpressibleByStringLiteral, CustomStr
   }
 
   /// The text with unprintable bytes shown as `.`, for messages.
-  var printable: String {
+  package var printable: String {
     String(
       String.UnicodeScalarView(description.unicodeScalars.map { $0.value < 32 || $0.value == 127 ? "." : $0 }))
   }

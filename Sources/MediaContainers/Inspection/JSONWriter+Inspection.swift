@@ -6,7 +6,7 @@ extension JSONWriter {
 
   package mutating func value(_ number: Double) { literal(number.isFinite ? "\(number)" : "null") }
 
-  mutating func null() { literal("null") }
+  package mutating func null() { literal("null") }
 
   package mutating func line() { space("\n") }
 

@@ -1,14 +1,19 @@
 /// Compares the boxes that list something for every sample with the samples that there are.
 ///
 /// A count beyond them is a lie that a reader would allocate memory for, so it is refused wherever it stands.
-struct AuxiliaryCounts {
+package struct AuxiliaryCounts {
   let source: MediaBytes
   let tree: BoxTree
+
+  package init(source: MediaBytes, tree: BoxTree) {
+    self.source = source
+    self.tree = tree
+  }
 
   /// Checks `senc` and `saiz` directly inside a track fragment or a sample table.
   ///
   /// - Parameter vectorSize: bytes of an initialisation vector where the track tells (ISO/IEC 23001-7 section 7.2).
-  func check(_ parent: Int, samples: Int, vectorSize: Int?) throws(MediaError) {
+  package func check(_ parent: Int, samples: Int, vectorSize: Int?) throws(MediaError) {
     for index in tree.children(of: parent) {
       switch tree.records[index].type {
       case "senc":

@@ -1,5 +1,3 @@
-import TextFormats
-
 /// A media file or segment, read: its boxes, tracks with samples, fragments, indexes, events, and what is odd.
 ///
 /// Reading visits headers and tables once and never the payload, so it takes time in proportion to the number of
@@ -32,15 +30,15 @@ public struct MediaFile: Sendable {
   /// Findings in file order of their discovery.
   package private(set) var diagnostics: [MediaDiagnostic] = []
 
-  /// Reads a file or a part of one.
+  /// Reads a file or a part of one, with the help of whoever knows the header of a movie.
   ///
   /// - Parameters:
-  ///   - bytes: the file; offsets are always counted from its start.
-  ///   - range: the part to read, all of it by default.
-  ///   - initialization: the initialisation segment of a media segment; its tracks and defaults are used.
+  ///   - fieldTypes: makes the lookup of descriptions for the boxes that were found.
+  ///   - readMovie: reads the `moov` box at an index of the tree, and adds its findings to the log.
   /// - Throws: `MediaError` where reading cannot go on.
   package init(
-    _ bytes: MediaBytes, range: Range<Int>? = nil, initialization: MediaFile? = nil
+    _ bytes: MediaBytes, range: Range<Int>?, initialization: MediaFile?, fieldTypes: (BoxTree) -> FieldTypeLookup,
+    readMovie: (BoxTree, _ root: Int, inout DiagnosticLog) throws(MediaError) -> (MediaMovie, [MediaTrack])
   ) throws(MediaError) {
     self.bytes = bytes
     let range = (range ?? 0..<bytes.count).clamped(to: 0..<bytes.count)
@@ -53,7 +51,7 @@ public struct MediaFile: Sendable {
       throw MediaError(
         .notMedia, at: range.lowerBound, "the file has no media: there is neither moov nor moof, nor an index")
     }
-    var validator = BoxValidator(source: bytes, tree: tree, log: scanner.log)
+    var validator = BoxValidator(source: bytes, tree: tree, fieldType: fieldTypes(tree), log: scanner.log)
     try validator.validate()
     var log = validator.log
 
@@ -67,9 +65,7 @@ public struct MediaFile: Sendable {
     let special = tree.roots(where: { $0 != "moof" && $0 != "mdat" })
     let movies = special.filter { tree.records[$0].type == "moov" }
     if let root = movies.first {
-      var reader = MovieReader(source: bytes, tree: tree, root: root, log: log)
-      (movie, tracks) = try reader.read()
-      log = reader.log
+      (movie, tracks) = try readMovie(tree, root, &log)
     }
     for root in movies.dropFirst() {
       log.violation(at: tree.records[root].offset, path: "moov", "a second moov; the first one counts")
@@ -98,23 +94,4 @@ public struct MediaFile: Sendable {
     diagnostics = log.all
   }
 
-  /// Maps and reads a file, with the errors of an input.
-  ///
-  /// - Throws: `FileError`, or `InputError` with byte offset and box path; in strict mode it lists all violations.
-  public init(path: String, initialization: MediaFile? = nil, mode: Mode = .lenient) throws {
-    let bytes = try MediaBytes(path: path)
-    do {
-      try self.init(bytes, initialization: initialization)
-    } catch {
-      throw error.inputError(source: path)
-    }
-    let violations = diagnostics.filter { $0.severity == .violation }
-    if mode == .strict, !violations.isEmpty {
-      throw InputError(
-        violations.map {
-          InputDiagnostic(
-            place: InputPlace(source: path, byteOffset: UInt64(max(0, $0.offset)), path: $0.path), message: $0.message)
-        })
-    }
-  }
 }

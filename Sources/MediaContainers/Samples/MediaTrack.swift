@@ -10,7 +10,7 @@ public enum MediaKind: String, Sendable, Hashable {
   case metadata
 
   /// The kind that a handler stands for (ISO/IEC 14496-12 section 8.4.3).
-  init(handler: FourCC) {
+  package init(handler: FourCC) {
     switch handler {
     case "vide": self = .video
     case "soun": self = .audio
@@ -21,61 +21,74 @@ public enum MediaKind: String, Sendable, Hashable {
 }
 
 /// One edit: a stretch of movie time and the media that fills it (ISO/IEC 14496-12 section 8.6.6).
-struct MediaEdit: Equatable, Sendable {
+package struct MediaEdit: Equatable, Sendable {
   /// Length, movie ticks; 0 in fragmented files means all of the media.
-  var segmentDuration: UInt64
+  package var segmentDuration: UInt64
   /// First media tick, or -1 for an empty stretch.
-  var mediaTime: Int64
+  package var mediaTime: Int64
   /// Playback rate, 16.16 fixed point; 0 holds one picture.
-  var rate: Int32
+  package var rate: Int32
+
+  package init(segmentDuration: UInt64, mediaTime: Int64, rate: Int32) {
+    self.segmentDuration = segmentDuration
+    self.mediaTime = mediaTime
+    self.rate = rate
+  }
 }
 
 /// Defaults for the fragments of a track (`trex`).
-struct FragmentDefaults: Sendable {
-  var description = 0
-  var duration: UInt32 = 0
-  var size: UInt32 = 0
-  var flags: UInt32 = 0
+package struct FragmentDefaults: Sendable {
+  package var description = 0
+  package var duration: UInt32 = 0
+  package var size: UInt32 = 0
+  package var flags: UInt32 = 0
+
+  package init(description: Int = 0, duration: UInt32 = 0, size: UInt32 = 0, flags: UInt32 = 0) {
+    self.description = description
+    self.duration = duration
+    self.size = size
+    self.flags = flags
+  }
 }
 
 /// One track: its description, and the samples found in the file that was read.
 public struct MediaTrack: Sendable {
   /// track_ID.
-  public internal(set) var id: UInt32
+  public package(set) var id: UInt32
   /// What it holds.
-  public internal(set) var kind: MediaKind
+  public package(set) var kind: MediaKind
   /// Codec name (RFC 6381) of the first sample entry; protection removed.
-  public internal(set) var codec: String
+  public package(set) var codec: String
   /// Type of the first sample entry as it stands, `encv` where it is protected.
-  package internal(set) var sampleEntry: FourCC
+  package var sampleEntry: FourCC
   /// Media ticks a second; `nil` where no initialisation segment was given.
-  public internal(set) var timescale: UInt32?
+  public package(set) var timescale: UInt32?
   /// Declared length, media ticks; all ones means unknown.
-  var declaredDuration: UInt64
+  package var declaredDuration: UInt64
   /// Declared length in the movie, movie ticks; all ones means unknown.
-  var movieDuration: UInt64
+  package var movieDuration: UInt64
   /// ISO 639-2/T code.
-  public internal(set) var language: String
+  public package(set) var language: String
   /// Coded width and height, pixels; video only.
-  public internal(set) var size: (width: Int, height: Int)?
+  public package(set) var size: (width: Int, height: Int)?
   /// Channels, hertz, and bits a sample as the sample entry declares them; audio only.
-  package internal(set) var audio: (channels: Int, sampleRate: Int, sampleBits: Int)?
+  package var audio: (channels: Int, sampleRate: Int, sampleBits: Int)?
   /// The channels that a decoder gives, which the sample entry may misstate; audio only.
-  package internal(set) var decodedChannels: Int?
+  package var decodedChannels: Int?
   /// The volume of the track header, where 1 is full; `nil` without that header.
-  package internal(set) var volume: Double?
+  package var volume: Double?
   /// Edit list; empty where there is none.
-  var edits: [MediaEdit]
+  package var edits: [MediaEdit]
   /// Bytes of a per-sample encryption vector, where the track is protected.
-  var vectorSize: Int?
+  package var vectorSize: Int?
   /// Samples in file order.
-  public internal(set) var samples = SampleTable()
+  public package(set) var samples = SampleTable()
   /// Number of samples that the `moov` itself lists.
-  var movieSampleCount = 0
-  var defaults = FragmentDefaults()
+  package var movieSampleCount = 0
+  package var defaults = FragmentDefaults()
 
   /// A track known only from its fragments.
-  init(id: UInt32) {
+  package init(id: UInt32) {
     self.id = id
     kind = .metadata
     codec = ""
@@ -91,4 +104,18 @@ public struct MediaTrack: Sendable {
     guard let timescale, timescale > 0 else { return nil }
     return RationalTime(ticks: samples.totalDuration, timescale: Int64(timescale))
   }
+}
+
+/// The movie-wide facts of an initialisation segment or a progressive file.
+package struct MediaMovie: Sendable {
+  /// Ticks a second of movie time; 0 if the header is missing or broken.
+  package var timescale: UInt32 = 0
+  /// Declared length, movie ticks.
+  package var duration: UInt64 = 0
+  /// Length that `mehd` declares for all fragments, movie ticks.
+  package var fragmentDuration: UInt64?
+  /// True if `mvex` announces fragments.
+  package var isFragmented = false
+
+  package init() {}
 }

@@ -45,13 +45,13 @@ package struct TrackFragment: Sendable {
   /// Decode time after the last sample, media ticks.
   var endDecodeTime: Int64
   /// Sum of durations, media ticks.
-  var duration: Int64
+  package var duration: Int64
   /// Sum of sizes.
-  var bytes: Int64
+  package var bytes: Int64
   /// First byte of the first sample.
   var firstOffset: Int64?
   /// Smooth Streaming: absolute time and duration, ticks of the stream.
   package internal(set) var smoothTime: (time: UInt64, duration: UInt64)?
   /// Smooth Streaming: times and durations of the next fragments.
-  var smoothNext: [(time: UInt64, duration: UInt64)] = []
+  package var smoothNext: [(time: UInt64, duration: UInt64)] = []
 }

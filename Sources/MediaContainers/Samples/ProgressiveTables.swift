@@ -1,15 +1,22 @@
 /// Turns the tables of a `stbl` into the columns of a `SampleTable` (ISO/IEC 14496-12 sections 8.6 and 8.7).
-struct ProgressiveTables {
+package struct ProgressiveTables {
   let source: MediaBytes
   let tree: BoxTree
   let table: Int
-  var log: DiagnosticLog
+  package var log: DiagnosticLog
+
+  package init(source: MediaBytes, tree: BoxTree, table: Int, log: DiagnosticLog) {
+    self.source = source
+    self.tree = tree
+    self.table = table
+    self.log = log
+  }
 
   /// Most samples that a file of so many bytes may claim without listing them one by one: one a byte, or a round
   /// number for fragments whose payload lies elsewhere.
   static func plausibleSamples(fileSize: Int) -> Int { max(fileSize, 1 << 16) }
 
-  mutating func build() throws(MediaError) -> SampleTable {
+  package mutating func build() throws(MediaError) -> SampleTable {
     let (sizes, count) = try readSizes()
     var samples = SampleTable()
     guard count > 0 else { return samples }

@@ -9,15 +9,7 @@ package struct SampleRows: Sequence, Sendable {
   private let file: MediaFile
 
   /// Rows of a file that was read.
-  init(_ file: MediaFile) { self.file = file }
-
-  /// Rows of a file on disk.
-  ///
-  /// - Throws: `FileError`, or `InputError` with byte offset and box path.
-  package init(path: String, initialization: String? = nil) throws {
-    let first = try initialization.map { try MediaFile(path: $0) }
-    file = try MediaFile(path: path, initialization: first)
-  }
+  package init(_ file: MediaFile) { self.file = file }
 
   /// Walks the rows.
   package func makeIterator() -> Iterator { Iterator(file.tracks) }

@@ -70,7 +70,7 @@ package struct AgainstReport: Sendable {
     let real = log.latencies(stream)
     let last = (real.last?.time ?? 0) - 20
     func text(_ values: some Collection<Double>) -> String {
-      let sorted = values.sortedOutOfLine()
+      let sorted = values.sorted()
       return sorted.isEmpty ? "" : NumberText.shortest((sorted[sorted.count / 2] * 1000).rounded() / 1000)
     }
     return (session?.live?.fields ?? LivePlaces.columns.map { _ in "" }) + [

@@ -4,15 +4,7 @@ import TextFormats
 
 /// A session of a real player: its requests for media segments in the order in which they were sent.
 package struct PlayerLog: Sendable, Equatable {
-  /// What became of a request.
-  enum Outcome: String, CaseIterable, Sendable {
-    /// The segment was kept.
-    case played
-    /// The segment was fetched, and later once more.
-    case replaced
-    /// The player gave the request up.
-    case abandoned
-  }
+  typealias Outcome = PlayedSession.Outcome
 
   /// A request for a media segment; times in seconds since play was asked for.
   struct Request: Sendable, Equatable {
@@ -103,7 +95,7 @@ extension PlayerLog {
   /// The summary of the session.
   var summary: Summary {
     let last = lastQualities
-    let qualities = last.keys.sortedOutOfLine().compactMap { last[$0] }
+    let qualities = last.keys.sorted().compactMap { last[$0] }
     return Summary(
       qualities: qualities, switches: zip(qualities, qualities.dropFirst()).count { $0 != $1 },
       receivedBytes: requests.reduce(0) { $0 + $1.bytes })

@@ -27,7 +27,6 @@ package struct AbrSpecification: Sendable, Equatable {
 
   /// Reads a rule that stands at a place of a scenario.
   /// - Throws: `InputError` with the nearest name; what loading a network throws.
-  @_optimize(none)
   package init(parsing text: String, at place: InputPlace) throws {
     let parts = text.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
     guard let name = AbrName(named: parts[0]) else {
@@ -191,7 +190,6 @@ package struct PlayOptions: Sendable, Equatable {
 
   /// Checks the options against each other and a title.
   /// - Throws: `InputError` naming every option that cannot be followed.
-  @_optimize(none)
   func check(title: PlayTitle) throws(InputError) {
     var findings: [InputDiagnostic] = []
     func require(_ holds: Bool, _ option: String, _ message: String) {

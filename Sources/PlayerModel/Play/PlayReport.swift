@@ -80,21 +80,7 @@ package struct PlayReport: Sendable {
         failure = "the next segment had left the live window of \(window) s"
       }
       makeTimeline = { PlayedTimeline(session) }
-      let played = zip(session.requests, session.outcomes).filter { $1 == .played }.map(\.0.quality)
-      let measuredKbps = title.measuredKbps
-      let measured = played.reduce(0.0) { $0 + measuredKbps[$1] }
-      let declared = played.reduce(0.0) { $0 + title.bitratesKbps[$1] }
-      measuredShare = played.isEmpty ? nil : measured / declared
+      measuredShare = session.measuredShare(of: title)
     }
-  }
-}
-
-extension BandwidthSamples {
-  /// The samples with every bandwidth multiplied.
-  func scaled(by factor: Double) -> BandwidthSamples {
-    guard factor != 1 else { return self }
-    var copy = self
-    for index in copy.megabits.indices { copy.megabits[index] *= factor }
-    return copy
   }
 }

@@ -55,7 +55,6 @@ struct TraceColumnSearch {
     }
   }
 
-  @_optimize(none)
   func evidence(id: Int, size: Int) -> Evidence {
     var last: [String: String] = [:]
     let repeats = zip(cells[id - 1], cells[size - 1]).compactMap { id, size in
@@ -68,7 +67,6 @@ struct TraceColumnSearch {
   /// Fills in the roles that have no column.
   ///
   /// - Throws: `InputError` with a `--columns` line for each reading, unless the values leave exactly one.
-  @_optimize(none)
   func complete(time named: Int?, id: Int?, size: Int?, needs: TraceLayout.Needs) throws(InputError) -> TraceColumns {
     var free = Array(
       (1...keys.count).filter { ![named, id, size].contains($0) && !Self.otherNames.contains(keys[$0 - 1]) }
@@ -116,14 +114,12 @@ struct TraceColumnSearch {
 
   // MARK: - Readings
 
-  @_optimize(none)
   private func reading(id: Int, size: Int?) -> Reading {
     Reading(
       id: id, size: size, evidence: size.map { evidence(id: id, size: $0) } ?? .untested, objects: distinct(id),
       bytes: size.flatMap(numbers)?.reduce(0, +) ?? 0)
   }
 
-  @_optimize(none)
   private func best(of all: [Reading], guessesID: Bool, guessesSize: Bool) -> [Reading] {
     let hasParts = keys.contains(where: (TraceLayout.renditionNames + TraceLayout.segmentNames).contains)
     let possible = all.filter { reading in
@@ -142,7 +138,6 @@ struct TraceColumnSearch {
   }
 
   /// A column called `id` or `name` may be that of the row or of the user.
-  @_optimize(none)
   private func rivals(ofID id: Int, size: Int, among free: [Int]) -> [Reading] {
     guard ["id", "name"].contains(keys[id - 1]), isIndex(id) || evidence(id: id, size: size) == .contradicted else {
       return []
@@ -163,7 +158,6 @@ struct TraceColumnSearch {
   // MARK: - Columns
 
   /// The columns that never decrease; the first rows of a busy cache may all have one time.
-  @_optimize(none)
   private func times(among free: [Int]) -> [Int] {
     let rising = free.filter { column in
       guard let values = seconds(column), !isNamedAsContent(column), !isNamedAsSize(column) else { return false }
@@ -172,7 +166,6 @@ struct TraceColumnSearch {
     return preferring(preferring(rising) { FieldNames.names(of: .time).contains(keys[$0 - 1]) }) { !isIndex($0) }
   }
 
-  @_optimize(none)
   private func sizes(among free: [Int]) -> [Int] {
     let durations = FieldNames.names(of: .seconds, .milliseconds, .microseconds, .nanoseconds)
     let others = durations + TraceLayout.renditionNames + TraceLayout.segmentNames
@@ -184,7 +177,6 @@ struct TraceColumnSearch {
     return preferring(whole, isNamedAsSize)
   }
 
-  @_optimize(none)
   private func mayBeID(_ column: Int) -> Bool {
     cells[column - 1].count(where: \.isEmpty) * 10 <= cells[column - 1].count && !isNamedAsSize(column)
       && !FieldNames.names(of: .seconds, .milliseconds, .microseconds, .nanoseconds).contains(keys[column - 1])
@@ -229,7 +221,6 @@ struct TraceColumnSearch {
   }
 
   /// The items that pass a test, or all if none does.
-  @_optimize(none)
   private func preferring<Item>(_ items: [Item], _ isBetter: (Item) -> Bool) -> [Item] {
     items.contains(where: isBetter) ? items.filter(isBetter) : items
   }

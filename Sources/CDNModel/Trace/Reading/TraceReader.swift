@@ -36,7 +36,6 @@ public struct TraceReader: Sendable {
 
   private var givenColumns: TraceColumns?
 
-  static let bufferBytes = 1 << 18
   private static let sniffedBytes = 4096
 
   /// A reader that finds out the format.
@@ -95,16 +94,10 @@ public struct TraceReader: Sendable {
     var trace = builder.finish()
     do { try trace.setParts(builder.parts) } catch { throw InputError(InputPlace(source: path), error.description) }
     if builder.unknownSizes > 0 { leftOut?(["skipped \(builder.unknownSizes) requests of unknown size (-1)"]) }
-    let keys = trace.keys
     if !videos.isEmpty {
-      trace.setVideos { videos[keys[$0]] ?? VideoSegment() }
+      trace.setVideos(byKey: videos)
     } else if keepsFiles, trace.hasSegmentKeys {
-      var titles = NameNumbers()
-      trace.setVideos { object in
-        var video = VideoSegment(SegmentKey(rawValue: keys[object]), in: nil)
-        video.title = titles.number(UInt64(video.title))
-        return video
-      }
+      trace.setVideosFromSegmentKeys()
       summary?(["titles and renditions are taken from the object ids, which look like those that simrun writes"])
     }
     if trace.count == 0 {
@@ -139,12 +132,11 @@ public struct TraceReader: Sendable {
     _ stream: ByteStream, by parser: TextTraceParser?, into builder: inout TraceBuilder,
     videos: inout TextTraceParser.Videos, progress: (_ taken: Int) -> Void
   ) throws {
-    guard let parser else { return try readBinary(stream, &builder, progress: progress) }
+    guard let parser else { return try BinaryTraceParser.read(stream, &builder, progress: progress) }
     try parser.read(into: &builder, videos: &videos, progress: progress)
   }
 
   /// Orders regular files by their first times, because a shell puts `day10` before `day2`.
-  @_optimize(none)
   private func orderInTime(of paths: [String], first: TextTraceParser?) -> [Int] {
     let times = paths.map { path in
       var builder = TraceBuilder(name: path, limit: 1, expectedRequests: 1)
@@ -156,7 +148,7 @@ public struct TraceReader: Sendable {
       }
       return builder.lastTime
     }
-    return paths.indices.sortedOutOfLine { (times[$0], $0) < (times[$1], $1) }
+    return paths.indices.sorted { (times[$0], $0) < (times[$1], $1) }
   }
 
   /// The file's name without directories and known endings: `cloudphysics` of `a/cloudphysics.oracleGeneral.bin.zst`.
@@ -182,11 +174,10 @@ public struct TraceReader: Sendable {
     var (beginnings, learner) = (LogBeginnings(), AddressLearner())
     for (index, path) in paths.enumerated() {
       reader.progress = { [progress] read, _ in progress?(sizes.position(inFile: index, read: read), sizes.total) }
-      try reader.read(index == 0 ? opened : TextInput(path: path)) { request in
-        if paths.count > 1 { beginnings.note(request) }
-        if keepsFiles { learner.note(request) }
-        requests.append(request)
-      }
+      let input = index == 0 ? opened : try TextInput(path: path)
+      try requests.read(
+        input, by: &reader, beginnings: &beginnings, notesBeginnings: paths.count > 1, learner: &learner,
+        learnsAddresses: keepsFiles)
       try beginnings.end(path)
     }
     if reader.hasCacheServer { requests.confirmCache() }
@@ -212,34 +203,4 @@ public struct TraceReader: Sendable {
     progress?(read, Int64(min(Double(total), limited)))
   }
 
-  private func readBinary(_ stream: ByteStream, _ builder: inout TraceBuilder, progress: (_ taken: Int) -> Void) throws
-  {
-    let buffer = UnsafeMutableRawBufferPointer.allocate(byteCount: TraceReader.bufferBytes, alignment: 16)
-    defer { buffer.deallocate() }
-    var filled = try stream.read(into: buffer)
-    var offset: UInt64 = 0
-    while filled > 0 && !builder.isFull {
-      var position = 0
-      while position + 24 <= filled && !builder.isFull {
-        let time = UInt32(littleEndian: buffer.loadUnaligned(fromByteOffset: position, as: UInt32.self))
-        let key = UInt64(littleEndian: buffer.loadUnaligned(fromByteOffset: position + 4, as: UInt64.self))
-        let size = UInt32(littleEndian: buffer.loadUnaligned(fromByteOffset: position + 12, as: UInt32.self))
-        if let problem = builder.append(time: Double(time), key: key, bytes: Int64(size)) {
-          throw InputError(InputPlace(source: stream.path, byteOffset: offset + UInt64(position)), problem)
-        }
-        position += 24
-      }
-      offset += UInt64(position)
-      progress(builder.taken)
-      let rest = filled - position
-      if builder.isFull { return }
-      if rest > 0 { buffer.copyMemory(from: UnsafeRawBufferPointer(rebasing: buffer[position..<filled])) }
-      let more = try stream.read(into: UnsafeMutableRawBufferPointer(rebasing: buffer[rest...]))
-      if more == 0 && rest > 0 {
-        let place = InputPlace(source: stream.path, byteOffset: offset)
-        throw InputError(place, "the last record has \(rest) of 24 bytes")
-      }
-      filled = rest + more
-    }
-  }
 }

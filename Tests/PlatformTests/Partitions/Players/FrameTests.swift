@@ -1,4 +1,5 @@
 import Foundation
+@testable import AdaptivePlayers
 @testable import PlayerModel
 import Scenarios
 import SimEngine

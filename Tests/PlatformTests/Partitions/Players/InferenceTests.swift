@@ -1,3 +1,4 @@
+@testable import AdaptivePlayers
 @testable import PlayerModel
 import Scenarios
 import SimEngine

@@ -6,6 +6,7 @@ import Testing
 
 @testable import Findings
 @testable import PlatformCore
+@testable import AdaptivePlayers
 @testable import PlayerModel
 @testable import PlatformRunners
 @testable import ResultRows

@@ -1,4 +1,5 @@
 import CDNModel
+@testable import AdaptivePlayers
 @testable import PlayerModel
 import Scenarios
 import SimEngine

@@ -1,3 +1,4 @@
+@testable import CDNCaches
 @testable import CDNModel
 import Scenarios
 import SimEngine

@@ -6,6 +6,7 @@ import TextFormats
 @testable import Findings
 @testable import PlatformCore
 @testable import PlatformRunners
+@testable import AdaptivePlayers
 @testable import PlayerModel
 @testable import ResultRows
 
