@@ -84,7 +84,8 @@ let package = Package(
     module("SimEngine", ["CGSL"]),
 
     // Input, formats and numerics: know no clock.
-    module("Input/TextFormats", ["CZlib", "CZstd", "CBzip2", "CLzma", "CMD"]),
+    module("Input/TextCoding", ["CZlib", "CZstd", "CBzip2", "CLzma", "CMD"]),
+    module("Input/TextFormats", ["TextCoding"], isCold: true),
     module("Input/LogRequests", ["TextFormats"]),
     module("Input/AccessLogs", ["LogRequests", "TextFormats"], isCold: true),
     module("Input/ViewingData", ["SimEngine", "TextFormats"]),
@@ -134,7 +135,8 @@ let package = Package(
       isCold: true),
 
     // Studies load, run, decide and report. Each of these modules may also import what the ones before it depend on.
-    module("Studies/Reporting", ["SimEngine", "TextFormats", "CSQLite"]),
+    module("Studies/ReportData", ["TextFormats", "CSQLite"]),
+    module("Studies/Reporting", ["ReportData", "SimEngine", "TextFormats", "CSQLite"], isCold: true),
     module("Studies/PageLayout", ["Reporting"], isCold: true),
     module(
       "Studies/ScenarioFiles",

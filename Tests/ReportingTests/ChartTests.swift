@@ -1,6 +1,7 @@
 import TextFormats
 import Testing
 
+@testable import ReportData
 @testable import Reporting
 @testable import PageLayout
 
@@ -83,7 +84,7 @@ import Testing
   func determinism() {
     #expect(SampleReport.page.html == SampleReport.page.html)
     for (number, expected) in [(8.0, 3.0), (1, 0), (0.25, -2), (10, 3.321_928_094_887_362)] {
-      #expect(abs(AxisTicks.log2(number) - expected) < 1e-14)
+      #expect(abs(AxisScale.log2(number) - expected) < 1e-14)
     }
   }
 }

@@ -2,6 +2,7 @@ import CSQLite
 import TextFormats
 import Testing
 
+@testable import ReportData
 @testable import Reporting
 
 @Suite("Database") struct DatabaseTests {
@@ -14,7 +15,7 @@ import Testing
   }
 
   private func texts(_ path: String, _ sql: String) throws -> [String] {
-    try ResultsStatement(ResultsDatabase(path), sql).firstTexts()
+    try ResultsStatement(ResultsDatabase(path).file, sql).firstTexts()
   }
 
   @Test("runs append, with their parameters, and new columns join the old rows")

@@ -1,5 +1,6 @@
 import Testing
 
+@testable import ReportData
 @testable import Reporting
 
 @Suite("Expected time")

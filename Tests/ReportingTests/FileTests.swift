@@ -2,6 +2,7 @@ import Glibc
 import TextFormats
 import Testing
 
+@testable import ReportData
 @testable import Reporting
 
 @Suite("Files") struct FileTests {

@@ -1,6 +1,7 @@
 import Testing
 import TextFormats
 
+@testable import ReportData
 @testable import Reporting
 
 @Suite("Text for a terminal")

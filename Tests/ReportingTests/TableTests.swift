@@ -3,6 +3,7 @@ import TestTiers
 import TextFormats
 import Testing
 
+@testable import ReportData
 @testable import Reporting
 
 @Suite("Tables") struct TableTests {

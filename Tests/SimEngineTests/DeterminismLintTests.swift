@@ -2,7 +2,7 @@ import Foundation
 import Testing
 
 @Suite struct DeterminismLintTests {
-  @Test("no module but Reporting and PageLayout holds a trap for reproducible runs")
+  @Test("no module but ReportData, Reporting and PageLayout holds a trap for reproducible runs")
   func sources() throws {
     let root = URL(fileURLWithPath: #filePath)
       .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent().appendingPathComponent(
@@ -16,7 +16,7 @@ import Testing
       let folders = path.split(separator: "/").map(String.init)
       let module = folders[["Input", "Platform", "Studies"].contains(folders[0]) ? 1 : 0]
       modules.insert(module)
-      guard module != "Reporting", module != "PageLayout" else { continue }
+      guard module != "ReportData", module != "Reporting", module != "PageLayout" else { continue }
       let source = try String(contentsOf: root.appendingPathComponent(path), encoding: .utf8)
       let simulates = simulating.contains(module) || module.hasSuffix("Model")
       for finding in DeterminismLint.findings(in: source, file: path, simulates: simulates) {

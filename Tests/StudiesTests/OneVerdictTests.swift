@@ -1,6 +1,7 @@
 import Findings
 import PageLayout
 @testable import Advice
+@testable import ReportData
 @testable import Reporting
 import SimEngine
 import Testing

@@ -1,5 +1,6 @@
 // Scenarios broken on purpose: whatever is wrong, the answer is a list of findings with places, never a crash.
 
+@testable import TextCoding
 @testable import TextFormats
 import Testing
 

@@ -1,5 +1,6 @@
 import Testing
 
+@testable import TextCoding
 @testable import TextFormats
 
 @Suite("The output of database clients") struct PrintedTableTests {

@@ -1,3 +1,4 @@
+@testable import TextCoding
 @testable import TextFormats
 import Testing
 

@@ -1,5 +1,6 @@
 // A small scenario of every kind of setting, for the tests of settings.
 
+@testable import TextCoding
 @testable import TextFormats
 
 struct SampleScenario: SettingsGroup, Equatable {

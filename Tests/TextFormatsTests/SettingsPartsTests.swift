@@ -1,5 +1,6 @@
 import Testing
 
+@testable import TextCoding
 @testable import TextFormats
 
 /// Alarms of a small kind, for the tests below: they share a time and differ in the rest.

@@ -1,4 +1,5 @@
 import Testing
+@testable import TextCoding
 @testable import TextFormats
 
 @Suite("The table reader") struct TableReaderTests {

@@ -1,5 +1,6 @@
 import Foundation
 import Testing
+@testable import TextCoding
 @testable import TextFormats
 
 @Suite("The input layer") struct TextInputTests {

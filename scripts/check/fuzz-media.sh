@@ -25,13 +25,13 @@ build() {
   shift
   swiftc "${options[@]}" -sanitize=fuzzer -wmo -emit-module -emit-object -module-name "$module" -o "$module.o" "$@"
 }
-for folder in Input/TextFormats MediaContainers MediaFormats; do
+for folder in Input/TextCoding Input/TextFormats MediaContainers MediaFormats; do
   mapfile -t sources < <(find "$root/Sources/$folder" -name '*.swift' | sort)
   build "${folder##*/}" "${sources[@]}"
 done
 swiftc "${options[@]}" -sanitize=fuzzer -module-name MediaFuzz -o media-fuzz \
   "$root/Tests/MediaFormatsTests/MediaExercise.swift" "$root/Benchmarks/fuzz/MediaFuzz.swift" \
-  MediaFormats.o MediaContainers.o TextFormats.o
+  MediaFormats.o MediaContainers.o TextFormats.o TextCoding.o
 
 for file in $(find "$root/Tests/Reference/media" "$root/scenarios/media" "$@" -type f -size -24k); do
   cp "$file" "corpus/$(cksum < "$file" | cut -d' ' -f1)" 2>/dev/null || true

@@ -17,11 +17,5 @@ package struct AlikeWarnings {
   }
 
   /// The first warning of each kind, with the number of the others.
-  package var texts: [String] { groups.map { $0.text + Self.likewise(Array($0.subjects.dropFirst())) } }
-
-  /// The end of a warning that also holds for other subjects; empty if there are none.
-  static func likewise(_ others: [String]) -> String {
-    let listed = others.count > 4 ? others.prefix(3) + ["..."] : others
-    return others.isEmpty ? "" : "; likewise \(others.count) more: \(listed.joined(separator: ", "))"
-  }
+  package var texts: [String] { groups.map { $0.text + WarningText.likewise(Array($0.subjects.dropFirst())) } }
 }

@@ -15,7 +15,7 @@ extension [InputDiagnostic] {
       var first = group[0]
       guard group.count > 1 else { return first }
       var lines: [Int] = []
-      for line in group.dropFirst().compactMap(\.place.line).sortedOutOfLine() where line != lines.last {
+      for line in group.dropFirst().compactMap(\.place.line).sorted() where line != lines.last {
         lines.append(line)
       }
       let listed = lines.prefix(Self.mostLines).map(String.init) + (lines.count > Self.mostLines ? ["..."] : [])

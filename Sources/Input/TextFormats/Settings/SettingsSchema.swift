@@ -151,3 +151,17 @@ extension SettingsShape.Variants {
     return ["description": .text(summary), "oneOf": .array(alternatives)]
   }
 }
+
+extension QuantityKind {
+  /// Regular expression (ECMA 262) of the texts of this kind, for JSON Schema.
+  var pattern: String {
+    let number = #"[0-9]+(\.[0-9]+)?([eE][+-]?[0-9]+)?"#
+    let units = units.flatMap(\.spellings).map { $0.replacing("/", with: #"\/"#) }.joined(separator: "|")
+    switch self {
+    case .duration: return "^(\(number) ?(\(units)))+$"
+    case .bitRate, .byteSize, .rate: return "^\(number) ?(\(units))$"
+    case .clockTime: return #"^([01]?[0-9]|2[0-3]):[0-5]?[0-9](:[0-5]?[0-9](\.[0-9]{1,9})?)?$"#
+    case .fraction: return "^\(number) ?%?$"
+    }
+  }
+}

@@ -16,7 +16,7 @@ extension SettingsTable where Group: SettingsGroup {
     let columns = try reader.header.find(required.map(\.key), optional: optional.map(\.key), others: .refuseMisspelled)
     let known = zip(required + optional, columns.required + columns.optional).compactMap { entry, column in
       column.map { (entry: entry, column: $0) }
-    }.sortedOutOfLine { $0.column < $1.column }
+    }.sorted { $0.column < $1.column }
     var items: [JSONNode] = []
     while let row = try reader.next() {
       let members = try known.compactMap { entry, column -> JSONMember? in

@@ -30,18 +30,6 @@ package enum AxisTicks {
     return power
   }
 
-  /// The logarithm to base 2 of a positive number, by the series of 2 artanh for the significand.
-  static func log2(_ number: Double) -> Double {
-    let ratio = (number.significand - 1) / (number.significand + 1)
-    var term = ratio
-    var sum = 0.0
-    for odd in stride(from: 1.0, through: 41, by: 2) {
-      sum += term / odd
-      term *= ratio * ratio
-    }
-    return Double(number.exponent) + 2 * sum / 0.693_147_180_559_945_3
-  }
-
   /// Labels of the ticks of one axis: all in the same thousands, with the decimals that the step needs.
   static func labels(_ values: [Double], step: Double, scale: ChartAxis.Scale) -> [String] {
     switch scale {

@@ -178,10 +178,10 @@ package struct LaneChart: Sendable {
     for interval in lane.background { text += bar(interval, of: lane, top: middle - 3, height: 6, x) }
     for interval in lane.intervals { text += bar(interval, of: lane, top: top + 2, height: Self.barHeight, x) }
     for interval in lane.underlines { text += bar(interval, of: lane, top: top + Self.rowHeight - 1.5, height: 1.5, x) }
+    let ranges = lane.intervals.map(\.range)
     for (index, interval) in lane.intervals.enumerated() where interval.label != .none {
       // The label goes into the longest part that no later interval covers.
-      var free = [interval.range.clamped(to: x.scale.range)]
-      for later in lane.intervals[(index + 1)...] { free = free.flatMap { $0.removing(later.range) } }
+      let free = interval.range.clamped(to: x.scale.range).parts(outside: ranges[(index + 1)...])
       guard let widest = free.max(by: { $0.length < $1.length }) else { continue }
       text += insideLabel(Interval(interval.name, widest, interval.tone), top: top, x) ?? ""
     }
@@ -231,11 +231,4 @@ package struct LaneChart: Sendable {
 
 extension ClosedRange<Double> {
   package var length: Double { upperBound - lowerBound }
-
-  /// The parts before and after another range.
-  fileprivate func removing(_ other: Self) -> [Self] {
-    guard overlaps(other) else { return [self] }
-    return (lowerBound < other.lowerBound ? [lowerBound...other.lowerBound] : [])
-      + (other.upperBound < upperBound ? [other.upperBound...upperBound] : [])
-  }
 }

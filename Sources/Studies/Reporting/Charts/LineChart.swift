@@ -2,6 +2,8 @@
 
 /// Series as lines or stacked areas.
 package struct LineChart: Chart {
+  package typealias Series = ChartSeries
+
   /// Something that happens from one time to another (or at once): a band behind the lines, and a bar in a lane.
   package struct Span: Sendable, Equatable {
     package var name: String
@@ -71,8 +73,7 @@ package struct LineChart: Chart {
   /// What the chart shows in words.
   package var summary: String {
     let ranges = series.prefix(ChartStyle.seriesCount).map { series in
-      let values = series.points.map(\.y).filter(\.isFinite)
-      guard let low = values.min(), let high = values.max() else { return "\(series.name): no values" }
+      guard let (low, high) = series.bounds else { return "\(series.name): no values" }
       return "\(series.name): \(DisplayNumber.significant(low)) to \(DisplayNumber.significant(high))"
     }
     return "\(yAxis.label) over \(xAxis.label). \(ranges.joined(separator: "; "))."
@@ -99,19 +100,7 @@ package struct LineChart: Chart {
 
   package var verticalScale: AxisScale {
     let range = xAxis.range ?? -.greatestFiniteMagnitude...Double.greatestFiniteMagnitude
-    var (low, high) = (Double.nan, Double.nan)
-    func add(_ value: Double) {
-      guard value.isFinite, value > 0 || yAxis.scale != .logarithmic else { return }
-      (low, high) = (.minimum(low, value), .maximum(high, value))
-    }
-    for series in shownSeries + limits {
-      for index in series.points.indices where !series.points[index].x.isNaN && series.extent(index).overlaps(range) {
-        add(series.points[index].y)
-        guard !series.intervals.isEmpty, let interval = series.intervals[index] else { continue }
-        add(interval.lowerBound)
-        add(interval.upperBound)
-      }
-    }
+    let (low, high) = (shownSeries + limits).bounds(within: range, on: yAxis)
     var vertical = yAxis
     if isStacked { vertical.includesZero = true }
     let tickCount = max(2, min(5, Int(height / Self.tickDistance)))
@@ -137,21 +126,8 @@ package struct LineChart: Chart {
   /// Limits take the last styles, of which the first has the colour of the text.
   private static func style(ofLimit index: Int) -> Int { max(0, ChartStyle.seriesCount - 1 - index) }
 
-  /// The series as they are drawn: stacked ones each on top of those before it, where a gap counts as nothing.
-  private var shownSeries: [Series] {
-    guard isStacked else { return series }
-    var sums = series.first?.points.map { _ in 0.0 } ?? []
-    return series.map { series in
-      precondition(series.points.count == sums.count, "stacked series share their x")
-      var stacked = series
-      stacked.intervals = []
-      for index in sums.indices {
-        sums[index] += series.points[index].y.isFinite ? series.points[index].y : 0
-        stacked.points[index].y = sums[index]
-      }
-      return stacked
-    }
-  }
+  /// The series as they are drawn.
+  private var shownSeries: [Series] { isStacked ? series.stacked : series }
 
   // MARK: - The plot
 
@@ -170,9 +146,9 @@ package struct LineChart: Chart {
       text += area(series, on: isStacked && index > 0 ? shown[index - 1] : nil, at: index, frame)
     }
     text += bands
-    text += shadedGap.map { gap(between: $0.higher, $0.lower, frame) } ?? ""
+    text += shadedGap.map { frame.gap(between: $0.higher, $0.lower) } ?? ""
     let lines = shown.enumerated().filter { !isStacked && $1.form != .area }
-    for (index, series) in lines { text += ribbon(series, at: index, frame) }
+    for (index, series) in lines { text += frame.ribbon(of: series, fill: series.fill(at: index)) }
     for (index, series) in limits.enumerated() { text += line(series, at: Self.style(ofLimit: index), frame) }
     for (index, series) in lines { text += line(series, at: index, frame) }
     if labelsAreas, isStacked {
@@ -181,67 +157,14 @@ package struct LineChart: Chart {
     return ChartDrawing(body: text + x.line(at: frame.bottom) + tooltips(frame), height: frame.bottom)
   }
 
-  /// Thinned to columns as wide as a line is thick.
-  private func thinned(_ points: [ChartPoint], _ frame: ChartFrame, columnWidth: Double = 2) -> [ChartPoint] {
-    LineSampling.thinned(points) { Int((frame.across($0) / columnWidth).rounded(.down)) }
-  }
-
   private func line(_ line: Series, at index: Int, _ frame: ChartFrame) -> String {
-    let runs = thinned(line.corners(in: frame.x.scale.range), frame).map { frame.point($0.x, $0.y) }.split { $0 == nil }
-    var (path, dots) = (SVGPath(), "")
-    for run in runs.map({ $0.compactMap(\.self) }) {
-      // A single point between gaps has no line to show it.
-      if run.allSatisfy({ abs($0.x - run[0].x) + abs($0.y - run[0].y) < 1 }) {
-        dots += SVGText.circle(line.fill(at: index), run[0].x, run[0].y, radius: line.start == nil ? 2.5 : 1)
-        continue
-      }
-      path.lift()
-      for place in run { path.draw(to: place.x, place.y) }
-    }
-    return (path.text.isEmpty ? "" : "<path class=\"line \(line.stroke(at: index))\" d=\"\(path.text)\"/>\n") + dots
-  }
-
-  private func ribbon(_ line: Series, at index: Int, _ frame: ChartFrame) -> String {
-    guard !line.intervals.isEmpty else { return "" }
-    func edge(_ end: (ClosedRange<Double>) -> Double) -> [ChartPoint] {
-      let corners = line.corners(in: frame.x.scale.range) { line.intervals[$0].map(end) ?? .nan }
-      return thinned(corners.filter(\.y.isFinite), frame, columnWidth: 6)
-    }
-    let upper = edge { $0.upperBound }
-    return upper.count > 1
-      ? outline("ribbon \(line.fill(at: index))", upper + edge { $0.lowerBound }.reversed(), frame) : ""
+    frame.path(of: line, stroke: line.stroke(at: index), fill: line.fill(at: index))
   }
 
   private func area(_ area: Series, on below: Series?, at index: Int, _ frame: ChartFrame) -> String {
-    let range = frame.x.scale.range
-    let upper = thinned(area.corners(in: range) { area.points[$0].y.isFinite ? area.points[$0].y : 0 }, frame)
-    guard let first = upper.first, let last = upper.last else { return "" }
-    let lower = below.map { thinned($0.corners(in: range), frame) } ?? [ChartPoint(first.x, 0), ChartPoint(last.x, 0)]
     // An outline in the colour of the paper would hide a narrow peak.
     let css = area.tone == nil ? "area " : labelsAreas ? "area solid " : ""
-    return outline(css + area.fill(at: index), upper + lower.reversed(), frame)
-  }
-
-  private func gap(between first: Series, _ second: Series, _ frame: ChartFrame) -> String {
-    let range = frame.x.scale.range
-    let others = first.points.indices.map { second.value(at: (first.extent($0).lowerBound + first.points[$0].x) / 2) }
-    func edge(_ value: (Double, Double) -> Double) -> [ChartPoint] {
-      thinned(
-        first.corners(in: range) {
-          (first.points[$0].y + others[$0]).isFinite ? value(first.points[$0].y, others[$0]) : .nan
-        }
-        .filter(\.y.isFinite), frame)
-    }
-    let lower = edge(min).reversed()
-    guard !lower.isEmpty else { return "" }
-    return outline("ribbon \(Tone.blue.fill)", edge { own, _ in own } + lower, frame)
-      + outline("ribbon \(Tone.vermilion.fill)", edge { $1 } + lower, frame)
-  }
-
-  private func outline(_ css: String, _ points: [ChartPoint], _ frame: ChartFrame) -> String {
-    var path = SVGPath()
-    for point in points { path.draw(to: frame.across(point.x), frame.up(point.y)) }
-    return "<path class=\"\(css)\" d=\"\(path.text)z\"/>\n"
+    return frame.area(of: area, on: below, css: css + area.fill(at: index))
   }
 
   /// The name of a stacked area, at the last place where it fits inside.
@@ -264,7 +187,7 @@ package struct LineChart: Chart {
   private func tooltips(_ frame: ChartFrame) -> String {
     guard let longest = series.max(by: { $0.points.count < $1.points.count }) else { return "" }
     let scale = frame.x.scale
-    let shown = longest.points.indices.filter { !longest.points[$0].x.isNaN && frame.x.shows(longest.extent($0)) }
+    let shown = longest.indices(shownOn: frame.x)
     let count = min(Self.mostTooltips, Int((frame.right - frame.left) / Self.tooltipWidth), shown.count)
     let extents = (0..<max(0, count)).map {
       longest.extent(shown[count == 1 ? 0 : $0 * (shown.count - 1) / (count - 1)])
@@ -293,5 +216,14 @@ extension [LineChart.Span] {
       return SVGText.rectangle(
         "span \(span.kind.rawValue)", start, top, Swift.max(1.5, x.across(span.range.upperBound) - start), bottom - top)
     }.joined()
+  }
+}
+
+extension ChartSeries {
+  func fill(at place: Int) -> String { tone?.fill ?? ChartStyle.fill(style ?? place) }
+
+  func stroke(at place: Int) -> String {
+    (tone?.stroke ?? ChartStyle.stroke(style ?? place))
+      + (form == .dashedLine ? " dashed" : form == .thinLine ? " thin" : "")
   }
 }

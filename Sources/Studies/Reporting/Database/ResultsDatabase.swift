@@ -12,8 +12,9 @@ package import TextFormats
 /// run that first wrote them plus whatever later runs add.
 package final class ResultsDatabase {
   /// The path of the file.
-  package let path: String
-  let connection: OpaquePointer
+  package var path: String { file.path }
+  let file: DatabaseFile
+  var connection: OpaquePointer { file.connection }
 
   /// Version of the tables, kept in `user_version`.
   static let schemaVersion: Int64 = 2
@@ -23,18 +24,11 @@ package final class ResultsDatabase {
   /// Opens a database, or makes it.
   /// - Throws: `FileError` when the file cannot be opened, is no database, or was written by a newer version.
   package init(_ path: String) throws(FileError) {
-    self.path = path
-    var opened: OpaquePointer?
-    let code = sqlite3_open_v2(path, &opened, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE, nil)
-    guard let opened else { throw FileError(.write, path: path, reason: "out of memory") }
-    connection = opened
-    guard code == SQLITE_OK else { throw failure() }
+    file = try DatabaseFile(path)
     // Runs that end at the same time wait for each other.
-    sqlite3_busy_timeout(opened, 60_000)
+    sqlite3_busy_timeout(connection, 60_000)
     try prepareTables()
   }
-
-  deinit { sqlite3_close_v2(connection) }
 
   /// Appends a run.
   ///
@@ -59,8 +53,8 @@ package final class ResultsDatabase {
 
   private func prepareTables() throws(FileError) {
     try execute("BEGIN IMMEDIATE")
-    let version = try ResultsStatement(self, "PRAGMA user_version").firstInteger() ?? 0
-    let application = try ResultsStatement(self, "PRAGMA application_id").firstInteger() ?? 0
+    let version = try ResultsStatement(file, "PRAGMA user_version").firstInteger() ?? 0
+    let application = try ResultsStatement(file, "PRAGMA application_id").firstInteger() ?? 0
     let isOwn = application == 0 ? try isEmptyOrUnmarked(version: version) : application == Self.applicationID
     guard isOwn else {
       try execute("ROLLBACK")
@@ -79,9 +73,9 @@ package final class ResultsDatabase {
 
   /// Whether the database is new, or was written by a release that set no `application_id`.
   private func isEmptyOrUnmarked(version: Int64) throws(FileError) -> Bool {
-    let names = try ResultsStatement(self, "SELECT name FROM sqlite_master").firstTexts()
+    let names = try ResultsStatement(file, "SELECT name FROM sqlite_master").firstTexts()
     if version == 0 { return names.isEmpty }
-    let columns = try ResultsStatement(self, "SELECT name FROM pragma_table_info('run')").firstTexts()
+    let columns = try ResultsStatement(file, "SELECT name FROM pragma_table_info('run')").firstTexts()
     return ["parameter", "metric"].allSatisfy(names.contains) && columns.contains("scenario_sha256")
   }
 
@@ -168,24 +162,19 @@ package final class ResultsDatabase {
   func insertion(into table: String, _ columns: [String]) throws(FileError) -> ResultsStatement {
     let names = columns.map { Self.quoted($0) }.joined(separator: ", ")
     let marks = columns.map { _ in "?" }.joined(separator: ", ")
-    return try ResultsStatement(self, "INSERT INTO \(Self.quoted(table)) (\(names)) VALUES (\(marks))")
+    return try ResultsStatement(file, "INSERT INTO \(Self.quoted(table)) (\(names)) VALUES (\(marks))")
   }
 
   /// Adds the columns that a table does not have yet.
   func addColumns(_ columns: [String], to table: String) throws(FileError) {
-    let present = try ResultsStatement(self, "SELECT name FROM pragma_table_info(\(Self.quoted(table)))").firstTexts()
+    let present = try ResultsStatement(file, "SELECT name FROM pragma_table_info(\(Self.quoted(table)))").firstTexts()
     for column in columns where !present.contains(where: { $0.lowercased() == column.lowercased() }) {
       try execute("ALTER TABLE \(Self.quoted(table)) ADD COLUMN \(Self.quoted(column))")
     }
   }
 
   func execute(_ sql: String) throws(FileError) {
-    guard sqlite3_exec(connection, sql, nil, nil, nil) == SQLITE_OK else { throw failure() }
-  }
-
-  /// The last error of the connection.
-  func failure() -> FileError {
-    FileError(.write, path: path, reason: String(cString: sqlite3_errmsg(connection)))
+    guard sqlite3_exec(connection, sql, nil, nil, nil) == SQLITE_OK else { throw file.failure() }
   }
 
   private static func quoted(_ name: String) -> String { "\"\(name.replacing("\"", with: "\"\""))\"" }

@@ -41,10 +41,6 @@ package struct RunRows {
     let names = kept.map { columns[$0] }
     try database.addColumns(names, to: name.rawValue)
     let statement = try database.insertion(into: name.rawValue, ["run"] + names)
-    let run = run
-    return { row throws(FileError) in
-      precondition(row.count == columns.count, "a row of \(row.count) cells for \(columns.count) columns")
-      try statement.run([.integer(run)] + kept.map { row[$0] })
-    }
+    return statement.inserter(run: run, keeping: kept, of: columns.count)
   }
 }
