@@ -18,7 +18,7 @@
 # make release-check   test-release, the packages, the other ways to build and the Slurm recipe, which CI leaves out
 #
 # PARALLEL=0  build without the deprecated flag; the default on toolchains that were not tested with it
-# VERIFY=1    let the compiler check its own output, as CI does
+# VERIFY=1    let the compiler check its own output and look for data races, as CI does
 # WERROR=1    treat warnings as errors
 # TYPE_CHECK_MS=N   warn of expressions that take over N milliseconds to type-check
 # JOBS=N      compiler jobs at once; by default two more than processors, as far as the available memory allows
@@ -55,9 +55,12 @@ PARALLEL ?= $(if $(IS_TESTED),1,0)
 # These hidden flags each save the compiler a few per cent of its time, so only tested toolchains get them.
 #   -sil-disable-pass      The optimiser removes redundant loads again later, and this early pass is slow on large structs.
 #   -disable-llvm-verify   The verifier looks for faults of the compiler, which CI finds for everybody.
+#   send-non-sendable      This pass only looks for data races in the sources, which CI also does for everybody.
 VERIFY ?= 0
 FASTER_FLAGS = -Xswiftc -Xllvm -Xswiftc -sil-disable-pass=mandatory-redundant-load-elimination \
-  $(if $(filter 0,$(VERIFY)),-Xswiftc -Xfrontend -Xswiftc -disable-llvm-verify)
+  $(if $(filter 0,$(VERIFY)),$(UNCHECKED_FLAGS))
+UNCHECKED_FLAGS = -Xswiftc -Xfrontend -Xswiftc -disable-llvm-verify \
+  -Xswiftc -Xllvm -Xswiftc -sil-disable-pass=send-non-sendable
 
 # A newer compiler may warn where ours does not, so warnings are errors only on request.
 WERROR ?= 0
