@@ -146,7 +146,6 @@ package final class VisitModel: Sendable {
       admission.at + live.join(&plan, at: admission.at + templates[variants].pointee.start.firstRequest, &stream)
     admission.startsFromBeginning = false
     let first = runs.count
-    defer { for index in first..<runs.count { runs[index].player = UInt8(plan.player) } }
     var outcome = appendRuns(
       plan, variants, arrivedAt: arrivedAt, admission: admission, followsEverySwitch: false, &stream, into: &runs)
     outcome.leavesAt = outcome.leavesAt + live.delayBehindGaps(&runs, from: first)

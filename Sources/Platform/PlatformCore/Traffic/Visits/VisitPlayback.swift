@@ -17,6 +17,7 @@ struct VisitPlayback {
   private let template: PlaybackTemplates.Template
   private let title: Int
   private let codec: Int
+  private let player: UInt8
   private let audioFile: UInt8?
   private let transferTime: TransferTime
   private let lowestFile: Int
@@ -37,6 +38,7 @@ struct VisitPlayback {
     title = plan.title
     (segments, segment) = (catalog.segments(ofTitle: title), catalog.segmentDuration(ofTitle: title))
     self.codec = codec
+    player = UInt8(truncatingIfNeeded: plan.player)
     lowestFile = catalog.representation(rendition: 0, codec: codec)
     audioFile = catalog.audioFile(ofTitle: title, track: profile.audioTrack(of: plan))
     (playhead, now) = (segment * Int64(first), start + template.pointee.start.firstFrame)
@@ -157,7 +159,7 @@ struct VisitPlayback {
   private func part(of run: VisitRun, count: Int, quality: Int) -> VisitRun {
     VisitRun(
       next: run.next.inFile(UInt8(truncatingIfNeeded: lowestFile &+ quality)), count: count,
-      codec: UInt8(truncatingIfNeeded: codec), audioFile: audioFile, transferTime: transferTime,
+      codec: UInt8(truncatingIfNeeded: codec), player: player, audioFile: audioFile, transferTime: transferTime,
       download: run.download, playback: run.playback)
   }
 }

@@ -38,7 +38,7 @@ struct VisitRun: BitwiseCopyable {
   /// The mean size of the run's segments with their audio, in bytes.
   var segmentBytes: Int32 = 0
   var codec: UInt8 = 0
-  /// The player, as an index into those of the profile; set for live channels only.
+  /// The player, as an index into those of the profile.
   var player: UInt8 = 0
   /// The file of the audio that is requested with each segment, if it is separate.
   var audioFile: UInt8?
@@ -57,6 +57,8 @@ struct VisitRun: BitwiseCopyable {
   var isAbandoned = false
   /// Whether the origin fails the requests; such a run is abandoned too.
   var isRefused = false
+  /// Whether the viewer leaves or seeks before these segments, which only the longer buffer under a cap takes.
+  var isSurplus = false
   /// What its session finds at a provider, where that has been looked up.
   var vendor = VendorAnswer.drawn
   /// No segment from `next` up to this one is sampled, in its file or its audio; 0 if that is not known.

@@ -95,6 +95,9 @@ final class VisitStream: @unchecked Sendable {
   @exclusivity(unchecked) private var runs: [VisitRun] = []
   @exclusivity(unchecked) private var laterRuns = WaitingList<VisitRun>()
   private var lacksSizes = false
+  /// The end of the last step, and its cap on the bit rate.
+  private var reached = SimTime(nanoseconds: .min)
+  private var cap: Double?
   /// Working memory.
   @exclusivity(unchecked) private var arrived: [VisitArrival] = []
 
@@ -139,6 +142,8 @@ final class VisitStream: @unchecked Sendable {
     runs = other.runs
     laterRuns = other.laterRuns
     lacksSizes = other.lacksSizes
+    reached = other.reached
+    cap = other.cap
   }
 
   /// Adds a viewer who came before the run, if they still watch when it starts.
@@ -263,6 +268,9 @@ final class VisitStream: @unchecked Sendable {
   /// Hands over all sessions and requests from the last call up to `end`; they are not in time order.
   func advance(to end: SimTime, _ sink: inout some VisitSink) {
     laterRuns.take(before: end) { run, _ in runs.append(run) }
+    if cap != nil, sink.capKbps != cap { leaveCap() }
+    cap = sink.capKbps
+    defer { reached = end }
     lacksSizes = lacksSizes || !sink.needsSizes
     if lacksSizes, sink.needsSizes { model.setMissingSizes(of: &runs) }
     request(from: 0, before: end, &sink)
@@ -276,6 +284,12 @@ final class VisitStream: @unchecked Sendable {
     } while !arrived.isEmpty
   }
 
+  /// Drops the requests that only a cap has caused, and lets the runs that it has held back catch up from now on.
+  private func leaveCap() {
+    runs.removeAll { $0.isSurplus }
+    for index in runs.indices where runs[index].time(ofSegment: 0) < reached { runs[index].download.at = reached }
+  }
+
   /// Makes the requests of the runs from an index on, and keeps those runs that are still under way.
   private func request(from first: Int, before end: SimTime, _ sink: inout some VisitSink) {
     var count = runs.count
@@ -286,15 +300,17 @@ final class VisitStream: @unchecked Sendable {
         let coming = max(first, index &- Self.prefetchDistance)
         catalog.prefetch(title: runs[coming].next.title)
         sink.prefetch(runs[coming].session)
-        let isAllDue = runs[index].time(ofSegment: runs[index].count - 1) < end
-        let due = isAllDue ? runs[index].count : runs[index].count(before: end)
-        if due > 0, let capKbps {
-          request(due, of: &runs[index], atMostKbps: capKbps, &sink)
-        } else if due > 0 {
-          sink.request(due, of: &runs[index])
+        let isUnderWay: Bool
+        if let capKbps {
+          isUnderWay = request(&runs[index], atMostKbps: capKbps, before: end, &sink)
+        } else {
+          let isAllDue = runs[index].time(ofSegment: runs[index].count - 1) < end
+          let due = isAllDue ? runs[index].count : runs[index].count(before: end)
+          isUnderWay = due > 0
+          if isUnderWay { sink.request(due, of: &runs[index]) }
         }
         if runs[index].count > 0 {
-          if due > 0 { continue }
+          if isUnderWay { continue }
           laterRuns.add(runs[index], at: runs[index].time(ofSegment: 0))
         }
         count -= 1
@@ -304,21 +320,31 @@ final class VisitStream: @unchecked Sendable {
     runs.removeLast(runs.count - count)
   }
 
-  /// Makes the next requests of a run in the highest rendition that a cap allows; the run keeps its own for later.
+  /// Makes the requests of a run in the highest rendition that a cap allows; the run keeps its own for later.
+  ///
+  /// - Returns: whether the run has to be looked at in the next step.
   @inline(never)
-  private func request(_ count: Int, of run: inout VisitRun, atMostKbps cap: Double, _ sink: inout some VisitSink) {
-    let (catalog, codec) = (model.profile.catalog, Int(run.codec))
-    let lowest = catalog.representation(rendition: 0, codec: codec)
-    let ladder = catalog.view(title: run.next.title, codec: codec, qualities: run.next.representation - lowest + 1)
-      .ladder
-    let rung = ladder.highestRung(atMostKbps: cap)
-    guard rung < ladder.top else { return sink.request(count, of: &run) }
-    guard !run.isAbandoned else { return run.advance(by: count) }
-    var lowered = run
-    (lowered.next, lowered.nextSample) = (run.next.inFile(UInt8(lowest + rung)), 0)
-    lowered.setSize(from: catalog)
-    sink.request(count, of: &lowered)
-    run.advance(by: run.count - lowered.count)
+  private func request(_ run: inout VisitRun, atMostKbps cap: Double, before end: SimTime, _ sink: inout some VisitSink)
+    -> Bool
+  {
+    guard let capped = CappedRun(run, atMostKbps: cap, since: reached, model.profile) else {
+      let due = run.count(before: end)
+      if due > 0 { sink.request(due, of: &run) }
+      return due > 0
+    }
+    var lowered = capped.run
+    let due = lowered.count(before: end)
+    if run.isAbandoned {
+      run.advance(by: due)
+    } else if due > 0 {
+      sink.request(due, of: &lowered)
+      let isServed = due == capped.run.count - lowered.count
+      capped.advance(&run, to: lowered, mayGoOn: isServed && !followsEverySwitch, model.profile.catalog)
+      if run.isSurplus, !capped.run.isSurplus, run.count > 0 {
+        _ = request(&run, atMostKbps: cap, before: end, &sink)
+      }
+    }
+    return due > 0 || run.isSurplus || capped.lead > .zero && lowered.download.at < end
   }
 
   private func arrive(_ process: inout Process, _ index: UInt8, before end: SimTime, _ sink: inout some VisitSink) {
