@@ -19,8 +19,6 @@ package struct SharedWarmUp: Sendable {
 extension Scenario {
   /// A history has one of these lengths, so that a small change of a scenario seldom draws another.
   private static let historyDays = [0, 0.125, 0.25, 0.5, 0.75, 1, 2, 3, 4, 5, 7, 10, 14, 21, 28, 42, 56]
-  /// The hit ratio of so many sessions is within a point of its mean.
-  private static let leastBilledSessions = 10_000.0
   private static let leastEarlier = SimDuration.seconds(3 * 3_600)
   /// A cache run with so long a warm-up draws all viewers of its measured period itself.
   private static let warmupWithoutEarlierViewers = SimDuration.day / 2
@@ -80,13 +78,18 @@ extension Scenario {
 
   /// The history that the caches need before the warm-up.
   ///
-  /// The bill of a short run rests on the last third of it, a week at most, so a small audience needs more.
+  /// The bill of a short run rests on its last days. A small audience needs more of these than a third, and they follow
+  /// the other two thirds.
   private func ownHistory(pattern: SegmentPattern) -> SimDuration {
     guard let estimate = warmUpEstimate(pattern: pattern), estimate.days > 0 else { return .zero }
     if wholeDaysOfWarmup > .zero, wholeDaysOfWarmup / .day >= estimate.leastWarmupDays { return .zero }
-    let days = estimate.days
-    let billedDays = billedDaysOfRun == nil ? min(7, Self.leastBilledSessions / sessionsPerDay) : 0
-    return max(.zero, Self.history(days: billedDays > 1 ? max(days, 3 * billedDays) : days) - wholeDaysOfWarmup)
+    var days = estimate.days
+    if billedDaysOfRun == nil, sessionsPerDay < Self.leastBilledSessions {
+      let billedDays = Double(daysWithBilledSessions)
+      let daysBefore = max(2 * days / 3, min(2 * billedDays, Double(Self.leastDaysBeforeBill)))
+      days = max(days, daysBefore + billedDays)
+    }
+    return max(.zero, Self.history(days: days) - wholeDaysOfWarmup)
   }
 
   private static func history(days: Double) -> SimDuration {

@@ -44,6 +44,15 @@ package final class CacheHistory: Sendable {
     return ago.filter { $0 < length }.reversed().map { .zero - $0 }
   }
 
+  /// The time whose steps are drawn together, which spares a small audience thousands of nearly empty ones.
+  private var batchLength: SimDuration {
+    let batchesPerDay = plan.scenario.sessionsPerDay / Self.sessionsPerBatch
+    return .day / Int64(min(Double(TrafficAccounts.periodsPerDay), max(1, batchesPerDay.rounded(.up))))
+  }
+
+  /// The requests of so many sessions fit into the processor's cache.
+  private static let sessionsPerBatch = 60.0
+
   /// The part of a run's caches that the history has to pass through; `copyOriginals` then fills the rest.
   func originals(in caches: CacheHierarchy) -> CacheHierarchy {
     caches.part(sites: groups(in: caches).filter { $0.sites == $0.original }.flatMap(\.sites))
@@ -78,6 +87,8 @@ package final class CacheHistory: Sendable {
     let visits = RoutedVisits(plan, for: hierarchies, windows: windows, isHistory: true)
     let replay = CacheReplay(
       visits, through: hierarchies, from: .zero - length, longestStep: .day, jobs: jobs)
+    // A fill applies from the start of the steps that are drawn together.
+    if caches.allSatisfy({ $0.nextFillTime == .distantFuture }) { replay.batching = (batchLength, []) }
     var ends: [SimTime] = []
     for end in steps(sample) {
       ends.append(end)

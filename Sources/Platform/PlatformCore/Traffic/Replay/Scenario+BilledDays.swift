@@ -12,10 +12,23 @@ extension Scenario {
     return days > 0 ? end - .day * days..<end : nil
   }
 
-  /// The last days of the history that the bill of a shorter run rests on: a third of them, and never the first.
+  /// The hit ratio of so many sessions is within a point of its mean.
+  package static let leastBilledSessions = 10_000.0
+  private static let mostBilledDays = 7
+  /// A bill takes more than a third of the history only if so many days remain before the billed ones.
+  package static let leastDaysBeforeBill = 3
+
+  /// The days that have enough sessions for a bill, up to a week.
+  package var daysWithBilledSessions: Int {
+    Int(min(Double(Self.mostBilledDays), (Self.leastBilledSessions / sessionsPerDay).rounded()))
+  }
+
+  /// The last days of the history that the bill of a shorter run rests on: a third, and more for a small audience.
   package var billedDaysOfHistory: Int {
     guard cdn.history >= .day * 2, billedDaysOfRun == nil else { return 0 }
-    return max(1, min(7, Int(cdn.history / .day) / 3))
+    let days = Int(cdn.history / .day)
+    let third = min(Self.mostBilledDays, days / 3)
+    return max(1, third, min(daysWithBilledSessions, days - Self.leastDaysBeforeBill))
   }
 
   /// The longer interval between the refills of a separately billed day; `nil` if the scenario's own takes little time.
