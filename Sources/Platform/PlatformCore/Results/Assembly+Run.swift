@@ -49,9 +49,11 @@ extension Assembly {
     let carried = providers.map { $0.finish(at: reached) }
     let atOrigin = origin.finish(at: reached)
     let atTiers = middle.map { $0.finish(at: reached) }
+    // At an obstacle, the back end may be a step ahead.
+    let endOfBackEnd = max(reached, scheduler?.backEnd.reached ?? reached)
     var record = RunRecord(
       scenario: scenario, scale: scale, catalog: catalog, identity: identity, reached: reached, viewerSample: sample,
-      components: components.map { $0.finish(at: reached) })
+      components: components.map { $0.finish(at: endOfBackEnd) })
     record.sites = finished
     record.providers = carried
     record.origin = atOrigin

@@ -58,6 +58,8 @@ final class ServiceCallers {
   private var count: UInt64 = 0
   private var replies = Slab<StartReply>()
   private var episodes = Slab<SessionPlan>()
+  /// The returns that are not scheduled yet.
+  private var returns: [(plan: SessionPlan, at: SimTime)] = []
   /// The requests of the last visit, which nobody needs here.
   private var runs: [VisitRun] = []
 
@@ -90,13 +92,24 @@ final class ServiceCallers {
 
   /// Adds the return of a viewer who has given up for a reason that callers do not know.
   ///
+  /// The site may call this while the back end runs on another thread.
   /// - Parameter viewers: how many it stands for; the others call within the next seconds.
   func add(start plan: SessionPlan, at time: SimTime, viewers: Int = 1) {
     for number in 0..<viewers {
       var sibling = plan
       if number > 0 { sibling.visit = plan.visit.sibling(number) }
       guard calls(sibling) else { continue }
-      schedule(sibling, at: time + Self.siblingSpread * Int64(number) / Int64(viewers), onlyStarts: true)
+      returns.append((sibling, time + Self.siblingSpread * Int64(number) / Int64(viewers)))
+    }
+  }
+
+  /// Schedules the returns that have been added.
+  ///
+  /// - Parameter missed: the time that was simulated before they were known. Calls in it come later by its length.
+  func scheduleReturns(missed: Range<SimTime>) {
+    for (plan, time) in returns.takeAll() {
+      let delay = time < missed.upperBound ? missed.upperBound - missed.lowerBound : .zero
+      schedule(plan, at: max(missed.upperBound, time + delay), onlyStarts: true)
     }
   }
 

@@ -39,7 +39,8 @@ enum WindowMode {
 ///            validate  edge links (a site repeats the window), then upstream links without a fetch rate (a restart)
 ///            commit    edge caches --> regional caches --> shield consume the logs
 ///
-/// Only the sites ever roll back. What players write to the services arrives one window late.
+/// Only the sites ever roll back. What players write to the services arrives one window late. Where callers stand in for
+/// all players, the back end of the next window runs beside the sites.
 final class WindowScheduler {
   private let platform: Assembly
   private let options: RunOptions
@@ -61,6 +62,7 @@ final class WindowScheduler {
   private let backhauls: [Backhaul]
   /// `nil` if everyone is played.
   private let visits: PlatformVisits?
+  let backEnd: BackEndRunner
   private let workspaces = Mutex<[WindowWorkspace]>([])
 
   /// While tiers fail or links are full, a mispredicted hit saves a viewer a long wait, so caches are updated more often.
@@ -79,6 +81,7 @@ final class WindowScheduler {
     tiers = platform.middle + [platform.origin]
     backhauls = sites.compactMap { $0.state.backhaul }
     visits = PlatformVisits(platform, playing: sample, options: options)
+    backEnd = BackEndRunner(platform)
   }
 
   /// Runs everything strictly before `end`; returns the time reached, and the obstacle if one stopped the run.
@@ -86,31 +89,54 @@ final class WindowScheduler {
     reached: SimTime, obstacle: AheadObstacle?
   ) {
     var start = first
-    while start < end {
+    var stop = end
+    while start < stop {
       mode = nextMode(at: start)
-      let window = start..<min(end, boundary(after: start))
+      let window = start..<min(end, boundary(after: start), backEnd.latestEnd(ofWindowAt: start))
       options.phases.begin(.backEnd)
-      startSessions(in: window)
+      // In an exact window the tiers wait for what the viewers ask.
+      backEnd.prepare(window, with: mode == .exact ? [] : tiers)
       options.phases.begin(.players)
-      if mode == .exact { beginExactWindow(at: start) }
-      visits?.begin(window, mode: mode)
-      if platform.needsOwnVisits { return (start, .fullLink(from: start)) }
-      switch mode {
-      case .predicted: predict(window)
-      case .exact: runExactly(window)
+      if backEnd.runsAhead, window.upperBound == backEnd.reached, backEnd.reached < stop {
+        runBesideBackEnd(window, until: min(end, boundary(after: window.upperBound)))
+      } else {
+        runSites(window)
       }
-      visits?.followLivePlayers(in: window, mode: mode)
-      options.phases.begin(.caches)
-      let atOrigin = mode == .predicted ? sendFetches(window) : nil
-      commit(window)
-      sendToOrigin(atOrigin, in: window)
-      visits?.end(window)
+      if platform.needsOwnVisits { return (start, .fullLink(from: start)) }
       platform.partitions.exchange(after: window.upperBound - start)
       if let obstacle = obstacle(after: window, end: end) { return (window.upperBound, obstacle) }
       start = window.upperBound
-      if !keepsGoing(start) { break }
+      // After an interruption, the sites catch up with the back end.
+      if stop == end, !keepsGoing(start) { stop = backEnd.reached }
     }
     return (start, nil)
+  }
+
+  /// Runs the sites' window, and on another thread the next step of the back end.
+  private func runBesideBackEnd(_ window: Range<SimTime>, until stepEnd: SimTime) {
+    backEnd.takeReturns()
+    let parts: [() -> Void] = [
+      { self.runSites(window) },
+      { self.options.phases.measureOnThisThread(.backEnd) { self.backEnd.simulate(until: stepEnd) } },
+    ]
+    parts.each(jobs: options.jobs) { $0() }
+  }
+
+  /// Runs the sites, the providers, the caches and the origin.
+  private func runSites(_ window: Range<SimTime>) {
+    if mode == .exact { beginExactWindow(at: window.lowerBound) }
+    visits?.begin(window, mode: mode)
+    guard !platform.needsOwnVisits else { return }
+    switch mode {
+    case .predicted: predict(window)
+    case .exact: runExactly(window)
+    }
+    visits?.followLivePlayers(in: window, mode: mode)
+    options.phases.begin(.caches)
+    let atOrigin = mode == .predicted ? sendFetches(window) : nil
+    commit(window)
+    sendToOrigin(atOrigin, in: window)
+    visits?.end(window)
   }
 
   /// Whether a full upstream link gets a fetch rate, and so needs no exact windows.
@@ -149,7 +175,7 @@ final class WindowScheduler {
       start + min(longest, mode == .exact || losesLiveViewers(at: start) ? Self.longestExactWindow : longestWindow),
       observation.next(after: start),
       gathering.next(after: start),
-      periods.nextBoundary(after: start), platform.handover?.nextPlan ?? .distantFuture, fault)
+      periods.nextBoundary(after: start), platform.handover?.plan(after: start) ?? .distantFuture, fault)
   }
 
   /// Whether live viewers may be missing because a place has failed; their attempts begin in the next window at the earliest.
@@ -160,28 +186,13 @@ final class WindowScheduler {
       }
   }
 
-  /// Runs the services with the calls of the sites, whose viewers then copy these start-ups.
-  private func startSessions(in window: Range<SimTime>) {
-    // In an exact window the tiers wait for what the viewers ask.
-    let running: [any PlatformPartition] = platform.sites + (mode == .exact ? [] : tiers) + platform.components
-    for site in platform.sites { site.state.runsCallersOnly = site.state.callers != nil }
-    defer { for site in platform.sites { site.state.runsCallersOnly = false } }
-    // Few events fall into a lookahead of some milliseconds: threads would wait for each other longer than they work.
-    _ = platform.partitions.run(running, until: window.upperBound, lookahead: platform.scenario.lookahead, jobs: 1)
-    guard let board = platform.board else { return }
-    let courses = platform.sites.map {
-      $0.state.callers?.takeCourses(at: window.upperBound) ?? (ended: $0.state.sessionSetup.takeConcluded(), open: [])
-    }
-    board.replace(with: courses.flatMap(\.ended), open: courses.flatMap(\.open))
-  }
-
   // MARK: - The two modes
 
   /// Does all of a site's window that does not depend on its mode.
   private func begin(_ window: Range<SimTime>, at site: EdgeSite) {
     site.run(before: window.upperBound)
     site.state.takeIn(before: window.upperBound)
-    if let calls = site.state.callers?.totals {
+    if site.state.index < platform.sites.count, let calls = backEnd.callTotals[site.state.index] {
       site.state.audience.observer.totals.setCalls(
         to: calls, scale: platform.scale.keptShare / platform.scale.toldShare)
     }

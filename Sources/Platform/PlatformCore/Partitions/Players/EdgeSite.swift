@@ -36,10 +36,6 @@ struct EdgeSiteState: PartitionState {
   private(set) var visits: SiteVisits?
   /// The load of the site on the back end; `nil` without one, or if the players make their own calls.
   private(set) var callers: ServiceCallers?
-  /// Set while the services run.
-  ///
-  /// The site's own clock waits, because its players copy the start-ups of the whole window.
-  var runsCallersOnly = false
   /// Next episodes that are not in the queue yet, and those that are.
   var unscheduledEpisodes: [NextEpisode] = []
   var scheduledEpisodes = Slab<NextEpisode>()
@@ -122,12 +118,9 @@ struct EdgeSiteState: PartitionState {
 
   // MARK: - Time
 
-  mutating func nextEventTime() -> SimTime {
-    runsCallersOnly ? callers?.nextEventTime ?? .distantFuture : audience.clock.nextTime()
-  }
+  mutating func nextEventTime() -> SimTime { audience.clock.nextTime() }
 
   mutating func run(before limit: SimTime) {
-    if runsCallersOnly, let callers { return callers.run(before: limit, &outbox) }
     record.windowBegins()
     while let step = audience.clock.next(before: limit) {
       if audience.clock.queue.now > preloadedThrough { preload(after: audience.clock.queue.now, before: limit) }
@@ -256,7 +249,6 @@ struct EdgeSiteState: PartitionState {
   // MARK: - Messages
 
   mutating func receive(_ message: PlatformMessage) {
-    if callers?.receive(message) == true { return }
     let event: SiteEvent
     switch message.body {
     case .answer(let reply): event = backhaul == nil ? .response(reply) : .reachesBackhaul(reply)

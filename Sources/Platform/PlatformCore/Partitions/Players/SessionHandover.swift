@@ -50,6 +50,9 @@ final class SessionHandover {
   /// When the next plan is made, for which all sites have to be at one time.
   var nextPlan: SimTime { steering.board?.nextUpdate ?? .distantFuture }
 
+  /// The same for the first plan after a time that the sites need not have reached.
+  func plan(after time: SimTime) -> SimTime { steering.board.map { time.next($0.interval) } ?? .distantFuture }
+
   // MARK: - Running ahead
 
   /// Sites in an order in which those who leave one find the other still to run.

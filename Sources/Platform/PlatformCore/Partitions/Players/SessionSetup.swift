@@ -70,6 +70,9 @@ struct SessionSetup {
   /// Whether the site's players ask the services themselves when they arrive.
   var callsServices: Bool { desk != nil && asksServices && isInStep }
 
+  /// Whether the site's players save their positions and end their sessions at the services.
+  var writesToServices: Bool { asksServices && services != nil }
+
   /// Lets callers load the back end in place of the site's players; returns `nil` if the site needs none.
   mutating func delegateCalls(of demand: [SiteDemand], model: VisitModel, isSampled: Bool) -> ServiceCallers? {
     let needsCallers = isSampled || callingShare < 1
