@@ -29,7 +29,7 @@ struct ClusterSwarmTests {
     #expect(results.isComplete)
     // A lost write is in the log with its reason.
     let lost = results.summary.first { $0.metric == "cluster_lost_writes" }?.value ?? 0
-    let events = results.componentTables.first { $0.name == "cluster_events" }?.rows ?? []
+    let events = results.componentTables().first { $0.name == "cluster_events" }?.rows ?? []
     let explained = events.filter { $0[2] == .text("writes-lost") }
     #expect((lost > 0) == !explained.isEmpty)
     #expect(explained.allSatisfy { $0[5] != .text("") })

@@ -179,6 +179,7 @@ extension Array: Summable where Element: Summable {
   /// Adds the counters at the same positions.
   @_specialize(where Element == Int64)
   package mutating func add(_ other: [Element]) {
+    guard !other.isEmpty else { return }
     withUnsafeMutableBufferPointer { mine in
       for index in 0..<Swift.min(mine.count, other.count) { mine[index].add(other[index]) }
     }
@@ -191,6 +192,9 @@ extension Array: Summable where Element: Summable {
   @_specialize(where Element == Int64)
   package mutating func subtract(_ earlier: [Element]) {
     precondition(earlier.count <= count, "counters by kind do not vanish")
-    for index in earlier.indices { self[index].subtract(earlier[index]) }
+    guard !earlier.isEmpty else { return }
+    withUnsafeMutableBufferPointer { mine in
+      for index in 0..<earlier.count { mine[index].subtract(earlier[index]) }
+    }
   }
 }

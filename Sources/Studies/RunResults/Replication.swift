@@ -81,7 +81,8 @@ extension Replication {
     let parts: [() -> Void] = [
       { series = hasSeries ? results.timeseries : [] },
       {
-        components = (results.componentTables + (hasSeries ? results.loadTables + results.pictureTables : []))
+        components =
+          (results.componentTables(jobs: jobs) + (hasSeries ? results.loadTables + results.pictureTables : []))
           .map { NamedTable(name: $0.name, rows: Self.rows($0)) }
       },
       {

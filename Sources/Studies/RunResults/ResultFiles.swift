@@ -56,7 +56,8 @@ package enum ResultFiles {
   ) throws -> [String] {
     var run = Configuration(name: baseName, replications: [replication])
     run.calendar = scenario.calendar
-    return try output.store(.fingerprint, RunTables([run], scenario: scenario.name, seed: seed).write(to:))
+    let tables = RunTables([run], scenario: scenario.name, seed: seed)
+    return try output.store(.fingerprint) { try tables.write(to: $0) }
   }
 
   /// The one digest of some runs.

@@ -1,6 +1,7 @@
 import Findings
 package import Reporting
 import Scenarios
+import SimEngine
 package import TextFormats
 
 /// The CSV tables of some runs: summary.csv, timeseries.csv, cdn.csv, sessions.csv, and one for each component that has one.
@@ -50,12 +51,15 @@ package struct RunTables {
   }
 
   /// Writes each table to its file, and returns their names.
-  package func write(to folder: OutputDirectory) throws -> [String] {
-    for name in names {
-      let file = try folder.file(name)
-      try write(name, to: file)
-      try file.commit()
+  package func write(to folder: OutputDirectory, jobs: Int = 1) throws -> [String] {
+    let outcomes = names.map(jobs: jobs) { name in
+      Result {
+        let file = try folder.file(name)
+        try write(name, to: file)
+        try file.commit()
+      }
     }
+    for outcome in outcomes { try outcome.get() }
     return names
   }
 }

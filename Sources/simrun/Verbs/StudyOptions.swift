@@ -18,6 +18,7 @@ enum StudyOptions {
     Interruption.startPolling()
     let folder = invocation.text("out") ?? "reports/\(name)"
     var writer = try ResultWriter(kind, directory: folder, arguments: arguments, version: Simrun.version)
+    writer.jobs = jobs
     writer.hasPage = kind != .find && !invocation.flag("no-html")
     writer.appendsToDatabase = kind == .run && invocation.flag("sqlite")
     let scheduler = RunScheduler(jobs: jobs, store: writer.store, isQuiet: invocation.flag("quiet"))

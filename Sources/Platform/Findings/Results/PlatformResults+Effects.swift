@@ -15,14 +15,20 @@ extension PlatformResults {
   private static let rising = 1.2
 
   /// effects.csv: what each failure changed, and whether that exceeds the noise.
-  func effectTable(_ incidents: [Incident], harms: [IncidentHarm]) -> ComponentTable {
-    let rows = zip(incidents, harms).flatMap { incident, harm -> [[ComponentTable.Field]] in
-      let own = effectRows(of: incident, among: incidents) + unservedRows(of: incident, among: incidents)
-      return (own + peopleRows(of: incident, harm)).map {
+  func effectTable(_ incidents: [Incident], measured: [[[ComponentTable.Field]]], harms: [IncidentHarm])
+    -> ComponentTable
+  {
+    let rows = incidents.enumerated().flatMap { index, incident -> [[ComponentTable.Field]] in
+      (measured[index] + peopleRows(of: incident, harms[index])).map {
         $0 + [.number(scenario.platformFactor(of: incident.kind))]
       }
     }
     return ComponentTable(.effects, rows: rows + ingestEffects.map { $0 + [.number(1)] })
+  }
+
+  /// The rows of an incident that do not depend on the verdict on its harm.
+  func measuredEffects(of incident: Incident, among incidents: [Incident]) -> [[ComponentTable.Field]] {
+    effectRows(of: incident, among: incidents) + unservedRows(of: incident, among: incidents)
   }
 
   /// The viewers that a played one at some sites stands for; the mean over the viewers gives the variance of a weighted sum.

@@ -47,31 +47,21 @@ extension PlatformResults {
 
   /// incidents.csv, with the affected sites and the others before, during and after each failure; effects.csv; causes.csv;
   /// and health_checks.csv.
-  var incidentTables: [ComponentTable] {
+  func incidentTables(jobs: Int) -> [ComponentTable] {
     let incidents = incidents
-    let rows = incidents.flatMap { incident -> [[ComponentTable.Field]] in
-      let phases = [("before", incident.before), ("during", incident.during), ("after", incident.after)]
-      let groups = [("affected", incident.affected), ("receiving", incident.receiving), ("other", incident.others)]
-      var rows: [[ComponentTable.Field]] = []
-      for (group, members) in groups where !members.isEmpty && !ownSites.isEmpty {
-        let names = members.count == sites.count ? "all" : members.map { siteNames[$0] }.joined(separator: ";")
-        for (phase, windows) in phases where !windows.isEmpty {
-          let fields = Self.fields(windows) { $0.counters(ofSites: members) }
-          rows.append(
-            incident.fields + [.text(group), .integer(Int64(members.count)), .text(names), .text(phase)] + fields)
-        }
-      }
-      if ownSites.isEmpty || incident.during.contains(where: { $0.providers.contains { $0.carriedBytes > 0 } }) {
-        let names = providerNames.joined(separator: ";")
-        for (phase, windows) in phases where !windows.isEmpty {
-          let fields = Self.fields(windows, hasLinks: false, \.providers)
-          rows.append(incident.fields + [.text("third-party"), .integer(0), .text(names), .text(phase)] + fields)
-        }
-      }
-      return rows
-    }
     var judge = IncidentJudge(self)
-    let harms = judge.harms(of: incidents)
+    var harms: [IncidentHarm] = []
+    var measured: [(phases: [[ComponentTable.Field]], effects: [[ComponentTable.Field]])] = []
+    // The judge takes one incident after the other, because it counts each viewer once.
+    let parts: [() -> Void] = [
+      {
+        measured = incidents.map(jobs: jobs) {
+          (self.phaseRows(of: $0), self.measuredEffects(of: $0, among: incidents))
+        }
+      },
+      { harms = judge.harms(of: incidents) },
+    ]
+    parts.each(jobs: jobs) { $0() }
     let ofFailures = zip(incidents, harms).flatMap {
       $1.rows(failure: $0.number, factor: scenario.platformFactor(of: $0.kind), in: topology)
     }
@@ -80,10 +70,34 @@ extension PlatformResults {
       [.text(drain.name), .number(drain.period.lowerBound.seconds), .number(drain.period.upperBound.seconds)]
     }
     let tables = [
-      ComponentTable(.incidents, rows: rows), effectTable(incidents, harms: harms),
+      ComponentTable(.incidents, rows: measured.flatMap(\.phases)),
+      effectTable(incidents, measured: measured.map(\.effects), harms: harms),
       ComponentTable(.causes, rows: ofFailures + ofRun), ComponentTable(.healthChecks, rows: drains),
     ]
     return tables.filter { !$0.rows.isEmpty }
+  }
+
+  /// The rows of an incident in incidents.csv.
+  private func phaseRows(of incident: Incident) -> [[ComponentTable.Field]] {
+    let phases = [("before", incident.before), ("during", incident.during), ("after", incident.after)]
+    let groups = [("affected", incident.affected), ("receiving", incident.receiving), ("other", incident.others)]
+    var rows: [[ComponentTable.Field]] = []
+    for (group, members) in groups where !members.isEmpty && !ownSites.isEmpty {
+      let names = members.count == sites.count ? "all" : members.map { siteNames[$0] }.joined(separator: ";")
+      for (phase, windows) in phases where !windows.isEmpty {
+        let fields = Self.fields(windows) { $0.counters(ofSites: members) }
+        rows.append(
+          incident.fields + [.text(group), .integer(Int64(members.count)), .text(names), .text(phase)] + fields)
+      }
+    }
+    if ownSites.isEmpty || incident.during.contains(where: { $0.providers.contains { $0.carriedBytes > 0 } }) {
+      let names = providerNames.joined(separator: ";")
+      for (phase, windows) in phases where !windows.isEmpty {
+        let fields = Self.fields(windows, hasLinks: false, \.providers)
+        rows.append(incident.fields + [.text("third-party"), .integer(0), .text(names), .text(phase)] + fields)
+      }
+    }
+    return rows
   }
 
   /// The largest share of the measured viewing that one failure hits; `nil` without a failure.

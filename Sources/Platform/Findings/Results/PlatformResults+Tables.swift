@@ -84,10 +84,11 @@ extension PlatformResults {
   }
 
   /// Tables of single components, in the order of the partitions.
-  package var componentTables: [ComponentTable] {
+  package func componentTables(jobs: Int = 1) -> [ComponentTable] {
     Array(
       [
-        siteTables, audienceTables, incidentTables, frameTables, components.flatMap(\.tables), subsampleTables,
+        siteTables, audienceTables, incidentTables(jobs: jobs), frameTables, components.flatMap(\.tables),
+        subsampleTables,
         popularityTables, billTables,
       ].joined())
   }

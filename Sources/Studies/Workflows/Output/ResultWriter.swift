@@ -15,6 +15,8 @@ package struct ResultWriter {
   package var hasPage = true
   /// Whether the results are also appended to results.sqlite.
   package var appendsToDatabase = false
+  /// The threads that write the tables.
+  package var jobs = 1
   /// The plan that placement.csv starts from.
   package var previousPlan: PreviousPlan?
   private let kind: ResultKind
@@ -97,7 +99,7 @@ package struct ResultWriter {
     let manifest = try Self.replace(kind, in: store, isComplete: content.isComplete) { folder in
       let tables = RunTables(
         content.configurations, scenario: content.scenario.name, seed: UInt64(content.scenario.seed))
-      let manifest = self.manifest(of: content, tables: hasTables ? try tables.write(to: folder) : [])
+      let manifest = self.manifest(of: content, tables: hasTables ? try tables.write(to: folder, jobs: jobs) : [])
       try folder.write(manifest.text, to: ResultFiles.manifestName)
       try addFiles(folder)
       try DataPackage.simulation.write(to: folder, in: Currency(of: content.scenario))

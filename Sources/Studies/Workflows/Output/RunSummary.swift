@@ -187,7 +187,7 @@ struct RunSummary {
       ("{} viewer{s} \(areLost ? "lost" : "turned away")", lost),
       ("{} acknowledged commit{s} lost", Metrics.relational.lostCommits),
       ("{} object{s} lost", Metrics.objectStore.objectsLost),
-      ("{} failed resume-position write{s}", Metrics.viewers.failedOffsetWrites),
+      ("{} unsaved position{s}", Metrics.viewers.failedOffsetWrites),
       ("a circuit breaker refused {} request{s}", Metrics.gatewayCalls.refusedByBreaker),
     ].filter { figures.mean($0.1) ?? 0 > 0 }
     let parts = [failed, phrases(troubles), wait].compactMap(\.self)

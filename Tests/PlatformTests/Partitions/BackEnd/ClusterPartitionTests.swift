@@ -16,7 +16,7 @@ import TextFormats
   private static let services = #"services={"gateway": {"servers": 8}}"#
 
   private func events(_ results: PlatformResults) -> [[ComponentTable.Field]] {
-    results.componentTables.first { $0.name == "cluster_events" }?.rows ?? []
+    results.componentTables().first { $0.name == "cluster_events" }?.rows ?? []
   }
 
   @Test("every session reads its offset at the start and writes it while it plays", arguments: [false, true])

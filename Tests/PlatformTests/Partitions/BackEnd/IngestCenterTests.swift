@@ -24,7 +24,7 @@ struct IngestCenterTests {
   }
 
   private func table(_ results: PlatformResults) throws -> ComponentTable {
-    try #require(results.componentTables.first { $0.name == "ingest" })
+    try #require(results.componentTables().first { $0.name == "ingest" })
   }
 
   @Test("titles are published, listed one a row, and the core of the figures fits together")
@@ -47,14 +47,14 @@ struct IngestCenterTests {
     for (jobs, queue) in [(2, QueueBacking.radix), (3, .heap)] {
       let again = try run([], jobs: jobs, queue: queue)
       #expect(again.digest == first.digest)
-      #expect(again.componentTables == first.componentTables)
+      #expect(again.componentTables() == first.componentTables())
     }
   }
 
   @Test("a platform without ingest is what it was, and one with it changes nothing for its viewers but the premiere")
   func apart() throws {
     let without = try TestPlatform.plainRun.get()
-    #expect(without.componentTables.map(\.name) == ["audience", "causes", "popularity", "bill"])
+    #expect(without.componentTables().map(\.name) == ["audience", "causes", "popularity", "bill"])
     #expect(without.summary.allSatisfy { $0.component != "ingest" })
     let with = try run(["ingest.planned=[]"])
     #expect(Array(with.partitionDigests.prefix(3)) == without.partitionDigests)

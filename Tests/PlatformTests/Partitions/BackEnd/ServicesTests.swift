@@ -90,7 +90,7 @@ import TextFormats
     let during = retries.filter { ($0.timeS ?? 0) > 240 && ($0.timeS ?? 0) <= 360 }.map(\.value).reduce(0, +)
     let after = retries.filter { ($0.timeS ?? 0) > 480 }.map(\.value).reduce(0, +)
     #expect(during > 0 && after == 0, "\(retries.map(\.value))")
-    #expect(results.componentTables.first { $0.name == "service_events" }?.rows.count == 2)
+    #expect(results.componentTables().first { $0.name == "service_events" }?.rows.count == 2)
   }
 
   @Test("a dead primary fails payments, loses none that was acknowledged, and the standby takes over")

@@ -74,7 +74,7 @@ struct LessWorkTests {
       #expect(abs(values[1] / values[0] - 1) < bound, "\(metric): \(values)")
     }
     #expect((runs[0].value("worker_utilisation") > 0.95) == (order == "fifo"))
-    let listed = runs.map { $0.componentTables.first { $0.name == "ingest" }?.rows.count ?? 0 }
+    let listed = runs.map { $0.componentTables().first { $0.name == "ingest" }?.rows.count ?? 0 }
     #expect(listed[0] > 2_000 && (20..<100).contains(listed[1]))
   }
 
@@ -87,7 +87,7 @@ struct LessWorkTests {
     ]
     let runs = try ["5min", "6h"].map { try TestPlatform.run(platform + ["output.interval=\($0)"]) }
     #expect(runs[0].summary == runs[1].summary && runs[0].value("edge_full_s") > 0)
-    #expect("\(runs[0].incidentTables)" == "\(runs[1].incidentTables)")
+    #expect("\(runs[0].incidentTables(jobs: 2))" == "\(runs[1].incidentTables(jobs: 2))")
     #expect(runs[1].timeseries.count * 20 < runs[0].timeseries.count)
   }
 

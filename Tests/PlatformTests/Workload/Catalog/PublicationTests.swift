@@ -42,7 +42,7 @@ struct PublicationTests {
 
   /// A time of ingest.csv by catalog title; infinite where it is empty.
   private func times(_ column: String, in results: PlatformResults) throws -> [Int: Double] {
-    let table = try #require(results.componentTables.first { $0.name == "ingest" })
+    let table = try #require(results.componentTables().first { $0.name == "ingest" })
     let index = try #require(table.columns.firstIndex(of: column))
     var times: [Int: Double] = [:]
     for row in table.rows {
