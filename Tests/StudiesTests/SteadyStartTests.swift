@@ -52,6 +52,17 @@ struct SteadyStartTests {
     #expect(days == [7, 7, 5, 0])
   }
 
+  @Test(
+    "a small audience gets the days that its bill needs, and no more than three before them if its caches are quick")
+  func smallAudience() throws {
+    let quick = try file(["viewers.memberships=100", "cdn.edge.disk=4GB"]).scenario
+    #expect(quick.cdn.history == .day * 10 && quick.billedDaysOfHistory == 7)
+    let slow = try file(["viewers.memberships=100", "cdn.edge.disk=4TB"]).scenario
+    #expect(slow.cdn.history >= .day * 21 && slow.billedDaysOfHistory == 7)
+    let stated = try file(["viewers.memberships=100", "cdn.history=5d"]).scenario
+    #expect(stated.billedDaysOfHistory == 2)
+  }
+
   @Test("a channel that is on air starts with its audience, unless it has a wave", arguments: ["exact", "fast"])
   func channelOnAir(mode: String) throws {
     let hours = 200.0 * 2 / 60
