@@ -56,8 +56,11 @@ PARALLEL ?= $(if $(IS_TESTED),1,0)
 #   -sil-disable-pass      The optimiser removes redundant loads again later, and this early pass is slow on large structs.
 #   -disable-llvm-verify   The verifier looks for faults of the compiler, which CI finds for everybody.
 #   send-non-sendable      This pass only looks for data races in the sources, which CI also does for everybody.
+#   -enable-single-module-llvm-emission   LLVM takes a module in one piece, with one thread. With more than four
+#                          processors, the build would then wait for PlatformCore.
 VERIFY ?= 0
 FASTER_FLAGS = -Xswiftc -Xllvm -Xswiftc -sil-disable-pass=mandatory-redundant-load-elimination \
+  $(if $(filter 1 2 3 4,$(shell nproc)),-Xswiftc -Xfrontend -Xswiftc -enable-single-module-llvm-emission) \
   $(if $(filter 0,$(VERIFY)),$(UNCHECKED_FLAGS))
 UNCHECKED_FLAGS = -Xswiftc -Xfrontend -Xswiftc -disable-llvm-verify \
   -Xswiftc -Xllvm -Xswiftc -sil-disable-pass=send-non-sendable

@@ -23,17 +23,6 @@ let hot: [SwiftSetting] = [
 /// For code that computes little: no optimisation, which compiles in a quarter of the time.
 let cold: [SwiftSetting] = [.unsafeFlags(["-Onone"], .when(configuration: .release))]
 
-/// LLVM takes a twentieth less time for a module in one piece than file by file, but then uses only one thread.
-///
-/// The flag is hidden, so only the compilers that it was tested with get it.
-#if compiler(<6.4)
-  let inOnePiece: [SwiftSetting] = [
-    .unsafeFlags(["-Xfrontend", "-enable-single-module-llvm-emission"], .when(configuration: .release))
-  ]
-#else
-  let inOnePiece: [SwiftSetting] = []
-#endif
-
 func settings(isCold: Bool) -> [SwiftSetting] {
   features + (isUnoptimised ? [.define("UNOPTIMISED")] : isCold ? cold : hot)
 }
@@ -44,14 +33,10 @@ func settings(isCold: Bool) -> [SwiftSetting] {
 ///
 /// A cold module has no hot loops, and is never optimised. Code that runs once for every request, log line or table row
 /// does not belong in one. In other modules, long functions that run rarely have `@_optimize(none)`.
-/// The largest module needs several threads, because the build would otherwise wait for it.
-func module(
-  _ path: String, name: String? = nil, _ dependencies: [Target.Dependency], isCold: Bool = false,
-  isLargest: Bool = false
-) -> Target {
+func module(_ path: String, name: String? = nil, _ dependencies: [Target.Dependency], isCold: Bool = false) -> Target {
   .target(
     name: name ?? String(path.split(separator: "/").last ?? ""), dependencies: dependencies, path: "Sources/\(path)",
-    swiftSettings: settings(isCold: isCold) + (isLargest ? [] : inOnePiece))
+    swiftSettings: settings(isCold: isCold))
 }
 
 /// The module map of a C library, and the Debian package that has it.
@@ -135,7 +120,7 @@ let package = Package(
       [
         "Scenarios", "SimEngine", "TextFormats", "MediaFormats", "NetModel", "CDNModel", "ClusterModel", "PlayerModel",
         "BackendModel", "IngestModel", "ViewingData", "CPrefetch",
-      ], isLargest: true),
+      ]),
 
     // Whole runs, the extra runs for the bill, headroom, and the estimates of their cost.
     module("Platform/PlatformRunners", ["PlatformCore"], isCold: true),
@@ -215,9 +200,9 @@ let package = Package(
     tests("NetModelTests", ["NetModel", "ReferenceData", "SimEngine", "TextFormats"]),
     tests("CDNModelTests", ["CDNModel", "ReferenceData", "SimEngine", "TextFormats"]),
     tests("ClusterModelTests", ["ClusterStudies", "ReferenceData", "SimEngine", "TextFormats"]),
-    tests("BackendModelTests", ["BackendModel", "ReferenceData", "SimEngine", "TextFormats"]),
+    tests("BackendModelTests", ["BackendModel", "Scenarios", "ReferenceData", "SimEngine", "TextFormats"]),
     tests("PlayerModelTests", ["PlayerModel", "ReferenceData", "SimEngine", "TextFormats", "MediaFormats"]),
-    tests("IngestModelTests", ["IngestModel", "SimEngine", "TextFormats", "MediaFormats"]),
+    tests("IngestModelTests", ["IngestModel", "Scenarios", "SimEngine", "TextFormats", "MediaFormats"]),
     tests(
       "PlatformTests", ["Findings", "Platform", "PlatformCore", "Scenarios", "NetModel", "SimEngine", "TextFormats"]),
     tests("QuantEvalTests", ["QuantEval", "ReferenceData", "SimEngine", "TextFormats"]),

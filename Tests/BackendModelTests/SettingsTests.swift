@@ -1,5 +1,6 @@
 @testable import BackendModel
 import SimEngine
+import Scenarios
 import Testing
 import TextFormats
 

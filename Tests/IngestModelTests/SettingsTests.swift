@@ -1,4 +1,5 @@
 import IngestModel
+import Scenarios
 import Testing
 import TextFormats
 

@@ -1,5 +1,5 @@
 package import SimEngine
-package import TextFormats
+import TextFormats
 
 /// How many replicas must answer.
 package enum Consistency: String, CaseIterable, Sendable {
@@ -21,7 +21,7 @@ package enum Consistency: String, CaseIterable, Sendable {
 }
 
 /// The wide-column store of what was watched.
-package struct HistorySettings: SettingsGroup, Hashable {
+package struct HistorySettings: Sendable, Hashable {
   /// Which replicas a read asks.
   package enum ReadFanOut: String, CaseIterable, Sendable {
     /// As many as must answer.
@@ -30,7 +30,7 @@ package struct HistorySettings: SettingsGroup, Hashable {
     case all
   }
   /// When a read asks one replica more.
-  enum Speculation: String, CaseIterable, Sendable {
+  package enum Speculation: String, CaseIterable, Sendable {
     /// Never.
     case none
     /// When it takes longer than a share of the recent reads.
@@ -46,13 +46,13 @@ package struct HistorySettings: SettingsGroup, Hashable {
   /// Threads that the whole has beside those of a part; see `scaled(by:)`.
   var spareThreads = 0
   /// Requests that may wait at a node.
-  var queueLimit = 2_000
+  package var queueLimit = 2_000
   /// Copies of each row.
   package var replication = 3
   /// Replicas that must answer a read.
   package var readConsistency = Consistency.one
   /// Replicas that must answer a write.
-  var writeConsistency = Consistency.one
+  package var writeConsistency = Consistency.one
   /// Which replicas a read asks.
   package var readFanOut = ReadFanOut.needed
   /// Work of one replica for a read without rows.
@@ -60,66 +60,26 @@ package struct HistorySettings: SettingsGroup, Hashable {
   /// Work of one replica for a write.
   package var write = ServiceTime(mean: .milliseconds(1), cv: 1)
   /// Round trip between gateway and replicas.
-  var roundTrip = SimDuration.milliseconds(1)
+  package var roundTrip = SimDuration.milliseconds(1)
   /// How long the coordinator waits for replicas.
-  var timeout = SimDuration.milliseconds(2_000)
+  package var timeout = SimDuration.milliseconds(2_000)
   /// Until the others know that a node is down.
-  var detection = SimDuration.milliseconds(18_000)
+  package var detection = SimDuration.milliseconds(18_000)
   /// How long hints are kept for a node that is down.
-  var hintWindow = SimDuration.seconds(10_800)
+  package var hintWindow = SimDuration.seconds(10_800)
   /// Hints a second that are replayed to a node that is back.
-  var hintReplayPerSecond = 2_000.0
+  package var hintReplayPerSecond = 2_000.0
   /// When a read asks one replica more.
-  var speculation = Speculation.percentile
+  package var speculation = Speculation.percentile
   /// Share of the recent reads that were faster than the delay, for `percentile`.
-  var speculationPercentile = 0.99
+  package var speculationPercentile = 0.99
   /// The delay, for `fixed`.
-  var speculationDelay = SimDuration.milliseconds(30)
+  package var speculationDelay = SimDuration.milliseconds(30)
   /// How rows pile up and are rolled up.
   package var growth = HistoryGrowthSettings()
 
   /// Twelve nodes, three copies.
   package init() {}
-
-  /// The table of `services.history`.
-  package static var settings: SettingsTable<HistorySettings> {
-    SettingsTable<HistorySettings>("The wide-column store of viewing history.")
-      .integer("nodes", \.nodes, 1...10_000, "Nodes of the ring.")
-      .integer("threads", \.threads, 1...100_000, "Concurrent requests per node.")
-      .integer("queue_limit", \.queueLimit, 0...10_000_000, "Requests that may wait at a node.")
-      .integer("replication", \.replication, 1...32, "Copies of each row.")
-      .choice("read_consistency", \.readConsistency, "Replicas that must answer a read.")
-      .choice("write_consistency", \.writeConsistency, "Replicas that must answer a write.")
-      .choice("read_fan_out", \.readFanOut, "Which replicas a read queries.")
-      .group("read", \.read, "Service time of a read at one replica, excluding rows.")
-      .group("write", \.write, "Service time of a write at one replica.")
-      .duration("round_trip", \.roundTrip.nanoseconds, 0...10_000_000_000, "Round trip between gateway and replicas.")
-      .duration(
-        "timeout", \.timeout.nanoseconds, 1_000_000...600_000_000_000, "How long the coordinator waits for replicas."
-      )
-      .duration(
-        "detection", \.detection.nanoseconds, 0...3_600_000_000_000, "Time to detect that a node is down."
-      )
-      .duration(
-        "hint_window", \.hintWindow.nanoseconds, 0...2_592_000_000_000_000,
-        "How long hints are kept for a node that is down."
-      )
-      .rate("hint_replay", \.hintReplayPerSecond, 0.001...1e9, "Rate at which hints are replayed to a recovered node.")
-      .choice("speculation", \.speculation, "Speculative retry: when a read queries one more replica.")
-      .fraction(
-        "speculation_percentile", \.speculationPercentile, 0.5...0.9999,
-        "Latency percentile that triggers the speculative retry."
-      )
-      .duration(
-        "speculation_delay", \.speculationDelay.nanoseconds, 0...600_000_000_000, "The delay of 'fixed'."
-      )
-      .group("growth", \.growth, "Growth and roll-up of rows.")
-      .check { history, places in
-        history.replication <= history.nodes
-          ? []
-          : [places.finding("replication", "more copies than the \(history.nodes) 'nodes' can hold")]
-      }
-  }
 
   /// The part of the store that serves `share` of the platform.
   ///
@@ -138,7 +98,7 @@ package struct HistorySettings: SettingsGroup, Hashable {
 
 /// How the history of a member grows: new rows are live; when there are too many, they are rolled up into a compressed
 /// chunk.
-package struct HistoryGrowthSettings: SettingsGroup, Hashable {
+package struct HistoryGrowthSettings: Sendable, Hashable {
   /// Whether rows are rolled up at all.
   package var rollsUp = true
   /// Live rows of a member at which they are rolled up.
@@ -156,23 +116,8 @@ package struct HistoryGrowthSettings: SettingsGroup, Hashable {
   /// Further time of a read for each chunk.
   package var chunkRead = SimDuration.microseconds(20)
   /// Work of a replica to compress and write a chunk.
-  var chunkWrite = SimDuration.milliseconds(5)
+  package var chunkWrite = SimDuration.milliseconds(5)
 
   /// A hundred live rows.
   package init() {}
-
-  /// The table of `services.history.growth`.
-  package static var settings: SettingsTable<HistoryGrowthSettings> {
-    SettingsTable<HistoryGrowthSettings>("Growth and roll-up of rows.")
-      .flag("roll_up", \.rollsUp, "Whether live rows are rolled up into compressed chunks.")
-      .integer("live_rows", \.liveRows, 1...60_000, "Live rows of a member at which they are rolled up.")
-      .number("rows_per_member", \.rowsPerMember, 0...1e6, "Rows that a member has at the start, on average.")
-      .bytes("row", \.rowBytes, 1...1_000_000_000, "Size of a live row.")
-      .number("compression", \.compression, 1...1_000, "Compression ratio of rows in a chunk.")
-      .bytes("chunk", \.chunkBytes, 0...1_000_000_000, "Size of an empty chunk.")
-      .duration("row_read", \.rowRead.nanoseconds, 0...1_000_000_000, "Added read time per live row.")
-      .duration("chunk_read", \.chunkRead.nanoseconds, 0...1_000_000_000, "Added read time per chunk.")
-      .duration(
-        "chunk_write", \.chunkWrite.nanoseconds, 0...60_000_000_000, "Service time to write a chunk at one replica.")
-  }
 }

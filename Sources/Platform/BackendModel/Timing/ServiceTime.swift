@@ -1,8 +1,8 @@
 package import SimEngine
-package import TextFormats
+import TextFormats
 
 /// How long a piece of work takes: a mean, a spread and a shape.
-package struct ServiceTime: SettingsGroup, Hashable {
+package struct ServiceTime: Sendable, Hashable {
   /// Shape of the distribution.
   package enum Shape: String, CaseIterable, Sendable {
     /// Skewed to the right, by mean and coefficient of variation.
@@ -28,14 +28,6 @@ package struct ServiceTime: SettingsGroup, Hashable {
     self.mean = mean
     self.cv = cv
     self.shape = shape
-  }
-
-  /// The table of a service time.
-  package static var settings: SettingsTable<ServiceTime> {
-    SettingsTable<ServiceTime>("A service time distribution.")
-      .duration("mean", \.mean.nanoseconds, 0...2_592_000_000_000_000, "Mean.")
-      .number("cv", \.cv, 0...10, "Coefficient of variation (lognormal only).")
-      .choice("shape", \.shape, "Shape of the distribution.")
   }
 }
 

@@ -21,7 +21,10 @@ package struct AudienceDays: Equatable, Sendable {
     var all = minutes.map { $0 * factor }
     let back = all.count >= 7 * 1_440 ? 7 * 1_440 : all.count >= 1_440 ? 1_440 : 1
     while !all.count.isMultiple(of: 1_440) { all.append(all[all.count - back]) }
-    let means = stride(from: 0, to: all.count, by: 5).map { all[$0..<$0 + 5].reduce(0, +) / 5 }
+    let means = stride(from: 0, to: all.count, by: 5).map { (first: Int) -> Double in
+      let sum: Double = all[first..<first + 5].reduce(0, +)
+      return sum / 5
+    }
     let tolerance = 0.01 * (means.max() ?? 0)
     func bends(_ index: Int) -> Bool {
       index <= 0 || index >= means.count - 1
