@@ -62,7 +62,9 @@ package struct SessionRating: BitwiseCopyable, Sendable {
     (restSeconds, restScore) = (0, 0)
     guard Int(fullStretches) == Self.mostStretches else { return }
     for index in 0..<Self.mostStretches / 2 {
-      stretches[index] = UInt16((UInt32(stretches[2 * index]) + UInt32(stretches[2 * index + 1]) + 1) / 2)
+      let first = UInt32(stretches[2 * index])
+      let second = UInt32(stretches[2 * index + 1])
+      stretches[index] = UInt16((first + second + 1) / 2)
     }
     fullStretches /= 2
     stretch *= 2

@@ -49,7 +49,9 @@ enum PluginSpawn {
     let arguments = command.map { strdup($0) } + [nil]
     defer { for argument in arguments { free(argument) } }
     // A fixed hash seed gives the sets of a Python policy the same order in every run.
-    let inherited = sequence(first: environ) { $0 + 1 }.prefix { $0.pointee != nil }.map(\.pointee)
+    let entries = sequence(first: environ) { $0.successor() }
+    let present = entries.prefix { $0.pointee != nil }
+    let inherited = present.map(\.pointee)
     let seed = strdup("PYTHONHASHSEED=0")
     defer { free(seed) }
     var child = pid_t()

@@ -30,7 +30,11 @@ package struct RandomAccessPoint: Equatable, Sendable {
   ) {
     guard case .mapped(let start, _) = box.entries else { return }
     let wide = box.version == 1 ? 8 : 4
-    let widths = [box.lengthSizes >> 4 & 3, box.lengthSizes >> 2 & 3, box.lengthSizes & 3].map { Int($0) + 1 }
+    func width(atBit shift: Int) -> Int {
+      let code = Int(box.lengthSizes) >> shift
+      return (code & 3) + 1
+    }
+    let widths = [4, 2, 0].map(width(atBit:))
     for row in 0..<Int(box.count) {
       let entry = start + row * box.stride
       var position = entry

@@ -20,7 +20,10 @@ extension Tensor {
     for row in 0..<rows {
       for column in 0..<width {
         let byte = Int(bytes[row * rowBytes + column * bits / 8])
-        result.values[row * width + column] = Float(byte >> (column * bits % 8) & (1 << bits - 1))
+        let shift: Int = column * bits % 8
+        let mask: Int = (1 << bits) - 1
+        let level: Int = (byte >> shift) & mask
+        result.values[row * width + column] = Float(level)
       }
     }
     return result

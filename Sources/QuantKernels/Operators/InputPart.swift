@@ -37,7 +37,10 @@ package struct InputPart: Operator {
     let rows = batchAxis == nil ? 1 : inputs[0].shape[0]
     var values: [Float] = []
     values.reserveCapacity(rows * count)
-    for row in 0..<rows { values += inputs[0].values[row * width + offset..<row * width + offset + count] }
+    for row in 0..<rows {
+      let first: Int = row * width + offset
+      values += inputs[0].values[first..<first + count]
+    }
     if let precision = HalfPrecision(type) {
       values = precision.rounded(Tensor(shape: [values.count], values: values)).values
     }

@@ -64,7 +64,8 @@ extension FileTotals {
     let week = minutes > 31 * 1_440 ? (viewers.firstIndex(of: viewers.max() ?? 0) ?? 0) / weekMinutes : nil
     if let week { viewers = Array(viewers[(week * weekMinutes)...].prefix(weekMinutes)) }
     let windows = stride(from: 0, to: viewers.count, by: 5).map { viewers[$0...].prefix(5) }
-    let peak = windows.map { $0.reduce(0, +) / Double($0.count) }.max() ?? 0
+    let means: [Double] = windows.map { $0.reduce(0, +) / Double($0.count) }
+    let peak = means.max() ?? 0
     self.init(lengthS: 60 * Double(viewers.count), sessions: peak, week: week)
     figures = [(.hours, viewers.reduce(0, +) / 60), (.peakViewers, peak)]
   }

@@ -78,12 +78,12 @@ struct FittedScenario {
         ])
         continue
       }
+      let access: Table.Cell = session.accessMbps.map { .number(rounded($0)) } ?? .empty
+      let topRung: Table.Cell = session.topRung.map { .integer(Int64($0)) } ?? .empty
+      let firstRung: Table.Cell = session.firstRung.map { .integer(Int64($0)) } ?? .empty
       table.append([
         .number(rounded(session.arrivedS)), .text(log.sites[session.site]), .text(catalog.titles[title].name),
-        .number(rounded(session.fromS)), .number(rounded(session.watchS)),
-        session.accessMbps.map { .number(rounded($0)) } ?? .empty,
-        session.topRung.map { .integer(Int64($0)) } ?? .empty,
-        session.firstRung.map { .integer(Int64($0)) } ?? .empty,
+        .number(rounded(session.fromS)), .number(rounded(session.watchS)), access, topRung, firstRung,
         .text(session.actions.map(text).joined(separator: ";")),
       ])
     }

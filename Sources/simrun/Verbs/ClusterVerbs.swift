@@ -179,6 +179,9 @@ extension [UInt8] {
     guard count % 2 == 0 else { return nil }
     let digits = compactMap { Character(UnicodeScalar($0)).hexDigitValue }
     guard digits.count == count else { return nil }
-    return stride(from: 0, to: count, by: 2).map { UInt8(digits[$0] << 4 | digits[$0 + 1]) }
+    return stride(from: 0, to: count, by: 2).map { (first: Int) -> UInt8 in
+      let high = digits[first] << 4
+      return UInt8(high | digits[first + 1])
+    }
   }
 }

@@ -6,7 +6,9 @@ extension LocalTime {
     if ["UTC", "Z"].contains(text.uppercased()) {
       self = .utc
     } else if let match = text.wholeMatch(of: /(?:UTC)?([+-])([0-9]{1,2})(?::?([0-5][0-9]))?/) {
-      let seconds = (Int64(match.2) ?? 0) * 3_600 + (match.3.flatMap { Int64($0) } ?? 0) * 60
+      let hours: Int64 = Int64(match.2) ?? 0
+      let minutes: Int64 = match.3.flatMap { Int64($0) } ?? 0
+      let seconds = hours * 3_600 + minutes * 60
       guard seconds <= 14 * 3_600 else { return nil }
       self.init(name: "UTC\(text.trimmingPrefix("UTC"))", fixedSeconds: match.1 == "-" ? -seconds : seconds)
     } else {

@@ -93,9 +93,12 @@ package struct AudienceSeries: Sendable {
         groups = groups.map { $0 == joined ? kept : $0 }
       }
     }
-    return all.indices.map { group in lives.filter { groups[$0.index] == group } }.filter { members in
-      members.count > 1 && (members.map(\.to).max() ?? 0) - (members.map(\.from).min() ?? 0) > longestEventsS
-    }.map { $0.map(\.index) }
+    return all.indices.compactMap { group -> [Int]? in
+      let members = lives.filter { groups[$0.index] == group }
+      let start: Double = members.map(\.from).min() ?? 0
+      let end: Double = members.map(\.to).max() ?? 0
+      return members.count > 1 && end - start > longestEventsS ? members.map(\.index) : nil
+    }
   }
 
   /// The series, with one for each group that replace each other.

@@ -164,8 +164,13 @@ struct CacheLives: Sendable {
       let run = life.run.filter(isDayEnd).dropLast(hasEvents ? 1 : 0).map {
         (hit: $0.hitBytes, requested: $0.requestedBytes)
       }
-      let own = [history, [(hit: 0, requested: 0)] + run].flatMap { totals in
-        zip(totals, totals.dropFirst()).map { (hit: $1.hit - $0.hit, requested: $1.requested - $0.requested) }
+      let fromZero = [(hit: 0, requested: 0)] + run
+      let own = [history, fromZero].flatMap { totals in
+        zip(totals, totals.dropFirst()).map { earlier, later in
+          let hit = later.hit - earlier.hit
+          let requested = later.requested - earlier.requested
+          return (hit: hit, requested: requested)
+        }
       }
       days = days.isEmpty ? own : zip(days, own).map { (hit: $0.hit + $1.hit, requested: $0.requested + $1.requested) }
     }

@@ -52,7 +52,11 @@ package struct BreakEven {
 
   /// The limits within a factor of the present prices, the nearest first.
   static func nearest(in all: [BreakEven], within factor: Double) -> [(price: Price, limit: Limit)] {
-    all.flatMap { range in [range.lower, range.upper].compactMap(\.self).map { (price: range.price, limit: $0) } }
-      .filter { $0.limit.distance <= factor }.sorted { $0.limit.distance < $1.limit.distance }
+    let limits = all.flatMap { range in
+      let ends = [range.lower, range.upper].compactMap(\.self)
+      return ends.map { (price: range.price, limit: $0) }
+    }
+    let near = limits.filter { $0.limit.distance <= factor }
+    return near.sorted { $0.limit.distance < $1.limit.distance }
   }
 }

@@ -62,8 +62,10 @@ extension ComparisonResults {
     let names = described.map(\.name)
     let places = Dictionary(
       folder.runs.enumerated().map { ([$1.configuration, $1.replication], $0) }, uniquingKeysWith: min)
-    let numbers = folder.runs.filter { $0.configuration == names[0] }.map(\.replication)
-      .filter { number in names.allSatisfy { places[[$0, number]] != nil } }.sorted { (Int($0) ?? 0) < (Int($1) ?? 0) }
+    let ofFirst: [String] = folder.runs.filter { $0.configuration == names[0] }.map(\.replication)
+    let ofAll: [String] = ofFirst.filter { number in names.allSatisfy { places[[$0, number]] != nil } }
+    func rank(_ number: String) -> Int { Int(number) ?? 0 }
+    let numbers = ofAll.sorted { rank($0) < rank($1) }
     guard !numbers.isEmpty else { return nil }
     let summary = folder.summary
     let columns = ExtraRuns.subsampleColumns

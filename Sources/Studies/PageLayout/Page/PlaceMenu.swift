@@ -64,9 +64,11 @@ package struct PlaceMenu: Sendable {
     guard values.count > limit else { return values }
     let known = values.filter(\.isFinite)
     let mean = known.reduce(0, +) / Double(known.count)
-    return (0..<limit).map { index in
-      values[index * values.count / limit..<(index + 1) * values.count / limit].filter(\.isFinite)
-        .max { abs($0 - mean) < abs($1 - mean) } ?? .nan
+    return (0..<limit).map { (index: Int) -> Double in
+      let first: Int = index * values.count / limit
+      let end: Int = (index + 1) * values.count / limit
+      let finite: [Double] = values[first..<end].filter(\.isFinite)
+      return finite.max { abs($0 - mean) < abs($1 - mean) } ?? .nan
     }
   }
 

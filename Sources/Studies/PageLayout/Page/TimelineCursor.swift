@@ -28,10 +28,12 @@ struct TimelineCursor {
         }
       case .lines(let lines):
         guard let series = lines.series.max(by: { $0.points.count < $1.points.count }) else { continue }
-        windows += series.points.indices.filter { !series.points[$0].x.isNaN }.map(series.extent)
-          .filter { $0.overlaps(range) && ($0.length == 0 || $0.clamped(to: range).length > 0) }.map {
-            $0.clamped(to: range)
-          }
+        for index in series.points.indices where !series.points[index].x.isNaN {
+          let extent = series.extent(index)
+          guard extent.overlaps(range) else { continue }
+          let shown = extent.clamped(to: range)
+          if extent.length == 0 || shown.length > 0 { windows.append(shown) }
+        }
       }
     }
     func distinct(_ stops: [ClosedRange<Double>]) -> [ClosedRange<Double>] {

@@ -166,7 +166,8 @@ package struct LaneChart: Sendable {
       }
       if let row { above.append((text, extent, row, anchor)) }
     }
-    let top = above.map { Double($0.row + 1) * Self.labelHeight + 3 }.max() ?? 0
+    let rowCount: Int? = above.map { $0.row + 1 }.max()
+    let top: Double = rowCount.map { Double($0) * Self.labelHeight + 3 } ?? 0
     var text = name(of: lane, top: top, x)
     for label in above {
       let baseline = top - 5 - Double(label.row) * Self.labelHeight

@@ -142,7 +142,8 @@ package struct RunScheduler: Sendable {
           addsBounds: request.addsBounds)
         run.skipsWarmupTotals = request.skipsWarmupTotals
         let records = run.run(for: file.purpose, jobs: threads) { share in
-          progress(1 - (Double(waiting.count) - share * Double(batch.count)) / Double(sources.count))
+          let runsLeft: Double = Double(waiting.count) - share * Double(batch.count)
+          progress(1 - runsLeft / Double(sources.count))
           return !Interruption.requested
         }
         guard let records else { throw Interrupted() }

@@ -29,7 +29,9 @@ struct SlotPicture {
     }
     var times = reshards.flatMap { [$0.start, $0.finish?.time ?? log.end] }
     if times.isEmpty {
-      times = log.faults.flatMap { [$0.start, $0.end ?? $0.start] } + log.slots.map(\.time).filter { $0 > 0 }
+      let ofFaults: [Double] = log.faults.flatMap { [$0.start, $0.end ?? $0.start] }
+      let ofSlots: [Double] = log.slots.map(\.time)
+      times = ofFaults + ofSlots.filter { $0 > 0 }
     }
     guard let first = times.min(), let last = times.max() else { return nil }
     let length = max(10, last - first)

@@ -104,7 +104,10 @@ struct TodayTargets {
         suggestion: "multiply the viewers in live[].audience by \(factor) or \(isTooHigh ? "less" : "more")")
     }
     if kind == ofBitRate {
-      let (ladder, needed) = (LadderUse(file), (values[.traffic] ?? 0) * 8 / 3_600 / (values[.hours] ?? .nan))
+      let ladder = LadderUse(file)
+      let traffic: Double = values[.traffic] ?? 0
+      let hours: Double = values[.hours] ?? .nan
+      let needed: Double = traffic * 8 / 3_600 / hours
       let most = nearest[.traffic] * 8 / 3_600 / nearest[.hours]
       func mbps(_ rate: Double) -> String {
         DisplayNumber.significant(rate / 1e6, digits: abs(needed / most - 1) < 0.1 ? 3 : 2)

@@ -36,7 +36,8 @@ struct CountedLoad {
       guard totals.at - before.at >= Self.shortest, totals.samples > before.samples else { return false }
       let use = (totals.bytes - before.bytes) / max(1, totals.possibleBytes - before.possibleBytes)
       let error = reach / Double(totals.samples - before.samples).squareRoot()
-      return use > Self.fullFrom && use * (1 - error) > Self.certainFrom
+      let leastUse: Double = use * (1 - error)
+      return use > Self.fullFrom && leastUse > Self.certainFrom
     }
   }
 }

@@ -125,7 +125,9 @@ struct CacheCurves {
       // The sample also has the revalidations of the tier below, which `requested` leaves out.
       let sampled = max(missed, curve(counted, all).reduce(0, +) - counted.reduce(0) { $0 + $1[unsent] })
       if correctsMisses, 2 * missed > sampled {
-        missed += Int64((2 * Double(missed) / Double(sampled) - 1) * Double(requested.reduce(0, +) - sampled))
+        let excessShare: Double = 2 * Double(missed) / Double(sampled) - 1
+        let unsampled: Int64 = requested.reduce(0, +) - sampled
+        missed += Int64(excessShare * Double(unsampled))
       }
       let misses = Self.spread(missed, like: given?.missed ?? curve(shape, missIndices), atMost: requested)
       let hits = zip(requested, misses).map(-)

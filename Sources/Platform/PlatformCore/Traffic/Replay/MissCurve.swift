@@ -36,7 +36,9 @@ enum MissCurve {
     func estimate(_ windows: Range<Int>, at window: Int) -> (ratio: Double, error: Double) {
       let whole = estimate(windows)
       // From -1 at the first window to 1 at the last, which is the distance between the centres of the two halves.
-      let offset = Double(2 * window + 1 - windows.lowerBound - windows.upperBound) / Double(windows.count)
+      let bounds: Int = windows.lowerBound + windows.upperBound
+      let halfSteps: Int = 2 * window + 1 - bounds
+      let offset = Double(halfSteps) / Double(windows.count)
       guard offset != 0 else { return whole }
       let middle = windows.lowerBound + windows.count / 2
       let (early, late) = (estimate(windows.lowerBound..<middle), estimate(middle..<windows.upperBound))

@@ -108,9 +108,10 @@ package final class Encode: Sendable {
       return sequence.map { Double(media.videoBytes[rung][$0]) * (means[rung] / ownRates[rung]) }
     }
     let groups = AudioGroups(media, settings.audio)
-    let video = settings.allCodecs.flatMap { codec in
-      (0..<columns).map { min($0, bytes.count - 1) }.map { rung in
-        bytes[rung].map { groups.bits(ofVideo: $0 * codec.rate * 8, rung: rung) }
+    let columnRungs: [Int] = (0..<columns).map { min($0, bytes.count - 1) }
+    let video: [[Double]] = settings.allCodecs.flatMap { codec in
+      columnRungs.map { rung -> [Double] in
+        bytes[rung].map { (size: Double) in groups.bits(ofVideo: size * codec.rate * 8, rung: rung) }
       }
     }
     let audio = tracks.map { track in
