@@ -70,7 +70,8 @@ struct InputRecordTests {
     // These read a folder, /sys, the time zones, the checksums themselves, a folder again, and /proc.
     #expect(
       result.output
-        == "AtomicFile.swift\nHugePages.swift\nLocalTime.swift\nOpenedFile.swift\nOutputFile.swift\nProcessLimits.swift\n"
+        == "AtomicFile.swift\nHugePages.swift\nLocalTime+Text.swift\nOpenedFile.swift\nOutputFile.swift\n"
+        + "ProcessLimits.swift\n"
     )
   }
 

@@ -13,6 +13,7 @@ struct CappedRunTests {
     "fidelity=fast", "duration=12min", "warmup=2min", "output.interval=2min", "viewers.premiere=null",
     "viewers.earlier=1h", "viewers.memberships=3000", #"viewers.access=[{"share": 1, "rate": "30Mbit/s"}]"#,
     "network.edge_link=100Gbit/s", "network.origin_link=100Gbit/s", "network.fetch_rate=1Gbit/s",
+    "cdn.edge.disk=500GB",
     #"actions=[{"at": "20:04", "duration": "4min", "max_rate": "1Mbit/s"}]"#,
   ]
 
@@ -27,7 +28,7 @@ struct CappedRunTests {
     arguments: ["hls.js", "dash.js"])
   func followsPlayers(player: String) throws {
     let simulated = try traffic(player: player, sampleRate: 1)
-    let sampled = try traffic(player: player, sampleRate: 20)
+    let sampled = try traffic(player: player, sampleRate: 10)
     try #require(simulated.count == 6 && sampled.count == 6)
     let usual = simulated[1]
     // After the cap, hls.js lives on its long buffer, and dash.js fills its own again.
