@@ -49,9 +49,9 @@ extension RequestTrace {
   }
 
   /// Gives each object the title, rendition and position that are listed for its key.
-  package mutating func setVideos(byKey videos: [UInt64: VideoSegment]) {
+  package mutating func setVideos(byKey videosByKey: [UInt64: VideoSegment]) {
     let keys = keys
-    setVideos { videos[keys[$0]] ?? VideoSegment() }
+    setVideos { videosByKey[keys[$0]] ?? VideoSegment() }
   }
 
   /// Takes titles, renditions and positions from keys that are those of segments.
