@@ -85,7 +85,7 @@ final class BackEndRunner {
   }
 }
 
-/// The callers of a site at that site's address. The site's own clock waits meanwhile.
+/// The callers of a site at that site's address; the site's own clock waits meanwhile.
 private final class CallerPartition: PlatformPartition {
   private let callers: ServiceCallers
   private let site: EdgeSite
