@@ -1,6 +1,6 @@
 // MediaFormats: real media, without a clock.
 //
-//   Files/      opens a file, tells its container, and describes it as JSON
+//   Files/      opens a file, detects its container, and describes it as JSON
 //   Movie/      the header of a movie: its boxes, tracks and codecs
 //   Writing/    boxes, initialisation segments and fragments
 //   Manifests/  DASH, HLS and Smooth Streaming into one Presentation with exact times
