@@ -6,6 +6,6 @@
 //   Nodes/       what a node knows of itself and believes of others
 //   Bus/         messages and their sizes
 //   Cluster/     the rules of the protocol, one file each: begin with Cluster.swift
-//   Data/        keys, commands, redirections, clients, slots on the move
+//   Data/        keys, redirections, clients, slots on the move
 //   Store/       a cluster with its clients and what happens to it: what a platform owns
 //   Studies/     experiments on failovers and gossip

@@ -1,4 +1,5 @@
 @testable import ClusterModel
+@testable import ClusterStudies
 import SimEngine
 import TestTiers
 import Testing

@@ -107,6 +107,22 @@ extension Cluster {
     nodes[node].keyspace.keys(in: slot, limit: limit)
   }
 
+  // MARK: Keys of clients
+
+  package func answersClients(_ node: Int) -> Bool { nodes[node].process == .running }
+
+  /// The value of a key on a node, unless it has expired.
+  package func entry(_ key: String, at node: Int) -> (value: String, expiresAtMs: Int64?)? {
+    nodes[node].keyspace.entry(key, atMs: nowMs).map { ($0.value, $0.expiresAtMs) }
+  }
+
+  /// A write that the node acknowledges; `nil` deletes the key.
+  package mutating func write(_ key: String, _ value: String?, expiresAtMs: Int64? = nil, at node: Int) {
+    acknowledge(at: node, slot: HashSlot(key: key).index)
+    let entry = value.map { Keyspace.Entry(value: $0, expiresAtMs: expiresAtMs) }
+    nodes[node].keyspace.write(key, entry, number: nodes[node].replication.applied)
+  }
+
   // MARK: Checks
 
   func checkRunning(_ node: Int) throws(CommandError) {

@@ -152,7 +152,7 @@ extension Cluster {
 
   /// Whether clients' writes are held back, for a manual failover or an atomic migration.
   @inline(__always)
-  func holdsWrites(_ node: Int) -> Bool { nodes[node].writesPausedUntil > nowMs }
+  package func holdsWrites(_ node: Int) -> Bool { nodes[node].writesPausedUntil > nowMs }
 
   /// Sends what replicas do not have yet; one delivery is under way at a time and carries all up to its departure.
   mutating func flush(_ node: Int) {

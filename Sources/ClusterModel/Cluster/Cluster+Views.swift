@@ -11,7 +11,7 @@ extension Cluster {
   func isFrozen(_ node: Int) -> Bool { nodes[node].process == .frozen }
 
   /// Whether a node considers itself a master.
-  func isMaster(_ node: Int) -> Bool { isMaster(node, for: node) }
+  package func isMaster(_ node: Int) -> Bool { isMaster(node, for: node) }
 
   /// The master of a replica in its own view; `nil` for a master.
   func masterOf(_ node: Int) -> Int? {

@@ -135,7 +135,7 @@ package struct Cluster: ~Copyable {
   var draws: UInt64 { random.draws &+ delays.draws }
 
   /// The nodes' clocks in milliseconds: they agree, as on machines with NTP.
-  var nowMs: Int64 { Self.clockOrigin + now.nanoseconds / 1_000_000 }
+  package var nowMs: Int64 { Self.clockOrigin + now.nanoseconds / 1_000_000 }
   /// Clocks are far from zero at the start, so that "long ago" needs no special case; a whole number of seconds.
   static let clockOrigin: Int64 = 1_000_000_000
 

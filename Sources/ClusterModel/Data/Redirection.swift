@@ -1,7 +1,7 @@
 // Whether a node serves a command, or where it sends the client.
 
 /// A node's decision about a command with keys.
-enum Redirection: Sendable, Equatable {
+package enum Redirection: Sendable, Equatable {
   /// It serves the command itself.
   case serve
   /// The slot is served by another node from now on.
@@ -21,7 +21,7 @@ enum Redirection: Sendable, Equatable {
 }
 
 /// The keys of a command as one node meets them.
-struct KeyedRequest: Sendable {
+package struct KeyedRequest: Sendable {
   /// The slot of every key, in order.
   var slots: [Int]
   /// How many of the keys the node has.
@@ -33,12 +33,12 @@ struct KeyedRequest: Sendable {
   /// Whether READONLY is in force on the connection.
   var isReadOnly = false
   /// Whether it names more than one key: naming one key twice does not count.
-  var hasDistinctKeys: Bool
+  package var hasDistinctKeys: Bool
   /// Whether it is a whole transaction: whether that writes matters to replicas only.
-  var isTransaction = false
+  package var isTransaction = false
 
   /// A command with keys.
-  init(slots: [Int], presentKeys: Int, isWrite: Bool, isAsking: Bool = false, isReadOnly: Bool = false) {
+  package init(slots: [Int], presentKeys: Int, isWrite: Bool, isAsking: Bool = false, isReadOnly: Bool = false) {
     self.slots = slots
     self.presentKeys = presentKeys
     self.isWrite = isWrite
@@ -52,7 +52,7 @@ extension Cluster {
   /// What a node does with a command, in the order of decisions of Redis 7.0.
   ///
   /// O(keys).
-  func redirection(of request: KeyedRequest, at node: Int) -> Redirection {
+  package func redirection(of request: KeyedRequest, at node: Int) -> Redirection {
     guard let slot = request.slots.first else { return .serve }
     guard let owner = owner(of: slot, for: node) else { return .slotNotServed }
     if request.slots.contains(where: { $0 != slot }) { return .crossSlot }

@@ -65,6 +65,7 @@ public struct FailoverExperiment: Sendable {
   private static let settlingShare = 0.33
 
   /// - Parameter progress: receives the share of the run that is done.
+  @_optimize(none)
   package func timeline(run: Int, progress: (Double) -> Void) throws(PlanRefusal) -> FailoverTimeline {
     var settings = settings
     settings.replication = UInt64(run)

@@ -1,5 +1,7 @@
 // Commands as a client writes them.
 
+package import ClusterModel
+
 /// A command that the model understands.
 package enum Command: Sendable, Equatable {
   /// PING.

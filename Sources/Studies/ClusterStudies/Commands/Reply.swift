@@ -1,5 +1,7 @@
 // Replies as a script shows them, and what a connection remembers from command to command.
 
+import ClusterModel
+
 /// A reply.
 package enum Reply: Sendable, Equatable, CustomStringConvertible {
   /// A status, for example OK.
@@ -51,15 +53,6 @@ package enum Reply: Sendable, Equatable, CustomStringConvertible {
     case .slotNotServed: self = .error("CLUSTERDOWN Hash slot not served")
     }
   }
-}
-
-/// What a node answers to a command that it refuses.
-package struct CommandError: Error, Equatable, Sendable, CustomStringConvertible {
-  /// The reason.
-  package let description: String
-
-  /// A refusal.
-  init(_ reason: String) { description = reason }
 }
 
 /// One client's connection to a node: what lasts from command to command.

@@ -1,11 +1,13 @@
 // What a node does with a client's command: transactions, redirections, and the data itself.
 
+package import ClusterModel
+
 extension Cluster {
   /// A client's command; it takes no time.
   ///
   /// O(keys).
   package mutating func execute(_ command: Command, at node: Int, on connection: inout ClientConnection) -> Reply {
-    guard nodes[node].process == .running else { return .silence }
+    guard answersClients(node) else { return .silence }
     let reply = decide(command, at: node, on: &connection)
     // ASKING holds for one command; a transaction is one.
     if connection.queued == nil, command != .asking { connection.isAsking = false }
@@ -37,7 +39,7 @@ extension Cluster {
         if !connection.isTransactionRefused { connection.queued?.append(command) }
         return .status("QUEUED")
       }
-      if command.isWrite, nowMs < nodes[node].writesPausedUntil { return .silence }
+      if command.isWrite, holdsWrites(node) { return .silence }
       return serve(command, at: node, on: &connection)
     }
   }
@@ -66,7 +68,7 @@ extension Cluster {
     let isRefused = connection.isTransactionRefused
     endTransaction(&connection)
     if isRefused { return .error("EXECABORT Transaction discarded because of previous errors.") }
-    if commands.contains(where: \.isWrite), nowMs < nodes[node].writesPausedUntil { return .silence }
+    if commands.contains(where: \.isWrite), holdsWrites(node) { return .silence }
     var replies: [Reply] = []
     for command in commands { replies.append(serve(command, at: node, on: &connection)) }
     return .several(replies)
@@ -75,7 +77,7 @@ extension Cluster {
   // MARK: Data
 
   private mutating func serve(_ command: Command, at node: Int, on connection: inout ClientConnection) -> Reply {
-    if command.isWrite, !isMaster(node, for: node) {
+    if command.isWrite, !isMaster(node) {
       return .error("READONLY You can't write against a read only replica.")
     }
     switch command {
@@ -101,7 +103,7 @@ extension Cluster {
       return .integer(deleted)
     case .append(let key, let tail):
       let whole = (value(key, node) ?? "") + tail
-      write(key, whole, expiresAtMs: entry(key, node)?.expiresAtMs, at: node)
+      write(key, whole, expiresAtMs: entry(key, at: node)?.expiresAtMs, at: node)
       return .integer(whole.utf8.count)
     case .increment(let key, let step):
       guard let number = Int(value(key, node) ?? "0") else {
@@ -109,7 +111,7 @@ extension Cluster {
       }
       let (sum, overflows) = number.addingReportingOverflow(step)
       if overflows { return .error("ERR increment or decrement would overflow") }
-      write(key, "\(sum)", expiresAtMs: entry(key, node)?.expiresAtMs, at: node)
+      write(key, "\(sum)", expiresAtMs: entry(key, at: node)?.expiresAtMs, at: node)
       return .integer(sum)
     case .evaluate(let script):
       guard !script.call.isEmpty else { return .integer(script.number) }
@@ -130,7 +132,7 @@ extension Cluster {
   private mutating func set(_ pair: Command.KeyValue, at node: Int) -> Reply {
     let options: SetOptions
     do { options = try SetOptions(pair.options, nowMs: nowMs) } catch { return .error(error.description) }
-    let old = entry(pair.key, node)
+    let old = entry(pair.key, at: node)
     let isWritten = options.mustExist.map { $0 == (old != nil) } ?? true
     if isWritten {
       write(pair.key, pair.value, expiresAtMs: options.keepsExpiry ? old?.expiresAtMs : options.expiresAtMs, at: node)
@@ -138,13 +140,5 @@ extension Cluster {
     return options.returnsOld ? .value(old?.value) : isWritten ? .status("OK") : .value(nil)
   }
 
-  private func entry(_ key: String, _ node: Int) -> Keyspace.Entry? { nodes[node].keyspace.entry(key, atMs: nowMs) }
-
-  private func value(_ key: String, _ node: Int) -> String? { entry(key, node)?.value }
-
-  private mutating func write(_ key: String, _ value: String?, expiresAtMs: Int64? = nil, at node: Int) {
-    acknowledge(at: node, slot: HashSlot(key: key).index)
-    let entry = value.map { Keyspace.Entry(value: $0, expiresAtMs: expiresAtMs) }
-    nodes[node].keyspace.write(key, entry, number: nodes[node].replication.applied)
-  }
+  private func value(_ key: String, _ node: Int) -> String? { entry(key, at: node)?.value }
 }

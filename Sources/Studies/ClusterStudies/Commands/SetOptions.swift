@@ -1,3 +1,5 @@
+import ClusterModel
+
 /// The options of `SET key value [NX | XX] [GET] [EX s | PX ms | EXAT s | PXAT ms | KEEPTTL]`, as Redis 7.0 reads them.
 package struct SetOptions {
   package static let names = ["NX", "XX", "GET", "KEEPTTL", "EX", "PX", "EXAT", "PXAT"]
