@@ -6,7 +6,8 @@ extension Array {
     while length > 0 {
       // The steps depend on the count alone, so the processor has no branch to mispredict.
       let half = length / 2
-      low += isInSecond(self[low + half]) ? 0 : length - half
+      let isFound = unsafeBitCast(isInSecond(self[low &+ half]), to: UInt8.self) & 1
+      low &+= (length &- half) & (Int(isFound) &- 1)
       length = half
     }
     return low

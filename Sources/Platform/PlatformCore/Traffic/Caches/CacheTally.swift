@@ -90,4 +90,5 @@ package struct CacheTally: Summable {
 
   package mutating func add(_ other: CacheTally) { add(other, times: 1) }
   package mutating func subtract(_ earlier: CacheTally) { add(earlier, times: -1) }
+  package mutating func multiply(by count: Int) { add(self, times: Int64(max(0, count - 1))) }
 }
