@@ -42,10 +42,11 @@ extension PlatformResults {
   {
     let weight = weight(ofSites: members)
     return windows.map { window in
-      let each = window.counters(ofSites: withSites ? members : [])
+      let ofSites = window.sum(ofSites: withSites ? members : [])
+      let providers = withProviders ? window.providers : []
       return FailureMeasure.Window(
-        totals: (withProviders ? each + window.providers : each).total, origin: window.origin, seconds: window.seconds,
-        linkUse: max(withProviders ? providerUse(in: window) : 0, each.highestLinkUse ?? 0), weight: weight,
+        totals: providers.reduce(ofSites.totals, +), origin: window.origin, seconds: window.seconds,
+        linkUse: max(withProviders ? providerUse(in: window) : 0, ofSites.highestLinkUse ?? 0), weight: weight,
         positions: scenario.cluster == nil ? PositionCounts() : positions(in: window))
     }
   }

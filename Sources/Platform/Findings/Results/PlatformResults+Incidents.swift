@@ -85,7 +85,7 @@ extension PlatformResults {
     for (group, members) in groups where !members.isEmpty && !ownSites.isEmpty {
       let names = members.count == sites.count ? "all" : members.map { siteNames[$0] }.joined(separator: ";")
       for (phase, windows) in phases where !windows.isEmpty {
-        let fields = Self.fields(windows) { $0.counters(ofSites: members) }
+        let fields = Self.fields(windows) { $0.sum(ofSites: members) }
         rows.append(
           incident.fields + [.text(group), .integer(Int64(members.count)), .text(names), .text(phase)] + fields)
       }
@@ -93,7 +93,7 @@ extension PlatformResults {
     if ownSites.isEmpty || incident.during.contains(where: { $0.providers.contains { $0.carriedBytes > 0 } }) {
       let names = providerNames.joined(separator: ";")
       for (phase, windows) in phases where !windows.isEmpty {
-        let fields = Self.fields(windows, hasLinks: false, \.providers)
+        let fields = Self.fields(windows, hasLinks: false) { PlaceSum($0.providers) }
         rows.append(incident.fields + [.text("third-party"), .integer(0), .text(names), .text(phase)] + fields)
       }
     }
@@ -155,15 +155,16 @@ extension PlatformResults {
   }
 
   private static func fields(
-    _ windows: [ObservedWindow], hasLinks: Bool = true, _ members: (ObservedWindow) -> [SiteCounters]
+    _ windows: [ObservedWindow], hasLinks: Bool = true, _ members: (ObservedWindow) -> PlaceSum
   ) -> [ComponentTable.Field] {
-    let each = windows.flatMap(members)
-    let (totals, seconds) = (each.total, windows.reduce(0) { $0 + $1.seconds })
+    let sum = windows.reduce(into: PlaceSum()) { $0.add(members($1)) }
+    let totals = sum.totals
+    let seconds = windows.reduce(0) { $0 + $1.seconds }
     // A run of the caches has traffic, but does not count its viewers.
     let viewers = totals.sessionNs == 0 && totals.carriedBytes > 0 ? nil : totals.sessionNs / 1e9 / seconds
     return [
       .number(viewers), .number(Double(totals.carriedBytes) * 8e-9 / seconds),
-      .number(hasLinks ? each.highestLinkUse : nil),
+      .number(hasLinks ? sum.highestLinkUse : nil),
       .number(Double(totals.cache.hitBytes) / Double(totals.cache.requestedBytes)),
     ] + ViewerColumn.all.map { .number($0.value(totals)) }
   }

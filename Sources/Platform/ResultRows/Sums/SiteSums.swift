@@ -3,15 +3,6 @@
 package import PlatformCore
 import SimEngine
 
-extension ObservedWindow {
-  package func counters(ofSites members: [Int]) -> [SiteCounters] { members.map { sites[$0] } }
-}
-
-extension [SiteCounters] {
-  package var total: SiteCounters { reduce(SiteCounters(), +) }
-  package var highestLinkUse: Double? { lazy.map(\.linkUse).max() }
-}
-
 extension [SiteResults] {
   /// What happened to the people of all places between two snapshots; `nil` is the start of the run.
   package func people(from start: Int?, to end: Int?) -> PeopleCounters {

@@ -16,25 +16,46 @@ package struct WindowSites: RandomAccessCollection, Sendable {
   package subscript(site: Int) -> SiteCounters { counters(site) }
 }
 
+/// What some places did together.
+package struct PlaceSum: Sendable {
+  package private(set) var totals = SiteCounters()
+  /// The utilisation of the busiest link; `nil` without places.
+  package private(set) var highestLinkUse: Double?
+
+  package init() {}
+
+  package init(_ places: some Sequence<SiteCounters>) {
+    for place in places {
+      totals.add(place)
+      highestLinkUse = max(highestLinkUse ?? 0, place.linkUse)
+    }
+  }
+
+  /// Adds the same or other places in another window.
+  package mutating func add(_ other: PlaceSum) {
+    totals.add(other.totals)
+    if let use = other.highestLinkUse { highestLinkUse = max(highestLinkUse ?? 0, use) }
+  }
+}
+
 /// Sites and origin between two moments.
 ///
 /// The sums over the places are computed when they are first read; a summary needs them of few windows.
 package final class ObservedWindow: Sendable {
-  private typealias Sums = (total: SiteCounters, providers: [SiteCounters], everyone: SiteCounters)
-
   package let from: SimTime
   package let to: SimTime
   package let sites: WindowSites
   private let span: ObservationGrid.Span
   private let counters: any RunCounters
   private let places: WindowSites
-  private let sums = Mutex<Sums?>(nil)
+  private let sumsBySites = Mutex<[[Int]: PlaceSum]>([:])
+  private let withProviders = Mutex<(providers: [SiteCounters], everyone: SiteCounters)?>(nil)
 
   /// What all sites did in the window.
-  package var total: SiteCounters { read { $0.total } }
+  package var total: SiteCounters { sum(ofSites: Array(sites.indices)).totals }
   /// What each provider did in the window, and what sites and providers did together.
-  package var providers: [SiteCounters] { read { $0.providers } }
-  package var everyone: SiteCounters { read { $0.everyone } }
+  package var providers: [SiteCounters] { read { providers, _ in providers } }
+  package var everyone: SiteCounters { read { _, everyone in everyone } }
   package var origin: OriginCounters { counters.origin(in: span) }
 
   /// - Parameters:
@@ -50,14 +71,24 @@ package final class ObservedWindow: Sendable {
     self.places = WindowSites(count: places, place)
   }
 
-  private func read<Value: Sendable>(_ part: (Sums) -> Value) -> Value {
-    sums.withLock { sums in
-      if let sums { return part(sums) }
-      let total = sites.reduce(into: SiteCounters()) { $0.add($1) }
+  /// What some sites did together; the analysis of an incident asks for the same groups many times.
+  package func sum(ofSites members: [Int]) -> PlaceSum {
+    sumsBySites.withLock { sums in
+      if let known = sums[members] { return known }
+      let sum = PlaceSum(members.lazy.map { self.sites[$0] })
+      sums[members] = sum
+      return sum
+    }
+  }
+
+  private func read<Value: Sendable>(_ part: (_ providers: [SiteCounters], _ everyone: SiteCounters) -> Value) -> Value
+  {
+    withProviders.withLock { known in
+      if let known { return part(known.providers, known.everyone) }
       let providers = Array(places.dropFirst(sites.count))
-      let found = (total: total, providers: providers, everyone: providers.reduce(total, +))
-      sums = found
-      return part(found)
+      let everyone = providers.reduce(total, +)
+      known = (providers, everyone)
+      return part(providers, everyone)
     }
   }
 

@@ -1,5 +1,3 @@
-package import PlatformCore
-
 /// Totals of something that stands behind one link.
 package protocol LinkTotals {
   /// Bytes that the link has carried.
