@@ -57,6 +57,19 @@ struct DrillTests {
     #"{"at":"\#(time)","day":"tuesday","duration":"5min","what":"origin"}"#
   }
 
+  @Test(
+    "actions that set the same thing at the same time are alternatives, and are not tried together",
+    arguments: [
+      ("--split ash=0:at=21:02 --split ash=25%:at=21:02", false),
+      ("--split ash=0:at=21:02 --split ash=25%:at=21:04", true),
+      ("--split ash=0:at=21:02 --top-rung 1Mbps:at=21:02", true),
+    ])
+  func alternatives(actions: String, areCombined: Bool) throws {
+    try run("what-if final.json --outage ash:slow=8s,at=21:00,for=5min \(actions) -o out")
+    let options = try scratch.rows("out/remedies.csv").compactMap { $0["options"] }
+    #expect(options.count == (areCombined ? 4 : 3), "\(options)")
+  }
+
   @Test("waiting loses what two long runs differ by, whatever is tried beside it")
   func hoursLost() throws {
     try run("what-if films.json \(Self.slowNorth) \(Self.drain) -o a")

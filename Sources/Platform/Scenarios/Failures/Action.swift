@@ -51,6 +51,15 @@ package struct Action: SettingsGroup, Equatable {
     return (all.filter { $0 < count }, all.filter { $0 >= count }.map { $0 - count })
   }
 
+  /// Whether another action begins at the same time, and sets the same thing.
+  package func competes(with other: Action, in scenario: Scenario) -> Bool {
+    guard at == other.at, day == other.day else { return false }
+    if maxBitsPerSecond != nil, other.maxBitsPerSecond != nil { return true }
+    let own = places(in: scenario)
+    let others = other.places(in: scenario)
+    return own.vendors.contains(where: others.vendors.contains) || own.sites.contains(where: others.sites.contains)
+  }
+
   /// Whether it names only sites that a slice leaves out.
   package func isLeftOut(of scenario: Scenario) -> Bool {
     !names.isEmpty && !names.contains { Self.targets.isSimulated(.name($0), in: scenario) }

@@ -20,6 +20,11 @@ struct RemedyQuestion {
     var steering: SteeringSettings?
 
     static var waiting: Candidate { Candidate(options: "", words: "wait", optionCount: 0) }
+
+    /// Whether both set a cap, or the share of one site or vendor, at the same time; one would then undo the other.
+    func isAlternative(to other: Candidate, in scenario: Scenario) -> Bool {
+      actions.contains { own in other.actions.contains { own.competes(with: $0, in: scenario) } }
+    }
   }
 
   /// The cache run with the failures, and without the actions of the question.

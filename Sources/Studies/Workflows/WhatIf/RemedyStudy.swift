@@ -37,7 +37,10 @@ package struct RemedyStudy {
     if let twice = each.indices.first(where: { index in each[..<index].contains { $0.words == each[index].words } }) {
       throw InputError(InputPlace(source: each[twice].options), "'\(each[twice].words)' is given twice")
     }
-    return [.waiting] + each + (each.count > 1 ? [all] : [])
+    let hasAlternatives = each.indices.contains { index in
+      each[..<index].contains { $0.isAlternative(to: each[index], in: question.waiting) }
+    }
+    return [.waiting] + each + (each.count > 1 && !hasAlternatives ? [all] : [])
   }
 
   private func drill(of candidates: [Candidate], on scheduler: RunScheduler) throws -> Drill {
