@@ -1,6 +1,6 @@
 import Glibc
 
-/// Puts the heap of a simulation on transparent huge pages, which makes a large run up to a tenth faster.
+/// Puts the heap of a simulation or a neural network on transparent huge pages, which saves up to a tenth of the time.
 ///
 /// glibc offers this only as a tunable that it reads when a process starts, so the process replaces itself once. Any
 /// value of GLIBC_TUNABLES, even an empty one, prevents that. The two thresholds keep freed memory for reuse, because
@@ -8,7 +8,7 @@ import Glibc
 enum HugePages {
   private static let variable = "GLIBC_TUNABLES"
   private static let verbs = ["run"] + studies
-  private static let studies = ["compare", "headroom", "runbook", "fit"]
+  private static let studies = ["compare", "headroom", "runbook", "fit", "quant"]
 
   /// A study reuses the arrays of its earlier runs; a single run maps large arrays separately, which lowers its peak.
   private static func tunable(forVerb verb: String?) -> String {

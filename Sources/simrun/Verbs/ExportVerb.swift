@@ -24,7 +24,7 @@ enum ExportVerb {
     examples: [
       Example(
         "simrun export scenarios/peak.json --set scale.fraction=0.004 --history -o edge-0.oracleGeneral.zst",
-        "The history and the run, for one site.")
+        "The cache pre-warming and the run, for one site.")
     ], action: run)
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {

@@ -24,7 +24,8 @@ enum FitVerb {
       sessions; --set viewers.sessions=sessions.csv replays the logged ones.
 
       Given a scenario with the key "today", it writes a copy that matches last month's viewing hours, traffic, peak and \
-      hit ratio. It changes the sessions a day, the devices or lines, the daily curve and the popularity exponent.
+      hit ratio. It changes the sessions a day, the devices or access links, the daily curve and the popularity \
+      exponent.
       """,
     operands: [
       Operand(
@@ -61,7 +62,7 @@ enum FitVerb {
         "Back-test: keep the logged arrivals up to this hour, but predict their behaviour from the part in --hours."),
     ],
     examples: [
-      Example("simrun fit service.json -o matched.json", "Match the figures that a scenario states under \"today\"."),
+      Example("simrun fit service.json -o matched.json", "Calibrate a scenario to its figures under \"today\"."),
       Example("simrun fit views.csv.gz -o mine/service.json", "An export of player analytics."),
       Example(
         "simrun fit muc1.log.gz fra1.log.gz --disk muc1=30GB --disk fra1=110GB -o evening.json",

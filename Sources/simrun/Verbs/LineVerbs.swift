@@ -12,25 +12,25 @@ import TextFormats
 /// `simrun network fit-line` and `draw-line`: the Markov model of access lines.
 enum LineVerbs {
   static let fitVerb = Verb(
-    "fit-line", "Fit the Markov model of access lines to a folder of throughput traces.",
+    "fit-line", "Fit the Markov model of access links to a folder of throughput traces.",
     discussion: "Prints an element of viewers.access. The traces may have any format that 'play --network' reads.",
     operands: [Operand("FOLDER", "The traces, one a file.", completion: .file)],
     options: [
-      .value("outage-below", "RATE", standard: "200kbit/s", "A line that stays below this rate for over 4 s is down."),
+      .value("outage-below", "RATE", standard: "200kbit/s", "A link that stays below this rate for over 4 s is down."),
       .value("units", "UNITS", "Units of time and rate in the traces, such as ms,kbit/s; detected by default."),
     ],
-    examples: [Example("simrun network fit-line traces/", "An access class like the recorded lines.")], action: fit)
+    examples: [Example("simrun network fit-line traces/", "An access class like the recorded links.")], action: fit)
 
   static let drawVerb = Verb(
-    "draw-line", "Print one line of the Markov model as a trace for 'play --network'.",
+    "draw-line", "Print one access link of the Markov model as a trace for 'play --network'.",
     options: [
       .value("line", "LINE", standard: "fixed", "A preset (fixed, mobile), or a file that 'fit-line' printed."),
-      .value("rate", "RATE", "The line's mean rate; by default 25Mbit/s, or drawn as the file says."),
+      .value("rate", "RATE", "The link's mean rate; by default 25Mbit/s, or drawn as the file says."),
       .value("duration", "TIME", standard: "1h", "Length of the trace, at most 7d."),
       .value("rtt", "TIME", standard: "40ms", "Round-trip time to write into the trace."),
       .value("seed", "S", standard: "1", "Seed of all random choices."),
     ],
-    examples: [Example("simrun network draw-line --line mobile --rate 8Mbit/s", "An hour of a mobile line.")],
+    examples: [Example("simrun network draw-line --line mobile --rate 8Mbit/s", "An hour of a mobile link.")],
     action: draw)
 
   @Sendable static func fit(_ invocation: Invocation) throws -> ExitStatus {

@@ -13,8 +13,8 @@ enum ScenarioOptions {
 
   static let days = Option.value(
     "days", "N",
-    "Run N days in cache-only mode, in place of the scenario's history and duration. The last week is measured, or "
-      + "the last half if that is shorter. The run is extended if its events need more.")
+    "Run N days in cache-only mode, in place of the scenario's pre-warming and duration. The last week is measured, "
+      + "or the last half if that is shorter. The run is extended if its events need more.")
 
   static let options: [Option] = [
     .value("seed", "N", "Root seed, in place of the scenario's."),
