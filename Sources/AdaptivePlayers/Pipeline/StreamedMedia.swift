@@ -156,6 +156,9 @@ extension PipelineSource {
       kind: .video, codec: media.codec, units: [], reorderDepth: media.pattern.reorderDepth)
     var audio = PipelineTrack(kind: .audio, codec: "mp4a.40.2", units: [], reorderDepth: 0)
     let isAVC = PipelineSettings.isAVC(media.codec)
+    let length = SimDuration(nanoseconds: media.segmentDuration.nanoseconds * Int64(media.segments.count))
+    video.units.reserveCapacity(media.segments.count * media.pattern.pictures.count)
+    if let unit = media.pattern.audioUnit { audio.units.reserveCapacity(Int(length / unit) + 1) }
     var end: Int64 = 0
     var nextAudio = SimDuration.zero
     for (index, segment) in media.segments.enumerated() {
@@ -177,6 +180,6 @@ extension PipelineSource {
     }
     tracks = audio.units.isEmpty ? [video] : [video, audio]
     bytes = end
-    duration = SimDuration(nanoseconds: media.segmentDuration.nanoseconds * Int64(media.segments.count))
+    duration = length
   }
 }

@@ -22,21 +22,11 @@ package enum SabreProfile {
     return withExtendedLifetime(ladder) {
       let view = ladder.view()
       return title.withSizes { sizes in
-        func run<Rule: AdaptationRule>(_ rule: Rule) -> (result: SabreResult, log: [SabreRequest]) {
-          var session = SabreSession(
-            rule: rule, options: options, ladder: view, sizes: sizes, trace: scaled, keepsLog: keepsLog)
-          let result = session.run()
-          return (result, session.log)
-        }
-        // One specialised session a rule: no switch in the progress slices.
-        switch SessionRule(name, bufferMs: options.bufferSeconds * 1000, ladder: view, options: quirks) {
-        case .bola(let rule): return run(rule)
-        case .bolaE(let rule): return run(rule)
-        case .throughput(let rule): return run(rule)
-        case .dynamic(let rule): return run(rule)
-        case .dynamicDash(let rule): return run(rule)
-        case let other: return run(other)
-        }
+        let rule = SessionRule(name, bufferMs: options.bufferSeconds * 1000, ladder: view, options: quirks)
+        var session = SabreSession(
+          rule: rule, options: options, ladder: view, sizes: sizes, trace: scaled, keepsLog: keepsLog)
+        let result = session.run()
+        return (result, session.log)
       }
     }
   }

@@ -83,8 +83,8 @@ package struct SabreResult: Sendable, Equatable {
 }
 
 /// A session of a rule on a trace in Sabre's semantics.
-struct SabreSession<Rule: AdaptationRule> {
-  private var rule: Rule
+struct SabreSession {
+  private var rule: SessionRule
   private let options: SabreOptions
   private let ladder: LadderView
   private let sizes: SegmentSizes
@@ -105,7 +105,8 @@ struct SabreSession<Rule: AdaptationRule> {
   private static var leastSliceBits: Double { 12_000 }
 
   init(
-    rule: Rule, options: SabreOptions, ladder: LadderView, sizes: SegmentSizes, trace: NetworkTrace, keepsLog: Bool
+    rule: SessionRule, options: SabreOptions, ladder: LadderView, sizes: SegmentSizes, trace: NetworkTrace,
+    keepsLog: Bool
   ) {
     self.rule = rule
     self.options = options

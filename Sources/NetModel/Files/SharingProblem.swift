@@ -85,9 +85,10 @@ private struct SharingReader {
       links.append(link)
     }
     var names: Set<String> = []
+    // determinism: links is an array here.
+    let linkNames = links.map(\.id)
     let flows = items("flows", of: node).map { item in
-      // determinism: links is an array here.
-      let flow = self.flow(item, links: indices, linkNames: links.map(\.id))
+      let flow = self.flow(item, links: indices, linkNames: linkNames)
       if !names.insert(flow.id).inserted { report(item, "flow '\(flow.id)' appears twice") }
       return flow
     }

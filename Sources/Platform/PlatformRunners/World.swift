@@ -69,8 +69,8 @@ public final class World {
   package func run(_ options: RunOptions, keepsGoing: (RunProgress) -> Bool = { _ in true }) -> RunRecord {
     if var cacheRun {
       cacheRun.phases = options.phases
-      options.phases.begin(.caches)
-      defer { options.phases.begin(.output) }
+      options.phases?.begin(.caches)
+      defer { options.phases?.begin(.output) }
       let records = cacheRun.run(for: options.purpose, playedTraffic: options.playedTraffic, jobs: options.jobs) {
         done in
         cacheRun.pluginFailure == nil
@@ -136,12 +136,12 @@ public final class World {
     if scenario.runsFast { records[0].unplayed.formUnion(misjudged.filter(\.1).map(\.0)) }
     let (end, events) = (SimTime.zero + scenario.duration, records[0].logs.reduce(0) { $0 + $1.digest.eventCount })
     if records[0].obstacle == nil, records[0].reached == end {
-      options.phases.begin(.history)
+      options.phases?.begin(.history)
       let month = MonthRunner(world: platform.plan, jobs: options.jobs, continuation: continuation)
       month.complete(&records, histories: [platform.historyTraffic]) {
         keepsGoing(RunProgress(time: end, end: end, events: { events }))
       }
-      options.phases.begin(.output)
+      options.phases?.begin(.output)
     }
     return records[0]
   }

@@ -24,6 +24,7 @@ extension ModelPair {
   }
 
   /// Matches by tensor name, and then the remaining layers with weights by their values on the first batch.
+  @_optimize(none)
   func matches(_ rows: Tensor) -> [LayerMatch] {
     var matches: [LayerMatch] = []
     for match in comparedNodes.compactMap(matchByName)
@@ -36,6 +37,7 @@ extension ModelPair {
     return matches
   }
 
+  @_optimize(none)
   private func matchByName(_ index: Int) -> LayerMatch? {
     let node = original.network.nodes[index]
     let name = node.output

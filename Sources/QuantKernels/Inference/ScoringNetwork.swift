@@ -30,6 +30,7 @@ package struct ScoringNetwork: Sendable {
 
   /// Prepares a network whose layers are quantized by a plan; layers without one stay in float.
   /// - Throws: `InputError` for an operation that is no dense layer or rectifier.
+  @_optimize(none)
   package init(_ network: Network, plan: QuantizationPlan, source: String) throws(InputError) {
     var layers: [Layer] = []
     var tensor = network.inputName

@@ -107,6 +107,7 @@ package struct TokenLearning {
   }
 
   /// - Parameter includingPaths: false once objects are known, whose keys must not change.
+  @_optimize(none)
   package func apply(to keys: inout CacheKeys, includingPaths: Bool) {
     if hasSessionSuffixes { keys.hasSessionSuffixes = true }
     guard keys.choice == nil else { return }

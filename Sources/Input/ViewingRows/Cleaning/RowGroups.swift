@@ -90,12 +90,26 @@ struct RowGroups {
 
   /// All rows, after `change` has had each group.
   func rewritten(_ change: (inout [ExportRow]) -> Void) throws -> RowStore {
-    let result = RowStore()
-    try rows.forEach { if repeatedKey(of: $0) == nil { try result.append($0) } }
+    let result = try singles()
     try forEach { group in
       change(&group)
-      for row in group { try result.append(row) }
+      try Self.append(group, to: result)
     }
     return result
+  }
+
+  // These two are not inlined, because every caller of `rewritten` gets its own copy of that.
+
+  /// The rows that belong to no group.
+  @inline(never)
+  private func singles() throws -> RowStore {
+    let result = RowStore()
+    try rows.forEach { if repeatedKey(of: $0) == nil { try result.append($0) } }
+    return result
+  }
+
+  @inline(never)
+  private static func append(_ group: [ExportRow], to store: RowStore) throws {
+    for row in group { try store.append(row) }
   }
 }

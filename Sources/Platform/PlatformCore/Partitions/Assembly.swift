@@ -36,6 +36,7 @@ package final class Assembly {
   /// Whether all of the history has passed through the caches; `nil` before it begins.
   private(set) var isWarm: Bool?
 
+  @_optimize(none)
   package init(
     _ scenario: Scenario, catalog: Catalog, pattern: SegmentPattern, edgeTrace: CapacityTrace?, identity: RunIdentity
   ) throws {
@@ -73,6 +74,7 @@ package final class Assembly {
   ///
   /// Those that would have equal request logs share them, and those with equal caches copy their content. Each has the
   /// result that it would have alone.
+  @_optimize(none)
   package static func warm(_ assemblies: [Assembly], jobs: Int, keepsGoing: () -> Bool) {
     let all = assemblies.compactMap { one in one.history.map { (assembly: one, caches: $0.originals(in: one.caches)) } }
     for first in all where first.assembly.isWarm == nil {

@@ -16,6 +16,7 @@ struct PartitionFactory {
   var topology: Topology { plan.topology }
   private var directory: PartitionDirectory { plan.directory }
 
+  @_optimize(none)
   func sites(_ caches: CacheHierarchy) -> [EdgeSite] {
     let edge = scenario.cdn.edge
     return directory.sites.map { index in
@@ -45,6 +46,7 @@ struct PartitionFactory {
   }
 
   /// The providers: sites without viewers of their own.
+  @_optimize(none)
   func providers(_ caches: CacheHierarchy) -> [EdgeSite] {
     var plain = scenario
     // The settings that are removed here may be what keeps the run in exact mode.
@@ -81,6 +83,7 @@ struct PartitionFactory {
   }
 
   /// Regional caches, then the shield.
+  @_optimize(none)
   func middleTiers(_ caches: CacheHierarchy) -> [MidTierPartition] {
     let regional = scenario.cdn.regional?.tier ?? MidTierSettings()
     return zip(topology.middle, caches.middle).map { link, cache in
@@ -100,6 +103,7 @@ struct PartitionFactory {
   }
 
   /// Partitions beside sites, caches and origin, in their order in the directory.
+  @_optimize(none)
   func components() throws -> [any PlatformComponent] {
     var components: [any PlatformComponent] = []
     if let ingest = plan.ingest, let address = directory.ingest {

@@ -23,7 +23,8 @@ package struct RunOptions {
   package var reserveMemory: (Scenario, ViewerSample) -> Bool = { _, _ in true }
   /// Who is played, if that has been decided already.
   package var viewerSample: ViewerSample?
-  package var phases = PhaseTimes()
+  /// Only benchmarks set it, because the clocks take system calls.
+  package var phases: PhaseTimes?
   /// Sites whose every request is kept for an export.
   package var exportedSites: [Int] = []
 

@@ -6,6 +6,7 @@ extension Assembly {
   private static let progressStep = (windows: 32, time: SimDuration.seconds(1))
 
   /// Runs to the end, to an obstacle, or until `keepsGoing` says no.
+  @_optimize(none)
   package func run(_ options: RunOptions, playing sample: ViewerSample, keepsGoing: (RunProgress) -> Bool) -> (
     record: RunRecord, continuation: RunContinuation?
   ) {
@@ -17,7 +18,7 @@ extension Assembly {
     for site in options.exportedSites {
       sites[site].state.audience.observer.export = RequestExport(history, site: site, catalog: catalog)
     }
-    options.phases.begin(.history)
+    options.phases?.begin(.history)
     Self.warm([self], jobs: options.jobs) { goesOn(at: .zero) }
     if isWarm == false {
       // Caches that have seen only a part of their history are not observed.
@@ -25,19 +26,20 @@ extension Assembly {
     } else {
       history?.copyOriginals(in: caches, jobs: options.jobs)
     }
-    options.phases.begin(.setUp)
+    options.phases?.begin(.setUp)
     let ranks = sites.isEmpty ? nil : plan.ranks
     (sites + providers).each(jobs: options.jobs) { $0.state.open(playing: sample, model: plan.visits, ranks: ranks) }
-    options.phases.begin(.players)
+    options.phases?.begin(.players)
     let scheduler = scenario.runsFast ? WindowScheduler(self, playing: sample, options: options) : nil
     let (reached, obstacle) =
       scheduler?.run(until: end, keepsGoing: goesOn) ?? (runExactly(until: end, jobs: options.jobs, goesOn), nil)
-    options.phases.begin(.output)
+    options.phases?.begin(.output)
     let record = record(at: (reached, obstacle), of: scheduler, playing: sample, options)
     return (record, RunContinuation(record, of: self, scheduler: scheduler, options: options))
   }
 
   /// Ends the observation where the run has stopped.
+  @_optimize(none)
   func record(
     at stop: (reached: SimTime, obstacle: AheadObstacle?), of scheduler: WindowScheduler?, playing sample: ViewerSample,
     _ options: RunOptions

@@ -46,6 +46,7 @@ package final class WorldPlan {
   let forecasts = SharedForecasts()
   package private(set) lazy var ranks = PopularityRanks(self)
 
+  @_optimize(none)
   package init(
     scenario: Scenario, scale: PlatformScale, catalog: Catalog, pattern: SegmentPattern, identity: RunIdentity,
     edgeTrace: CapacityTrace? = nil, visits: VisitModel? = nil

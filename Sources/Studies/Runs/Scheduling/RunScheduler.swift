@@ -94,7 +94,7 @@ package struct RunScheduler: Sendable {
     func simulate(_ file: ScenarioFile, progress: Progress) throws -> Replication {
       var options = RunOptions(jobs: threads)
       options.playedTraffic = first.playedTraffic
-      options.phases = request.engine.phases ?? PhaseTimes()
+      options.phases = request.engine.phases
       return try withRecord(
         of: file, request.identity(of: file, task.number), options, history: task.history, progress: progress
       ) {

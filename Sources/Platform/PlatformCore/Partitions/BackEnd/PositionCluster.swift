@@ -70,6 +70,7 @@ struct PositionClusterState: PartitionState, ~Copyable {
   private static let nobody = UInt64.max
 
   /// - Throws: `PlanRefusal` where the scenario describes no store.
+  @_optimize(none)
   init(
     _ table: ClusterTable, scenario: Scenario, scale: PlatformScale, address: PartitionIndex,
     clients: DownstreamClients,

@@ -84,6 +84,7 @@ struct ServicesState: PartitionState, ~Copyable {
   var incidents: [ServiceIncident] = []
   var record: EventRecord
 
+  @_optimize(none)
   init(
     scenario: Scenario, settings whole: ServicesSettings, scale: PlatformScale, address: PartitionIndex,
     cluster: PartitionIndex?, clients: DownstreamClients, run: RunIdentity

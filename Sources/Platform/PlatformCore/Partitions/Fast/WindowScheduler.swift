@@ -70,6 +70,7 @@ final class WindowScheduler {
   /// The utilisation of an upstream link from which on fetches may delay each other.
   private static let busyFrom = 0.6
 
+  @_optimize(none)
   init(_ platform: Assembly, playing sample: ViewerSample, options: RunOptions) {
     (self.platform, self.options) = (platform, options)
     let trouble = LiveTrouble(platform.scenario, pattern: platform.plan.pattern)
@@ -93,10 +94,10 @@ final class WindowScheduler {
     while start < stop {
       mode = nextMode(at: start)
       let window = start..<min(end, boundary(after: start), backEnd.latestEnd(ofWindowAt: start))
-      options.phases.begin(.backEnd)
+      options.phases?.begin(.backEnd)
       // In an exact window the tiers wait for what the viewers ask.
       backEnd.prepare(window, with: mode == .exact ? [] : tiers)
-      options.phases.begin(.players)
+      options.phases?.begin(.players)
       if backEnd.runsAhead, window.upperBound == backEnd.reached, backEnd.reached < stop {
         runBesideBackEnd(window, until: min(end, boundary(after: window.upperBound)))
       } else {
@@ -132,7 +133,7 @@ final class WindowScheduler {
     case .exact: runExactly(window)
     }
     visits?.followLivePlayers(in: window, mode: mode)
-    options.phases.begin(.caches)
+    options.phases?.begin(.caches)
     let atOrigin = mode == .predicted ? sendFetches(window) : nil
     commit(window)
     sendToOrigin(atOrigin, in: window)

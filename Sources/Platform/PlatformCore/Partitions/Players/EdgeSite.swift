@@ -55,6 +55,7 @@ struct EdgeSiteState: PartitionState {
   var preloadedThrough = SimTime.zero
   var preloaded: (requesters: [ViewerRef], keys: [SegmentKey]) = ([], [])
 
+  @_optimize(none)
   init(
     index: Int, name: String, scenario: Scenario, profile: PlayerProfile, node: CacheFetcher,
     demand: [SiteDemand],

@@ -33,6 +33,7 @@ final class PlatformVisits {
   private static let memoryS = 300.0
 
   /// `nil` if everyone is played.
+  @_optimize(none)
   init?(_ platform: Assembly, playing sample: ViewerSample, options: RunOptions) {
     sites = platform.sites + platform.providers
     guard sites.contains(where: { $0.state.visits != nil }) else { return nil }

@@ -55,6 +55,7 @@ final class UpstreamTiers {
   /// For so long an empty cache lists its fetches, even if no link is near its capacity.
   private static let listing = SimDuration.seconds(1_200)
 
+  @_optimize(none)
   init(
     _ plan: WorldPlan, caches: CacheHierarchy, sites: [EdgeSite], middle: [MidTierPartition], origin: Origin,
     capacities: [CapacitySchedule], playing sample: ViewerSample, jobs: Int

@@ -23,16 +23,18 @@ package struct PilotTraffic {
   /// With more sites than this, one stands for its region.
   private static let mostPilots = 16
 
-  private struct Sink: VisitSink {
-    let catalog: Catalog
+  /// What the visits have requested in the measured period.
+  private final class Requests {
+    private let catalog: Catalog
     /// What a visit stands for; 0 in the warm-up.
     var weight = 0.0
     var bits = 0.0, videoBits = 0.0, seconds = 0.0
     var liveBits = 0.0, liveSeconds = 0.0
 
-    mutating func request(_ count: Int, of run: inout VisitRun) {
-      defer { run.advance(by: count) }
-      guard weight > 0, !run.isAbandoned else { return }
+    init(catalog: Catalog) { self.catalog = catalog }
+
+    func add(_ count: Int, of run: VisitRun) {
+      guard weight > 0 else { return }
       let title = run.next.title
       let sent = Double(run.segmentBytes) * 8 * Double(count) * weight
       let time = catalog.mediaTime(segments: count, ofTitle: title).seconds * weight
@@ -44,6 +46,7 @@ package struct PilotTraffic {
     }
   }
 
+  @_optimize(none)
   package init(scenario given: Scenario, pattern: SegmentPattern) {
     let scenario = given.runsCachesOnly ? given.withoutOmissions : given
     let identity = RunIdentity(seed: UInt64(scenario.seed))
@@ -57,23 +60,24 @@ package struct PilotTraffic {
     let sampled = min(plan.recorded == nil ? 1_000 : 1, Self.sessions / max(1, expected))
     let isPooled = plan.recorded == nil && plan.directory.sites.count > Self.mostPilots
     let pools = Dictionary(grouping: plan.directory.sites) { isPooled ? scenario.regionNumber(ofSite: $0) : $0 }
-    var sink = Sink(catalog: plan.catalog)
+    let requests = Requests(catalog: plan.catalog)
+    var sink = PilotSink(onRequest: requests.add)
     for sites in pools.values.sortedOutOfLine(by: { $0[0] < $1[0] }) {
       let share = sites.reduce(0) { $0 + plan.share(ofSite: $1) } * sampled
       let stream = VisitStream(plan.sessions(ofSite: sites[0], share: share), model: plan.visits)
-      sink.weight = 0
+      requests.weight = 0
       if var earlier = plan.earlierViewers(ofSite: sites[0], share: share) {
         while let visit = earlier.next() { stream.add(underway: visit, &sink) }
       }
       stream.advance(to: .zero + scenario.warmup, &sink)
-      sink.weight = 1 / (sampled * plan.scale.keptShare)
+      requests.weight = 1 / (sampled * plan.scale.keptShare)
       stream.advance(to: .zero + scenario.duration, &sink)
     }
     let measuredS = (scenario.duration - scenario.warmup).seconds
-    onDemand = (sink.bits - sink.liveBits) / measuredS
-    live = sink.liveBits / measuredS
+    onDemand = (requests.bits - requests.liveBits) / measuredS
+    live = requests.liveBits / measuredS
     wireFactor = plan.topology.wireFactor
-    videoRate = sink.seconds > 0 ? sink.videoBits / sink.seconds : 0
-    ratePerLiveViewer = sink.liveSeconds > 0 ? sink.liveBits / sink.liveSeconds : nil
+    videoRate = requests.seconds > 0 ? requests.videoBits / requests.seconds : 0
+    ratePerLiveViewer = requests.liveSeconds > 0 ? requests.liveBits / requests.liveSeconds : nil
   }
 }

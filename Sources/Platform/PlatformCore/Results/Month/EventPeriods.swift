@@ -51,6 +51,7 @@ package struct EventPeriods {
   }
 
   /// Replaces the visits of busy live events and of long outages by players, and notes what these do not get.
+  @_optimize(none)
   mutating func play(in scenario: Scenario, ordinary: OrdinaryDays, with play: Player) {
     guard let demand else { return }
     let links = LinkLimits(scenario, topology)
@@ -90,6 +91,7 @@ package struct EventPeriods {
   }
 
   /// A run has each event once, so of two occurrences that meet a period it has the one that is on for longer.
+  @_optimize(none)
   private func members(of period: Range<SimTime>) -> [Occurrence] {
     occurrences.sortedOutOfLine { $0.span.clamped(to: period).seconds > $1.span.clamped(to: period).seconds }
       .reduce(into: []) { found, next in
@@ -102,6 +104,7 @@ package struct EventPeriods {
   /// Whole live events that are busy while nothing fails; of the others, only the failures that make them busy.
   ///
   /// A failure thus never changes how the rest of its event is billed.
+  @_optimize(none)
   private func busyPeriods(crowded: [Range<SimTime>]) -> [Range<SimTime>] {
     let incidents = occurrences.filter { !$0.event.kind.isCrowd }.map {
       wholePeriods($0.span.lowerBound..<$0.span.upperBound + Self.liveRecovery)
@@ -117,6 +120,7 @@ package struct EventPeriods {
   }
 
   /// The failures that stall many viewers, each until those who left would have finished; visits never leave.
+  @_optimize(none)
   private func outages(in scenario: Scenario, ordinary: OrdinaryDays) -> [Range<SimTime>] {
     let failures = occurrences.filter { $0.event.kind == .failure && $0.span.seconds > Scenario.bufferedOutage.seconds }
     guard !failures.isEmpty, ordinary.count > 0 else { return [] }
@@ -148,6 +152,7 @@ package struct EventPeriods {
   }
 
   /// The times of the live events that have crowded periods; different events that overlap are played together.
+  @_optimize(none)
   private func crowds(in crowded: [Range<SimTime>]) -> [Range<SimTime>] {
     let events = occurrences.filter { $0.event.kind == .live && crowded.contains(where: $0.span.overlaps) }
     var groups: [(period: Range<SimTime>, members: [ScenarioEvent])] = []

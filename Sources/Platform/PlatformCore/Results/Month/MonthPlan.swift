@@ -45,6 +45,7 @@ package struct MonthPlan {
   /// The recurring events on each of seven successive days, and how often the month has them there.
   private let weekly: [(occurrence: Occurrence, weight: Double, isFirst: Bool)]
 
+  @_optimize(none)
   package init(_ scenario: Scenario, purpose: RunPurpose) {
     let (warmup, duration) = (scenario.warmup, scenario.duration)
     let occurrences = scenario.occurrences
@@ -72,6 +73,7 @@ package struct MonthPlan {
     }
   }
 
+  @_optimize(none)
   private static func days(of scenario: Scenario, purpose: RunPurpose) -> Days {
     var ordinary = scenario.withoutEvents
     if let period = purpose.requestedPeriod, period.duration <= scenario.duration { ordinary.period = period }

@@ -25,6 +25,7 @@ package final class RunContinuation {
   /// The accounts up to the end of a period; `nil` if the run has other events then, or if a run of its own is far faster.
   ///
   /// - Parameter rate: the sampling rate that a run of its own would have.
+  @_optimize(none)
   package func accounts(
     through period: Range<SimTime>, with occurrences: [Occurrence], rate: Int, keepsGoing: () -> Bool
   )

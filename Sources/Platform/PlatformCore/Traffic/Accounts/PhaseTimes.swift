@@ -33,7 +33,7 @@ package final class PhaseTimes: Sendable {
   }
 
   /// Counts some work of one thread for a phase other than the present one.
-  func measureOnThisThread(_ phase: Phase, _ work: () -> Void) {
+  fileprivate func measureOnThisThread(_ phase: Phase, _ work: () -> Void) {
     let start = Self.read(CLOCK_THREAD_CPUTIME_ID)
     work()
     let seconds = Self.read(CLOCK_THREAD_CPUTIME_ID) - start
@@ -50,5 +50,12 @@ package final class PhaseTimes: Sendable {
     var time = timespec()
     clock_gettime(clock, &time)
     return Double(time.tv_sec) + Double(time.tv_nsec) * 1e-9
+  }
+}
+
+extension PhaseTimes? {
+  /// Does some work, and counts it for a phase if the run is timed.
+  func measureOnThisThread(_ phase: PhaseTimes.Phase, _ work: () -> Void) {
+    if let self { self.measureOnThisThread(phase, work) } else { work() }
   }
 }

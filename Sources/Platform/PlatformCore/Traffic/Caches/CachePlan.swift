@@ -41,6 +41,7 @@ package final class CachePlan: @unchecked Sendable {
   /// The caches of some sites with all that lie above them, and optionally those of the providers.
   ///
   /// Providers that fetch from the shield are always included.
+  @_optimize(none)
   package func hierarchy(sites: [Int], includesProviders: Bool) throws(PolicyFailure) -> CacheHierarchy {
     let topology = world.topology
     let edgeBytes = scenario.cdn.edge.typicalDiskBytes
@@ -71,6 +72,7 @@ package final class CachePlan: @unchecked Sendable {
       middle: links.compactMap { middle[$0] })
   }
 
+  @_optimize(none)
   func edgeCache(_ site: Int, parent: CacheContent?) throws(PolicyFailure) -> CacheContent {
     let settings = scenario.cdn.edge.cache(ofSite: site)
     let placesDaily = scenario.placesDaily && settings.serverBytes.pinned > 0
@@ -135,6 +137,7 @@ package final class CachePlan: @unchecked Sendable {
     return ProviderContent(point: point, hitRatio: hitRatio, placement, in: world, history: history)
   }
 
+  @_optimize(none)
   private func providerCache(_ number: Int, parent: CacheContent?) throws(PolicyFailure) -> CacheContent {
     let point = scenario.providerPoints[number]
     var settings = CacheSettings(diskBytes: 0)
@@ -169,6 +172,7 @@ package final class CachePlan: @unchecked Sendable {
   }
 
   /// - Parameter below: bytes of the best files that the tiers below hold already.
+  @_optimize(none)
   private func middleCache(
     _ tier: MidTierSettings, streams: String, below: Int64, parent: CacheContent?, faults: CacheFaults,
     servesProviders: Bool = false
@@ -184,6 +188,7 @@ package final class CachePlan: @unchecked Sendable {
     return cache(servers, tier.cache, parent: parent, latency: tier.originLatency, isBypassable: true, faults: faults)
   }
 
+  @_optimize(none)
   private func cache(
     _ servers: consuming CacheServers, _ settings: CacheSettings, parent: CacheContent?, latency: SimDuration,
     isBypassable: Bool = false, faults: CacheFaults = CacheFaults()

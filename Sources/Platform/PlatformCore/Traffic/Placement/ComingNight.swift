@@ -39,6 +39,7 @@ package struct ComingNight {
   ///
   /// - Parameter disks: returns the files that the sites with some names hold, if that is known.
   /// - Precondition: `run.hasPlacementPlan`.
+  @_optimize(none)
   package init?(
     after run: Scenario, pattern: SegmentPattern, identity: RunIdentity, disks: ([String]) -> [[File]]?,
     keepsGoing: () -> Bool

@@ -39,6 +39,7 @@ package struct CacheBatches {
   ///   - skipsEqualGroups: whether only the first of equal groups is taken.
   ///   - keepsGoing: told the share of the work that is done.
   ///   - body: returns `false` if it was stopped.
+  @_optimize(none)
   package func forEach(skipsEqualGroups: Bool = false, jobs: Int, keepsGoing: (Double) -> Bool, _ body: (Batch) -> Bool)
     throws
     -> Bool
@@ -72,6 +73,7 @@ package struct CacheBatches {
   /// Warms the caches of a group up, by a copy where an equal group has had the history; returns `false` if it was stopped.
   ///
   /// - Parameter warmed: for each configuration an earlier group as the history left it, if the next group is like it.
+  @_optimize(none)
   private func warm(
     _ all: [CacheHierarchy], of batch: Range<Int>, from warmed: inout [CacheHierarchy], next: [Int], jobs: Int,
     keepsGoing: () -> Bool

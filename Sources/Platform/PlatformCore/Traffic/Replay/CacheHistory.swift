@@ -72,6 +72,7 @@ package final class CacheHistory: Sendable {
   /// Passes the history through hierarchies of the same sites; returns whether all of it passed.
   ///
   /// - Parameter traffic: for each hierarchy, the accounts that get its traffic.
+  @_optimize(none)
   package func pass(
     through hierarchies: [CacheHierarchy], into traffic: [[PlatformTraffic]] = [], jobs: Int, keepsGoing: () -> Bool
   )

@@ -5,23 +5,6 @@ import SimEngine
 ///
 /// Sessions arrive at their expected rate. They have the mean size of some pilot visits, and an exponential length.
 struct ExpectedTraffic {
-  private struct Pilot: VisitSink {
-    var sessions = 0.0
-    var seconds = 0.0
-    var bytes = 0.0
-
-    mutating func session(_ arrival: VisitArrival, _ outcome: VisitModel.Outcome, firstRun: VisitRun?) -> VisitRef? {
-      sessions += 1
-      seconds += (outcome.leavesAt - arrival.at).seconds
-      return nil
-    }
-
-    mutating func request(_ count: Int, of run: inout VisitRun) {
-      if !run.isAbandoned { bytes += Double(run.segmentBytes) * Double(count) }
-      run.advance(by: count)
-    }
-  }
-
   /// The demand of one of equal sites in a region, or that of one site of a table of sessions.
   private struct Source {
     let before: PiecewiseLinearRate
@@ -37,6 +20,7 @@ struct ExpectedTraffic {
   private var sites: [(source: Int, share: Double)] = []
   private let history: SimDuration
 
+  @_optimize(none)
   init(_ world: WorldPlan) {
     let scenario = world.scenario
     history = max(scenario.cdn.history, .seconds(1))
@@ -52,9 +36,14 @@ struct ExpectedTraffic {
         before: ArrivalRates(scenario: scenario.before(history), ofSite: site, share: 1).regular,
         during: [demand.regular, demand.premiere, demand.ownPremiere].compactMap(\.self))
       let expected = source.during.reduce(1e-3) { $0 + $1.expectedArrivals(until: scenario.duration.seconds) }
-      var pilot = Pilot()
+      var pilot = (sessions: 0.0, seconds: 0.0, bytes: 0.0)
+      var sink = PilotSink { count, run in pilot.bytes += Double(run.segmentBytes) * Double(count) }
+      sink.onSession = { arrival, outcome in
+        pilot.sessions += 1
+        pilot.seconds += (outcome.leavesAt - arrival.at).seconds
+      }
       VisitStream(world.demand.sessions(ofSite: site, share: Self.pilotSessions / expected), model: world.visits)
-        .advance(to: .zero + scenario.duration + .day, &pilot)
+        .advance(to: .zero + scenario.duration + .day, &sink)
       source.sessionBits = pilot.bytes * 8 * world.topology.wireFactor / max(1, pilot.sessions)
       source.sessionS = max(1, pilot.seconds / max(1, pilot.sessions))
       sources.append(source)

@@ -68,6 +68,7 @@ package final class RoutedVisits: @unchecked Sendable {
   /// - Parameters:
   ///   - hierarchies: the caches of the same sites in some configurations.
   ///   - windows: those in which totals are kept.
+  @_optimize(none)
   package init(_ plan: VisitPlan, for hierarchies: [CacheHierarchy], windows: CacheRunWindows, isHistory: Bool) {
     let sites = hierarchies[0].sites
     let positions = Dictionary(uniqueKeysWithValues: zip(sites, sites.indices))
@@ -223,7 +224,7 @@ package final class RoutedVisits: @unchecked Sendable {
         !streams.isEmpty
         ? streams[index] : isHistory ? plan.historyVisits(ofSite: site) : plan.runVisits(ofSite: site, &log)
       if omitsEvents { stream.cancelEvents() }
-      if let phases { phases.measureOnThisThread(.visits) { log.read(stream) } } else { log.read(stream) }
+      phases.measureOnThisThread(.visits) { log.read(stream) }
       return (stream: stream, log: log)
     }.compactMap(\.self)
     streams = results.map(\.stream)

@@ -15,6 +15,7 @@ package struct SiteGroups {
   /// The sites whose groups may exchange visits.
   private var exchanging: Set<Int> = []
 
+  @_optimize(none)
   init(_ world: WorldPlan, routing: VisitRouting) {
     let scenario = world.scenario
     all = scenario.independentSiteGroups

@@ -14,21 +14,21 @@ package struct TrafficForecast {
   private static let pilotRate = 2.0
   private static let pilotLiveViewers = 2_500.0
 
-  private struct Sink: VisitSink {
+  /// What the visits of all pilots have requested.
+  private final class Requests {
     var bytes: Int64 = 0
     /// The media time of those bytes, and that of the live channels alone.
     var watchedS = 0.0
     var liveS = 0.0
-    let catalog: Catalog
+    private let catalog: Catalog
 
-    mutating func request(_ count: Int, of run: inout VisitRun) {
-      if !run.isAbandoned {
-        bytes += Int64(run.segmentBytes) * Int64(count)
-        let seconds = catalog.mediaTime(segments: count, ofTitle: run.next.title).seconds
-        watchedS += seconds
-        if run.next.title >= catalog.firstLiveTitle { liveS += seconds }
-      }
-      run.advance(by: count)
+    init(catalog: Catalog) { self.catalog = catalog }
+
+    func add(_ count: Int, of run: VisitRun) {
+      bytes += Int64(run.segmentBytes) * Int64(count)
+      let seconds = catalog.mediaTime(segments: count, ofTitle: run.next.title).seconds
+      watchedS += seconds
+      if run.next.title >= catalog.firstLiveTitle { liveS += seconds }
     }
   }
 
@@ -64,16 +64,16 @@ package struct TrafficForecast {
   init(_ plan: WorldPlan) {
     let scenario = plan.scenario
     var pilots: [Int: (share: Double, minutes: [Minute])] = [:]
-    var sink = Sink(catalog: plan.catalog)
+    let requests = Requests(catalog: plan.catalog)
     let minutes = plan.directory.sites.map { site in
       let (region, share) = (scenario.regionNumber(ofSite: site), plan.share(ofSite: site))
-      guard plan.recorded == nil else { return Self.pilot(of: site, share: share, plan, &sink) }
+      guard plan.recorded == nil else { return Self.pilot(of: site, share: share, plan, requests) }
       if pilots[region] == nil {
         let largest = plan.directory.sites.filter { scenario.regionNumber(ofSite: $0) == region }.map(plan.share).max()
         let peak = ArrivalRates(scenario: scenario, ofSite: site, share: 1).regular.knots.map(\.perSecond).max() ?? 0
         let live = scenario.live.reduce(0) { $0 + Double($1.audience.viewers) } / Double(scenario.cdn.edge.sites)
         let share = min(largest ?? share, 1 / (peak / Self.pilotRate + live / Self.pilotLiveViewers))
-        pilots[region] = (share, Self.pilot(of: site, share: share, plan, &sink))
+        pilots[region] = (share, Self.pilot(of: site, share: share, plan, requests))
       }
       guard let pilot = pilots[region] else { return [] }
       let factor = pilot.share > 0 ? share / pilot.share : 0
@@ -81,22 +81,23 @@ package struct TrafficForecast {
     }
     rates = minutes.map { $0.map(\.rate) }
     liveViewers = minutes.map { $0.map(\.liveViewers) }
-    ratePerViewer = max(1, Double(plan.profile.tcp.wireBytes(payload: sink.bytes)) * 8 / max(1, sink.watchedS))
+    ratePerViewer = max(1, Double(plan.profile.tcp.wireBytes(payload: requests.bytes)) * 8 / max(1, requests.watchedS))
   }
 
   private typealias Minute = (rate: Double, liveViewers: Double)
 
-  private static func pilot(of site: Int, share: Double, _ plan: WorldPlan, _ sink: inout Sink) -> [Minute] {
+  private static func pilot(of site: Int, share: Double, _ plan: WorldPlan, _ requests: Requests) -> [Minute] {
+    var sink = PilotSink(onRequest: requests.add)
     let stream = VisitStream(plan.sessions(ofSite: site, share: share), model: plan.visits)
     if var earlier = plan.earlierViewers(ofSite: site, share: share) {
       while let visit = earlier.next() { stream.add(underway: visit, &sink) }
     }
     let steps = (plan.scenario.duration.nanoseconds - 1) / step.nanoseconds + 1
     return (1...steps).map { number in
-      let before = (bytes: sink.bytes, liveS: sink.liveS)
+      let before = (bytes: requests.bytes, liveS: requests.liveS)
       stream.advance(to: .zero + step * number, &sink)
-      let bits = Double(plan.profile.tcp.wireBytes(payload: sink.bytes - before.bytes)) * 8
-      return (bits / step.seconds, (sink.liveS - before.liveS) / step.seconds)
+      let bits = Double(plan.profile.tcp.wireBytes(payload: requests.bytes - before.bytes)) * 8
+      return (bits / step.seconds, (requests.liveS - before.liveS) / step.seconds)
     }
   }
 }

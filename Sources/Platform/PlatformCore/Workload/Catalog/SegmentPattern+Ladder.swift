@@ -19,6 +19,7 @@ extension SegmentPattern {
   }
 
   /// - Parameter isWholeTitle: whether every segment is kept with its real size; all then play for the mean length.
+  @_optimize(none)
   package init(ladder: MediaLadder, source: String, keepsOrder: Bool, isWholeTitle: Bool) throws(InputError) {
     let place = InputPlace(source: source)
     let video = ladder.video
@@ -81,6 +82,7 @@ extension SegmentPattern {
   /// Takes the pattern from a title of which only the segment sizes are known, as `simrun play --title` reads it.
   ///
   /// - Throws: `InputError` if its segments differ in length.
+  @_optimize(none)
   package init(title: PlayTitle) throws(InputError) {
     guard title.starts.isEmpty else {
       throw InputError(

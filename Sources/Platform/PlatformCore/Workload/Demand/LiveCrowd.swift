@@ -47,6 +47,7 @@ final class LiveCrowd: Sendable {
   /// The arrival processes of one site for all channels.
   ///
   /// - Parameter share: its viewers relative to one of equal sites.
+  @_optimize(none)
   static func processes(
     of scenario: Scenario, site: Int, share: Double, catalog: Catalog, audience: RegionalAudience, players: PlayerMix?,
     identity: RunIdentity
