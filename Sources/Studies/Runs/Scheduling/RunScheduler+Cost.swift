@@ -63,7 +63,8 @@ extension RunScheduler {
       work.runs += runs
       for case let file? in [source.file, played] where runs > 0 && file.scenario.kind == .platform {
         let time = RunTime(
-          scenario: file.scenario, pattern: file.pattern, sample: file.viewerSample, purpose: file.purpose,
+          scenario: file.scenario, pattern: file.pattern, sample: file.decideViewerSample(jobs: jobs),
+          purpose: file.purpose,
           sharesCaches: file.scenario.cdn == request.sources[leader].file.scenario.cdn)
         let isShared = file.scenario.mode == source.file.scenario.mode && leader != index
         work.seconds += Double(runs) * (isShared ? time.secondsWhenShared : time.seconds)

@@ -116,6 +116,7 @@ extension RunScheduler {
         ?? World(scenario: file.scenario, pattern: file.pattern, edgeTrace: file.edgeTrace, identity: identity)
       return world.run(options, keepsGoing: keepsGoing)
     }
+    file.decideViewerSample(jobs: options.jobs)
     return try memory.lending(try file.memory()) { reservation in
       let record = try simulate(in: reservation)
       // A signal to the whole process group ends a plug-in too.

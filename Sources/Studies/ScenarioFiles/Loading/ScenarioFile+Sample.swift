@@ -11,10 +11,16 @@ final class DecidedSample: Sendable {
 
 extension ScenarioFile {
   /// Who is played in the runs of this scenario.
-  package var viewerSample: ViewerSample {
+  package var viewerSample: ViewerSample { decideViewerSample(jobs: 1) }
+
+  /// The same, on several threads if it is not known yet.
+  @discardableResult
+  package func decideViewerSample(jobs: Int) -> ViewerSample {
     decidedSample.value.withLock { known in
       let sample =
-        known ?? ViewerSample(scenario: scenario, pattern: pattern, edgeTrace: edgeTrace, seed: UInt64(scenario.seed))
+        known
+        ?? ViewerSample(
+          scenario: scenario, pattern: pattern, edgeTrace: edgeTrace, seed: UInt64(scenario.seed), jobs: jobs)
       known = sample
       return sample
     }

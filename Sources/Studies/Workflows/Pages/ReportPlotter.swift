@@ -32,6 +32,8 @@ struct ReportPlotter {
   let groups: [Group]
   let timeAxis: ChartAxis
   var spans: [LineChart.Span]
+  private let summaryByMetric: [String: [ResultFolder.Figure]]
+  private let currency: Currency
   /// Rows of timeseries.csv that a figure showed, for what is left over; only ever asked for single keys.
   private(set) var drawn: Set<ResultFolder.Key> = []
 
@@ -43,6 +45,8 @@ struct ReportPlotter {
   private static let longestInMilliseconds = 0.25
 
   init(folder: ResultFolder, groups: [Group], timeAxis: ChartAxis, spans: [LineChart.Span]) {
+    summaryByMetric = Dictionary(grouping: folder.summary) { $0.key.metric }
+    currency = Currency(of: folder.figures)
     self.folder = folder
     self.groups = groups
     self.timeAxis = timeAxis
@@ -203,7 +207,8 @@ struct ReportPlotter {
   private func totals(_ layout: FigureLayout) -> [Labelled<ResultFolder.Figure>] {
     var rows: [Labelled<ResultFolder.Figure>] = []
     for metric in layout.metrics {
-      for row in folder.summary where layout.draws(metric, row.key) && row.values.contains(where: \.isFinite) {
+      for row in summaryByMetric[metric.metric] ?? []
+      where layout.draws(metric, row.key) && row.values.contains(where: \.isFinite) {
         rows.append(Labelled(name: layout.label(metric, row.key, unit: row.unit), row: row))
       }
     }
@@ -227,7 +232,6 @@ struct ReportPlotter {
 
   private func bars(_ layout: FigureLayout) -> Drawing? {
     // A price of zero is no category of the bill.
-    let currency = Currency(of: folder.figures)
     let paid = totals(layout).filter { $0.row.unit != currency.symbol || $0.row.values.contains { $0 > 0 } }
     let rows = Array(paid.prefix(Self.barLimit))
     guard let first = rows.first else { return nil }

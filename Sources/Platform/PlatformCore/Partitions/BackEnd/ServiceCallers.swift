@@ -37,6 +37,9 @@ final class ServiceCallers {
     var givesUpAt: SimTime { arrivedAt + plan.startupPatience }
   }
 
+  /// Below this share, many sites have few callers each, and the tables of their radix heaps would crowd the CPU cache.
+  private static let sparseShare = 0.25
+
   /// The start-ups that have ended since `takeCourses`, and when that was called.
   private var concluded: [SampledStartups.Course] = []
   private var takenAt = SimTime.zero
@@ -52,7 +55,7 @@ final class ServiceCallers {
   private let publications: Publications?
   @exclusivity(unchecked) private var desk: StartUpDesk?
   @exclusivity(unchecked) private var demand: [SiteDemand]
-  @exclusivity(unchecked) private var queue = EventQueue<Event>()
+  @exclusivity(unchecked) private var queue: EventQueue<Event>
   /// Those who have not been let in yet, by their number.
   @exclusivity(unchecked) private var waiting: [UInt64: Caller] = [:]
   private var count: UInt64 = 0
@@ -67,6 +70,7 @@ final class ServiceCallers {
     _ demand: [SiteDemand], share: Double, model: VisitModel, desk: StartUpDesk?, services: PartitionIndex,
     latency: SimDuration, writeInterval: SimDuration
   ) {
+    queue = EventQueue(backing: share < Self.sparseShare ? .heap : .radix)
     self.share = share
     self.demand = demand
     self.model = model

@@ -200,11 +200,7 @@ struct VisitSessions {
       sessionNs += Double((min(end, session.leavesAt) - max(start, session.arrivedAt)).nanoseconds) * Double(viewers)
     }
     let due = checks.slots(dueBefore: end).map(Int.init)
-    for slot in due {
-      // A session may span two cache lines.
-      sessions.preload(slot)
-      sessions.preload(slot + 1)
-    }
+    for slot in due { sessions.prefetch(slot) }
     var others: [Int] = []
     others.reserveCapacity(due.count)
     let home = UInt16(home)

@@ -14,12 +14,13 @@ package struct TrafficForecast {
   private static let pilotRate = 2.0
   private static let pilotLiveViewers = 2_500.0
 
-  /// What the visits of all pilots have requested.
+  /// What the visits of a pilot have requested.
   private final class Requests {
     var bytes: Int64 = 0
     /// The media time of those bytes, and that of the live channels alone.
     var watchedS = 0.0
     var liveS = 0.0
+    var minutes: [Minute] = []
     private let catalog: Catalog
 
     init(catalog: Catalog) { self.catalog = catalog }
@@ -29,6 +30,10 @@ package struct TrafficForecast {
       let seconds = catalog.mediaTime(segments: count, ofTitle: run.next.title).seconds
       watchedS += seconds
       if run.next.title >= catalog.firstLiveTitle { liveS += seconds }
+    }
+
+    func minutes(times factor: Double) -> (rates: [Double], liveViewers: [Double]) {
+      (minutes.map { $0.rate * factor }, minutes.map { $0.liveViewers * factor })
     }
   }
 
@@ -48,7 +53,9 @@ package struct TrafficForecast {
   private static let recent = RecentValues<Inputs, TrafficForecast>(maxCount: 4)
 
   /// The forecast of a scenario, which is made once for all its cache settings and viewer sampling rates.
-  package static func shared(scenario: Scenario, pattern: SegmentPattern, seed: UInt64) -> TrafficForecast {
+  package static func shared(scenario: Scenario, pattern: SegmentPattern, seed: UInt64, jobs: Int = 1)
+    -> TrafficForecast
+  {
     var scenario = scenario
     scenario.viewers.chosenSampleRate = .number(1)
     return recent.value(for: Inputs(scenario: scenario.withDefaultCaches, pattern: pattern, seed: seed)) {
@@ -57,47 +64,61 @@ package struct TrafficForecast {
       return TrafficForecast(
         WorldPlan(
           scenario: scenario, scale: PlatformScale(scenario: scenario), catalog: catalog, pattern: pattern,
-          identity: identity))
+          identity: identity), jobs: jobs)
     }
   }
 
-  init(_ plan: WorldPlan) {
+  @_optimize(none)
+  private init(_ plan: WorldPlan, jobs: Int) {
     let scenario = plan.scenario
-    var pilots: [Int: (share: Double, minutes: [Minute])] = [:]
-    let requests = Requests(catalog: plan.catalog)
-    let minutes = plan.directory.sites.map { site in
-      let (region, share) = (scenario.regionNumber(ofSite: site), plan.share(ofSite: site))
-      guard plan.recorded == nil else { return Self.pilot(of: site, share: share, plan, requests) }
-      if pilots[region] == nil {
-        let largest = plan.directory.sites.filter { scenario.regionNumber(ofSite: $0) == region }.map(plan.share).max()
-        let peak = ArrivalRates(scenario: scenario, ofSite: site, share: 1).regular.knots.map(\.perSecond).max() ?? 0
-        let live = scenario.live.reduce(0) { $0 + Double($1.audience.viewers) } / Double(scenario.cdn.edge.sites)
-        let share = min(largest ?? share, 1 / (peak / Self.pilotRate + live / Self.pilotLiveViewers))
-        pilots[region] = (share, Self.pilot(of: site, share: share, plan, requests))
-      }
-      guard let pilot = pilots[region] else { return [] }
-      let factor = pilot.share > 0 ? share / pilot.share : 0
-      return pilot.minutes.map { ($0.rate * factor, $0.liveViewers * factor) }
+    let groups = plan.directory.sites.map { plan.recorded == nil ? scenario.regionNumber(ofSite: $0) : $0 }
+    let members = Dictionary(grouping: plan.directory.sites) { groups[$0] }
+    let names = Set(groups).sortedOutOfLine()
+    let pilots = names.map(jobs: jobs) { name -> (share: Double, requests: Requests) in
+      let sites = members[name] ?? []
+      let share = Self.shareOfPilot(for: sites, in: plan)
+      return (share, Self.pilot(of: sites[0], share: share, plan))
     }
-    rates = minutes.map { $0.map(\.rate) }
-    liveViewers = minutes.map { $0.map(\.liveViewers) }
-    ratePerViewer = max(1, Double(plan.profile.tcp.wireBytes(payload: requests.bytes)) * 8 / max(1, requests.watchedS))
+    let numbers = Dictionary(uniqueKeysWithValues: zip(names, names.indices))
+    let minutes = plan.directory.sites.map { site -> (rates: [Double], liveViewers: [Double]) in
+      let pilot = pilots[numbers[groups[site]] ?? 0]
+      let factor = pilot.share > 0 ? plan.share(ofSite: site) / pilot.share : 0
+      return pilot.requests.minutes(times: plan.recorded == nil ? factor : 1)
+    }
+    rates = minutes.map(\.rates)
+    liveViewers = minutes.map(\.liveViewers)
+    let bytes = pilots.reduce(Int64(0)) { $0 + $1.requests.bytes }
+    let watchedS = pilots.reduce(0.0) { $0 + $1.requests.watchedS }
+    ratePerViewer = max(1, Double(plan.profile.tcp.wireBytes(payload: bytes)) * 8 / max(1, watchedS))
   }
 
   private typealias Minute = (rate: Double, liveViewers: Double)
 
-  private static func pilot(of site: Int, share: Double, _ plan: WorldPlan, _ requests: Requests) -> [Minute] {
+  /// The share of the largest of some sites, or less if that is enough for a pilot.
+  @_optimize(none)
+  private static func shareOfPilot(for sites: [Int], in plan: WorldPlan) -> Double {
+    let scenario = plan.scenario
+    let largest = sites.map(plan.share).max() ?? 0
+    guard plan.recorded == nil else { return largest }
+    let peak = ArrivalRates(scenario: scenario, ofSite: sites[0], share: 1).regular.knots.map(\.perSecond).max() ?? 0
+    let live = scenario.live.reduce(0) { $0 + Double($1.audience.viewers) } / Double(scenario.cdn.edge.sites)
+    return min(largest, 1 / (peak / pilotRate + live / pilotLiveViewers))
+  }
+
+  private static func pilot(of site: Int, share: Double, _ plan: WorldPlan) -> Requests {
+    let requests = Requests(catalog: plan.catalog)
     var sink = PilotSink(onRequest: requests.add)
     let stream = VisitStream(plan.sessions(ofSite: site, share: share), model: plan.visits)
     if var earlier = plan.earlierViewers(ofSite: site, share: share) {
       while let visit = earlier.next() { stream.add(underway: visit, &sink) }
     }
     let steps = (plan.scenario.duration.nanoseconds - 1) / step.nanoseconds + 1
-    return (1...steps).map { number in
+    for number in 1...steps {
       let before = (bytes: requests.bytes, liveS: requests.liveS)
       stream.advance(to: .zero + step * number, &sink)
       let bits = Double(plan.profile.tcp.wireBytes(payload: requests.bytes - before.bytes)) * 8
-      return (bits / step.seconds, (requests.liveS - before.liveS) / step.seconds)
+      requests.minutes.append((bits / step.seconds, (requests.liveS - before.liveS) / step.seconds))
     }
+    return requests
   }
 }

@@ -38,7 +38,7 @@ package struct ViewerSample: Sendable, Equatable {
   private static let evening = SimDuration.seconds(4 * 3_600)
 
   /// Decides from the scenario's demand and failures.
-  package init(scenario: Scenario, pattern: SegmentPattern, edgeTrace: CapacityTrace?, seed: UInt64) {
+  package init(scenario: Scenario, pattern: SegmentPattern, edgeTrace: CapacityTrace?, seed: UInt64, jobs: Int = 1) {
     hasLiveViewers = scenario.hasLiveViewers
     nominalRate = Self.rate(of: scenario)
     rates = Array(repeating: nominalRate, count: scenario.kind == .platform ? scenario.simulatedEdgeSites : 0)
@@ -52,7 +52,8 @@ package struct ViewerSample: Sendable, Equatable {
     let scenario = scenario.viewers.sampleRate == nil ? scenario.withFirstHourOfLiveEvents : scenario
     let steering = Steering(scenario: scenario, sites: rates.count)
     movesViewers = scenario.titleRouting != nil || steering.movesViewers
-    let forecast = TrafficForecast.shared(scenario: scenario.withoutIdleChannels, pattern: pattern, seed: seed)
+    let forecast = TrafficForecast.shared(
+      scenario: scenario.withoutIdleChannels, pattern: pattern, seed: seed, jobs: jobs)
     let risks = SiteRisks(scenario: scenario, forecast: forecast, edgeTrace: edgeTrace, steering: steering)
     groups = risks.groups
     let shares = Array(scenario.cdn.edge.siteShares.prefix(rates.count))
