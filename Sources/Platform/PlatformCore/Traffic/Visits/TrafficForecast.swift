@@ -74,6 +74,7 @@ package struct TrafficForecast {
     let groups = plan.directory.sites.map { plan.recorded == nil ? scenario.regionNumber(ofSite: $0) : $0 }
     let members = Dictionary(grouping: plan.directory.sites) { groups[$0] }
     let names = Set(groups).sortedOutOfLine()
+    // determinism: the names are sorted
     let pilots = names.map(jobs: jobs) { name -> (share: Double, requests: Requests) in
       let sites = members[name] ?? []
       let share = Self.shareOfPilot(for: sites, in: plan)
